@@ -90,7 +90,7 @@ type Check = (value: string, nodes: readonly string[]) => string | undefined;
 const problemOf = (parsed: Parsed<unknown>): string | undefined => (parsed.ok ? undefined : parsed.problem);
 
 /** An empty value is a request that was withdrawn. */
-const request =
+const requestCheck =
   (parse: (value: string) => Parsed<unknown>): Check =>
   (value) =>
     value === '' ? undefined : problemOf(parse(value));
@@ -109,18 +109,18 @@ const checks: Readonly<Record<string, Check>> = {
   [failbackAnnotation]: (value) => problemOf(parseFailbackEpoch(value)),
   [confirmFencedAnnotation]: nodeAtEpoch,
   [acceptDataOfAnnotation]: nodeAtEpoch,
-  [acceptMarkAnnotation]: request(parseGroupId),
-  [keysRestoredAnnotation]: request(parseTime),
+  [acceptMarkAnnotation]: requestCheck(parseGroupId),
+  [keysRestoredAnnotation]: requestCheck(parseTime),
   [holdAnnotation]: (value) => parseHolds(value).problems[0],
   [drainAnnotation]: (value, nodes) => {
     const { names, problems } = parseDrains(value);
-    const stranger = names.find(({ name }) => !nodes.includes(name));
-    return problems[0] ?? (stranger && noSuchNode(stranger.name, nodes));
+    const unknownNode = names.find(({ name }) => !nodes.includes(name));
+    return problems[0] ?? (unknownNode && noSuchNode(unknownNode.name, nodes));
   },
-  [drillAnnotation]: request(parseDrillRequest),
-  [rolloutAnnotation]: request(parseRolloutRequest),
-  [restoreAnnotation]: request(parseRestoreRequest),
-  [newPasswordAnnotation]: request(parsePasswordRequest),
+  [drillAnnotation]: requestCheck(parseDrillRequest),
+  [rolloutAnnotation]: requestCheck(parseRolloutRequest),
+  [restoreAnnotation]: requestCheck(parseRestoreRequest),
+  [newPasswordAnnotation]: requestCheck(parsePasswordRequest),
   [endFormerAnnotation]: (value) =>
     value !== '' && Number.isNaN(requestTime(value))
       ? `must be when the change began, such as "2026-12-24T18:00:00Z", but is "${value}". To end it, run: understudy rotate-password --finish`

@@ -5,7 +5,7 @@ import { isRecord } from './partial-check.ts';
 import { specSchema } from './spec.ts';
 import { statusSchema } from './status.ts';
 
-type Node = { [key: string]: unknown };
+type Schema = { [key: string]: unknown };
 
 /** Lists whose entries are identified by one field. From the list's path to that field's name. */
 const listKeys: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ const listKeys: Readonly<Record<string, string>> = {
 /** Enums that the CRD leaves open: a later controller may have new conditions, and the server must accept its status. */
 const openEnums: readonly string[] = ['status.conditions.type'];
 
-function integerFormat(node: Node): Node {
+function integerFormat(node: Schema): Schema {
   const { minimum, maximum } = node;
   const unbounded = maximum === undefined || maximum === Number.MAX_SAFE_INTEGER;
   const { maximum: _maximum, minimum: _minimum, ...rest } = node;
@@ -32,7 +32,7 @@ function integerFormat(node: Node): Node {
 }
 
 /** Kubernetes allows only some keywords of JSON Schema (structural schemas). Translates those and drops the others. */
-function structural(node: Node, path: readonly string[]): Node {
+function structural(node: Schema, path: readonly string[]): Schema {
   const { additionalProperties, propertyNames: _names, example: _example, ...kept } = node;
   if (openEnums.includes(path.join('.'))) delete kept.enum;
   if (kept['x-kubernetes-int-or-string'] === true) {
@@ -46,7 +46,7 @@ function structural(node: Node, path: readonly string[]): Node {
   if (isRecord(result.properties)) {
     result.properties = Object.fromEntries(
       Object.entries(result.properties).flatMap(([name, child]) =>
-        withFormerName(name, structural(child as Node, [...path, name])),
+        withFormerName(name, structural(child as Schema, [...path, name])),
       ),
     );
   }
@@ -64,7 +64,7 @@ function structural(node: Node, path: readonly string[]): Node {
 }
 
 /** Adds a field's old name: the server drops fields that the CRD lacks, and an older controller writes that name. */
-function withFormerName(name: string, field: Node): [string, Node][] {
+function withFormerName(name: string, field: Schema): [string, Schema][] {
   const former = formerNames.get(name);
   if (former === undefined) return [[name, field]];
   const description = `Former name of ${name}, for older controllers`;
@@ -77,8 +77,8 @@ function withFormerName(name: string, field: Node): [string, Node][] {
 /** The order of a schema's keywords in the generated file, for people who read it. */
 const keywordOrder = ['description', 'type', 'format', 'default', 'enum', 'required', 'properties', 'items'];
 
-function ordered(value: unknown, inProperties = false): unknown {
-  if (Array.isArray(value)) return value.map((item) => ordered(item));
+function sortKeys(value: unknown, inProperties = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => sortKeys(item));
   if (!isRecord(value)) return value;
   const rank = (word: string): number =>
     keywordOrder.includes(word) ? keywordOrder.indexOf(word) : keywordOrder.length;
@@ -87,14 +87,14 @@ function ordered(value: unknown, inProperties = false): unknown {
   return Object.fromEntries(
     names.map((name) => [
       name,
-      name === 'default' ? value[name] : ordered(value[name], name === 'properties' && !inProperties),
+      name === 'default' ? value[name] : sortKeys(value[name], name === 'properties' && !inProperties),
     ]),
   );
 }
 
 function schemaOf(schema: z.ZodType, name: string): unknown {
   const json = z.toJSONSchema(schema, { io: 'input', target: 'openapi-3.0', reused: 'inline' });
-  return ordered(structural(json as Node, [name]));
+  return sortKeys(structural(json as Schema, [name]));
 }
 
 /** Shown with `-o wide`. */
@@ -147,7 +147,7 @@ const printerColumns = [
 /** The CustomResourceDefinition, generated from the schema that also parses: for Kubernetes 1.20 and newer. */
 export function customResourceDefinition(): unknown {
   const { shape } = failoverGroupSchema;
-  const described = (field: z.ZodType): string => z.globalRegistry.get(field)?.description ?? '';
+  const descriptionOf = (field: z.ZodType): string => z.globalRegistry.get(field)?.description ?? '';
   const version = {
     name: 'v1alpha1',
     served: true,
@@ -160,14 +160,14 @@ export function customResourceDefinition(): unknown {
         type: 'object',
         required: ['spec'],
         properties: {
-          apiVersion: { description: described(shape.apiVersion), type: 'string' },
-          kind: { description: described(shape.kind), type: 'string' },
+          apiVersion: { description: descriptionOf(shape.apiVersion), type: 'string' },
+          kind: { description: descriptionOf(shape.kind), type: 'string' },
           metadata: { type: 'object' },
-          spec: schemaOf(specSchema.describe(described(shape.spec)), 'spec'),
+          spec: schemaOf(specSchema.describe(descriptionOf(shape.spec)), 'spec'),
           status: {
             // Helm and Flux take an object without status for healthy.
             default: { observedGeneration: 0 },
-            ...(schemaOf(statusSchema.describe(described(shape.status)), 'status') as object),
+            ...(schemaOf(statusSchema.describe(descriptionOf(shape.status)), 'status') as object),
           },
         },
       },

@@ -21,7 +21,7 @@ interface Subject {
 }
 
 /** Longer than any valid value in the spec. Messages cut off the rest, so that needs no masking. */
-export const maskedCharacters = 4_200;
+export const maxMaskedLength = 4_200;
 
 /** The suffixes of names that hold a secret, also in the settings of other programs. */
 const secretWord = /(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|community|auth|key|_kg)/.source;
@@ -29,8 +29,8 @@ const secretName = new RegExp(`${secretWord}(?![a-z])`, 'i');
 const namedSecret = new RegExp(`(${secretWord}["']? ?[:=] ?)(?!\\[redacted\\]).+`, 'is');
 
 /** A text of the document as a message may show it. A mistake in the syntax can put a whole `name:secret` into it. */
-export const maskTyped = (text: string): string =>
-  maskValue(text.slice(0, maskedCharacters)).replace(namedSecret, `$1${redacted}`);
+export const maskInput = (text: string): string =>
+  maskValue(text.slice(0, maxMaskedLength)).replace(namedSecret, `$1${redacted}`);
 
 const typeNames: Readonly<Record<string, string>> = {
   string: 'text',
@@ -50,7 +50,7 @@ function isForSecret(path: Path, { schema }: Subject): boolean {
   return hasSource || path.map(String).some(isSecret);
 }
 
-function shown(path: Path, subject: Subject): string {
+function valueText(path: Path, subject: Subject): string {
   const value = valueAt(subject.document, ...path);
   if (value === null) return 'empty';
   if (Array.isArray(value)) return 'a list';
@@ -58,7 +58,7 @@ function shown(path: Path, subject: Subject): string {
   const what =
     typeof value === 'string' ? 'the text' : typeof value === 'number' ? 'the number' : 'the value';
   if (isForSecret(path, subject)) return `${what.replace('the', 'a')} that may be a secret (not shown)`;
-  const text = typeof value === 'string' ? JSON.stringify(maskTyped(value)) : String(value);
+  const text = typeof value === 'string' ? JSON.stringify(maskInput(value)) : String(value);
   return `${what} ${shortened(text, 60)}`;
 }
 
@@ -76,7 +76,7 @@ export const maskPath = (path: Path, subject: Subject): Path =>
       secretName.test(name) ||
       parent.includes('agent') ||
       (/[:=]/.test(name) && isForSecret(parent, subject));
-    return shortened(value !== undefined && hidesValue ? `${name}${redacted}` : maskTyped(key), 100);
+    return shortened(value !== undefined && hidesValue ? `${name}${redacted}` : maskInput(key), 100);
   });
 
 /** In `{password: ab,cd}`, the end of the password is a key without a value. */
@@ -100,7 +100,7 @@ function missing(path: Path, subject: Subject): Explanation {
   return { path, message: `is missing${what}: put ${String(path.at(-1) ?? 'it')} here${exampleText(field)}` };
 }
 
-function quotedMeaning(value: unknown, expected: string): string | undefined {
+function suggestUnquoted(value: unknown, expected: string): string | undefined {
   if (expected === 'boolean' && typeof value === 'string') {
     if (/^(yes|on|y|true)$/i.test(value)) return 'true';
     return /^(no|off|n|false)$/i.test(value) ? 'false' : undefined;
@@ -124,8 +124,8 @@ function wrongType(path: Path, expected: string, subject: Subject): Explanation 
     expected === 'string' && (typeof value === 'number' || typeof value === 'boolean')
       ? ' (put it in quotes)'
       : '';
-  const message = `must be ${wanted}${hint}, but is ${shown(path, subject)}${exampleText(field)}`;
-  return { path, message, suggestion: quotedMeaning(value, expected) };
+  const message = `must be ${wanted}${hint}, but is ${valueText(path, subject)}${exampleText(field)}`;
+  return { path, message, suggestion: suggestUnquoted(value, expected) };
 }
 
 function limit(issue: z.core.$ZodIssue & { origin: string }, bound: number | bigint, side: string): string {
@@ -138,7 +138,7 @@ function limit(issue: z.core.$ZodIssue & { origin: string }, bound: number | big
 function outOfRange(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig, subject: Subject): Explanation {
   const [bound, side] = issue.code === 'too_small' ? [issue.minimum, 'at least'] : [issue.maximum, 'at most'];
   const value = valueAt(subject.document, ...issue.path);
-  const size = Array.isArray(value) ? `has ${value.length}` : `is ${shown(issue.path, subject)}`;
+  const size = Array.isArray(value) ? `has ${value.length}` : `is ${valueText(issue.path, subject)}`;
   return { path: issue.path, message: `${limit(issue, bound, side)}, but ${size}` };
 }
 
@@ -147,7 +147,7 @@ function notAllowed(issue: z.core.$ZodIssueInvalidValue, subject: Subject): Expl
   if (value === undefined) return missing(issue.path, subject);
   const allowed = issue.values.map(String);
   const suggestion = typeof value === 'string' ? nearest(value, allowed) : undefined;
-  const message = `must be ${allowed.join(' or ')}, but is ${shown(issue.path, subject)}`;
+  const message = `must be ${allowed.join(' or ')}, but is ${valueText(issue.path, subject)}`;
   return { path: issue.path, message, suggestion };
 }
 
@@ -161,11 +161,11 @@ function unknownFields(issue: z.core.$ZodIssueUnrecognizedKeys, subject: Subject
 }
 
 function noneOfUnion(issue: z.core.$ZodIssueInvalidUnion, subject: Subject): Explanation {
-  const closer = issue.errors.flat().find((error) => error.code !== 'invalid_type');
-  if (closer !== undefined) return { path: issue.path, message: closer.message };
+  const specific = issue.errors.flat().find((error) => error.code !== 'invalid_type');
+  if (specific !== undefined) return { path: issue.path, message: specific.message };
   return {
     path: issue.path,
-    message: `must be a text, a number or true or false, but is ${shown(issue.path, subject)}`,
+    message: `must be a text, a number or true or false, but is ${valueText(issue.path, subject)}`,
   };
 }
 
@@ -184,7 +184,7 @@ export function explainIssue(issue: z.core.$ZodIssue, subject: Subject): readonl
     case 'invalid_union':
       return [noneOfUnion(issue, subject)];
     case 'invalid_format':
-      return [{ path: issue.path, message: `${issue.message}, but is ${shown(issue.path, subject)}` }];
+      return [{ path: issue.path, message: `${issue.message}, but is ${valueText(issue.path, subject)}` }];
     case 'custom':
       return [{ path: issue.path, message: issue.message, suggestion: issue.params?.suggestion }];
     default:

@@ -30,8 +30,8 @@ const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}
 /** The chart's inputs. Its templates can read neither values.yaml nor files outside it, and Flux drops symbolic links. */
 function chartManifests(crd: string): Generated[] {
   const { resources }: { resources: string[] } = parse(read('base/kustomization.yaml'));
-  const apart = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];
-  const others = resources.filter((name) => !apart.includes(name));
+  const separateFiles = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];
+  const others = resources.filter((name) => !separateFiles.includes(name));
   return Object.entries({
     crd,
     values: `# ${notice(chartValues)}\n${stringify(parse(readFileSync(inRepository(chartValues), 'utf8')))}`,

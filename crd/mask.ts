@@ -36,17 +36,17 @@ const inValue: readonly RegExp[] = [
   /(https?:\/\/?[^\s/]+\/)((?=\S{0,256}(?:\w{16}|[a-z]\d+[a-z]|[\da-f]{8}-)).+)/gi,
 ];
 
-const replaced = (text: string, patterns: readonly RegExp[]): string =>
+const redact = (text: string, patterns: readonly RegExp[]): string =>
   patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redacted}`), text);
 
 /** Most texts have none of these, and need no further search. */
-const suspect = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
+const secretHint = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
 
 /** Redacts the secrets that are recognizable by their form. Idempotent. */
-export const maskText = (text: string): string => (suspect.test(text) ? replaced(text, inText) : text);
+export const maskText = (text: string): string => (secretHint.test(text) ? redact(text, inText) : text);
 
 /** The same for one whole value. Apply it before the value is cut, split or quoted. */
-export const maskValue = (value: string): string => maskText(replaced(value, inValue));
+export const maskValue = (value: string): string => maskText(redact(value, inValue));
 
 /** The secret parts of one whole value, such as the password of a URL. */
 export const secretsIn = (value: string): string[] =>

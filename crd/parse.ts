@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { annotationFaults } from './annotations.ts';
-import { type Explanation, explainIssue, maskedCharacters, maskPath, maskTyped } from './explain-issue.ts';
+import { type Explanation, explainIssue, maskInput, maskPath, maxMaskedLength } from './explain-issue.ts';
 import { type FailoverGroup, failoverGroupSchema } from './failover-group.ts';
 import { withoutFormerNames } from './former-names.ts';
 import { mapStrings, maskText } from './mask.ts';
@@ -8,7 +8,7 @@ import { isRecord, listAt, valueAt } from './partial-check.ts';
 import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
-import { withinBounds } from './spec/schema-fields.ts';
+import { truncateStrings } from './spec/schema-fields.ts';
 import { namesOf } from './spec/spec-checks.ts';
 import { numbersForNames } from './yaml/written-numbers.ts';
 import { hiddenCause, readYaml } from './yaml/yaml-source.ts';
@@ -31,7 +31,7 @@ type Checked =
 
 function check(document: unknown): Checked {
   const result = failoverGroupSchema.safeParse(
-    withinBounds(withCurrentStatus(document), failoverGroupSchema),
+    truncateStrings(withCurrentStatus(document), failoverGroupSchema),
   );
   if (result.success) return { ok: true, group: withAddressUnit(result.data) };
   const subject = { schema: failoverGroupSchema, document };
@@ -39,12 +39,12 @@ function check(document: unknown): Checked {
   const pathsOf = (some: typeof issues) => new Set(some.map(({ path }) => path.join('\0')));
   const mistyped = pathsOf(issues.filter(({ code }) => code === 'invalid_type'));
   const tooLong = pathsOf(issues.filter((one) => one.code === 'too_big' && one.origin === 'string'));
-  const apt = issues.filter(({ code, path }) => {
+  const relevant = issues.filter(({ code, path }) => {
     // zod measures the length of a text that should be a list, too.
     if (mistyped.has(path.join('\0'))) return !code.startsWith('too_');
     return code === 'too_big' || !tooLong.has(path.join('\0'));
   });
-  return { ok: false, explanations: apt.flatMap((issue) => explainIssue(issue, subject)) };
+  return { ok: false, explanations: relevant.flatMap((issue) => explainIssue(issue, subject)) };
 }
 
 /** Adds the virtual IP as the first unit, so that it is under the same epoch, lease and proofs as the programs. */
@@ -93,8 +93,8 @@ function parseText(text: string, file: string): ParsedGroup {
   const { value, unquoted, locate } = reading.source;
   const message =
     'goes to the agent as it is written, but kubectl and Understudy 0.4 read it as a number: put it in quotes';
-  const doubts = [...unquoted.map((path) => ({ path, message })), ...emptySources(value)];
-  return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }), doubts);
+  const cautions = [...unquoted.map((path) => ({ path, message })), ...emptySources(value)];
+  return parseValue(value, checkAsInFile, (path) => ({ file, ...locate(path) }), cautions);
 }
 
 /** Warns of `{password:VALUE}`: a name without a value, dropped like an empty section. That name may hold the secret. */
@@ -109,7 +109,7 @@ const emptySources = (document: unknown): Explanation[] =>
 /** A file may have quoted values and empty sections, and its annotations are checked too. */
 function checkAsInFile(document: unknown): Checked {
   const strict = check(document);
-  const checked = strict.ok ? strict : check(asMeant(document, failoverGroupSchema));
+  const checked = strict.ok ? strict : check(coerce(document, failoverGroupSchema));
   const explanations = [...explanationsOf(checked), ...annotationExplanations(document)];
   return explanations.length === 0 ? checked : { ok: false, explanations };
 }
@@ -133,18 +133,18 @@ function parseValue(
   document: unknown,
   checkOf: (document: unknown) => Checked,
   placeOf: (path: Path) => Pick<Problem, 'file' | 'line' | 'column'>,
-  doubts: readonly Explanation[],
+  cautions: readonly Explanation[],
 ): ParsedGroup {
   const checked = checkOf(document);
   if (checked.ok) {
-    const warnings = [...misleadingTimes(checked.group.spec), ...doubts].map(({ path, message }) => ({
+    const warnings = [...misleadingTimes(checked.group.spec), ...cautions].map(({ path, message }) => ({
       ...placeOf(path),
       path: formatPath(path),
       message,
     }));
     return warnings.length === 0 ? checked : { ...checked, warnings };
   }
-  const copy = mapStrings(document, (text) => maskTyped(text));
+  const copy = mapStrings(document, (text) => maskInput(text));
   const byPath = (result: Checked) => Map.groupBy(explanationsOf(result), ({ path }) => formatPath(path));
   const masked = byPath(copy === document ? checked : checkOf(copy));
   const problems = [...byPath(checked)]
@@ -152,7 +152,7 @@ function parseValue(
     .map(({ path, message, suggestion }) => ({
       ...placeOf(path),
       path: formatPath(maskPath(path, { schema: failoverGroupSchema, document })),
-      message: maskText(message.slice(0, maskedCharacters)),
+      message: maskText(message.slice(0, maxMaskedLength)),
       ...(suggestion === undefined ? {} : { suggestion }),
     }));
   return { ok: false, problems: sortProblems(problems) };
@@ -162,9 +162,9 @@ function parseValue(
 const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
 
 /** Reads `port: "6379"` and `paused: "false"`, as templates write them, and drops a section whose lines are all comments. */
-function asMeant(document: unknown, schema: z.ZodType): unknown {
+function coerce(document: unknown, schema: z.ZodType): unknown {
   let copy: unknown;
-  for (const issue of schema.safeParse(withinBounds(document, schema)).error?.issues ?? []) {
+  for (const issue of schema.safeParse(truncateStrings(document, schema)).error?.issues ?? []) {
     const key = issue.path.at(-1);
     if (issue.code !== 'invalid_type' || key === undefined) continue;
     const value = valueAt(document, ...issue.path);

@@ -31,10 +31,10 @@ export function formatProblem(problem: Problem): string {
   return `${place}${subject}: ${problem.message}${meant}`.trimStart();
 }
 
-export const shortened = (text: string, most: number): string =>
-  text.length > most ? `${text.slice(0, most - 3)}…` : text;
+export const shortened = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength - 3)}…` : text;
 
-const brief = (problem: Problem): Problem => ({
+const withShortMessage = (problem: Problem): Problem => ({
   ...problem,
   message: shortened(
     problem.message.replace(/\S+/g, (word) => shortened(word, 120)),
@@ -45,7 +45,7 @@ const brief = (problem: Problem): Problem => ({
 /** Sorts problems by their position in the file, and truncates any long text that they quote. */
 export function sortProblems(problems: readonly Problem[]): readonly Problem[] {
   return problems
-    .map(brief)
+    .map(withShortMessage)
     .sort(
       (a, b) => a.line - b.line || a.column - b.column || (a.path < b.path ? -1 : Number(a.path > b.path)),
     );

@@ -31,7 +31,7 @@ export function readStatus(written: unknown): ReadStatus | undefined {
 }
 
 /** The message about values that were left out; undefined: none was. */
-export function partlyRead({ leftOut }: ReadStatus): string | undefined {
+export function leftOutWarning({ leftOut }: ReadStatus): string | undefined {
   return leftOut.length === 0
     ? undefined
     : `another version wrote values that this one does not understand, and ignores: ${leftOut.join(', ')}. All others are used.`;

@@ -10,7 +10,7 @@ export function withFields<T extends object>(record: T, changes: NoInfer<Changes
 }
 
 /** Gives `fresh` the values of `before` that it lacks. Like `{ ...before, ...fresh }`, but faster if those are few. */
-export function filledFrom<T extends object>(before: T, fresh: T): T {
+export function fillMissing<T extends object>(before: T, fresh: T): T {
   for (const name in before) if (before[name] !== undefined && !(name in fresh)) fresh[name] = before[name];
   return fresh;
 }

@@ -10,7 +10,7 @@ import {
   withRole,
 } from './facts/memory.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
-import { isResting, runAsked, runBegun, runRetried } from './facts/programs/unit-run.ts';
+import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/programs/unit-run.ts';
 import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { isPowerOff, noteFenceOutcome, notePowerOffSent } from './fencing/fence-commands.ts';
 import { withPromotion } from './lineage/update-ledger.ts';
@@ -18,8 +18,8 @@ import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { acceptConfig, refuseConfig } from './plan/settings/redis-config.ts';
 import { opensToWrites } from './plan/settings/write-fence.ts';
-import { isLasting } from './transition/failed-attempt.ts';
-import { type CompletedStep, isAliveThere, noteProgress, takeUp } from './transition/progress.ts';
+import { isPermanent } from './transition/failed-attempt.ts';
+import { type CompletedStep, isAliveThere, noteProgress, withProgress } from './transition/progress.ts';
 
 /** The adapter's reason (controller/adapters/redis/refusals.ts) for a value that the server does not accept. */
 const invalidSetting = 'InvalidSetting';
@@ -27,23 +27,23 @@ const invalidSetting = 'InvalidSetting';
 const saveBusy = 'SaveBusy';
 
 /** Updates memory with the outcome of one executed action. */
-export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, deed: CompletedStep): Memory {
-  const { endedAt } = deed;
+export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, step: CompletedStep): Memory {
+  const { endedAt } = step;
   if (action.kind === 'record') {
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
     const { isChangeInDoubt, ...rest } = memory;
     const settled = isChangeInDoubt === true ? rest : memory;
-    return action.opens === true ? takeUp(settled, action.status.transition, endedAt) : settled;
+    return action.opens === true ? withProgress(settled, action.status.transition, endedAt) : settled;
   }
-  const judged = noteEffect(
+  const withEffect = noteEffect(
     noteNewerEpoch(notePromotion(memory, action, outcome), action, outcome),
     action,
     outcome,
     endedAt,
   );
-  const noted = noteRepetition(noteWrite(judged, action, outcome, endedAt), action, outcome, deed);
+  const noted = noteRepetition(noteWrite(withEffect, action, outcome, endedAt), action, outcome, step);
   const fenced = noteFenceOutcome(noteSent(noted, action), action, outcome, endedAt);
-  return noteProgress(fenced, action, outcome, deed);
+  return noteProgress(fenced, action, outcome, step);
 }
 
 function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory {
@@ -56,11 +56,11 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
   if (isPowerOff(action)) return notePowerOffSent(memory, action.node);
-  return opensToWrites(action) ? maybeOpened(memory, action.node) : memory;
+  return opensToWrites(action) ? noteMaybeOpen(memory, action.node) : memory;
 }
 
 /** A setting was sent that may let the node accept writes alone. Assume that it does, until the next probe. */
-function maybeOpened(memory: Memory, node: string): Memory {
+function noteMaybeOpen(memory: Memory, node: string): Memory {
   const { lastSeen } = nodeMemory(memory, node);
   if (lastSeen === undefined) return memory;
   return withNodeMemory(memory, node, { lastSeen: { ...lastSeen, refusesAlone: false } });
@@ -76,7 +76,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
   const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity'>): Memory =>
     withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
-  const lasting = refused !== undefined && isLasting(refused.reason) ? refused.message : undefined;
+  const lasting = refused !== undefined && isPermanent(refused.reason) ? refused.message : undefined;
   switch (action.kind) {
     case 'applyConfig': {
       const { settings, mayPass } = action;
@@ -159,7 +159,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
 /** Notes that the units were asked to stop, and resets the backoff of their starts. */
 function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
   const { unitRuns = {} } = nodeMemory(memory, node);
-  const asked = Object.fromEntries(units.map((unit) => [unit, runAsked(unitRuns[unit], now)]));
+  const asked = Object.fromEntries(units.map((unit) => [unit, runAfterStop(unitRuns[unit], now)]));
   return withNodeMemory(memory, node, { unitStarts: undefined, unitRuns: { ...unitRuns, ...asked } });
 }
 
@@ -226,11 +226,11 @@ function runsBegun(
   // Units that we started a short while ago have crashed since: systemd does not restart them, we do.
   const isRestart =
     unitStarts?.refusal === undefined && nextStart(unitStarts, now, retriedWithinMs).count > 1;
-  const begun = (unit: string) => (isRestart ? runRetried : runBegun)(unitRuns[unit], now);
+  const begun = (unit: string) => (isRestart ? runRetried : runAfterStart)(unitRuns[unit], now);
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
 
-/** Counts starts in a row. After `withinMs` the count begins again: what was started has then ended for another reason. */
+/** Counts starts in a row. After `moveWindowMs` the count begins again: what was started has then ended for another reason. */
 const nextStart = (before: Attempts | undefined, now: number, withinMs: number): Attempts => ({
   count: before === undefined || now - before.at > withinMs ? 1 : before.count + 1,
   at: now,

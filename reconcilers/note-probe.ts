@@ -31,11 +31,11 @@ import { isPersistent } from './facts/replication/server-abilities.ts';
 import { blackoutNow } from './facts/time/blackout.ts';
 import { absentMs } from './facts/time/observed-time.ts';
 import { fenceNow } from './fencing/fence-answers.ts';
-import { lastQuiet } from './fencing/isolated-writes.ts';
+import { lastUnackedAt } from './fencing/isolated-writes.ts';
 import { lastRenewalNow, leaseSentNow, mayLackWatchdogNow } from './fencing/lease.ts';
 import { receptionNow, replicaContactNow } from './fencing/replica-contact.ts';
 import { hasExited } from './fencing/unreplicated-writes.ts';
-import { filledFrom } from './fields.ts';
+import { fillMissing } from './fields.ts';
 import { keysNow } from './findings/key-collapse.ts';
 import { manualChanges } from './findings/manual-changes.ts';
 import { isRecent, lastGrowth, lastOutOfMemory } from './findings/redis-limits.ts';
@@ -105,7 +105,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const isSynced = primary !== undefined && node.inSyncWith === primary;
   const isBehind = !isSynced && others.some((other) => other.name === primary && other.primary !== undefined);
   const isAlone = others.every((other) => other.data !== undefined && other.follows !== node.name);
-  const says = processEvidence(host);
+  const evidence = processEvidence(host);
   const bootId = host.state === 'answers' ? host.bootId : before.bootId;
   const run = processAfter(before.run, data, now);
   const rejectedAt = lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt;
@@ -135,8 +135,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     hostAnswers: host.state === 'answers',
     leaseSent: leaseSentNow(group, node),
     mayLackWatchdog: mayLackWatchdogNow(node),
-    hostHeardAt: says === undefined ? before.hostHeardAt : begunAt,
-    redisProcess: processNow(before.redisProcess, says, begunAt),
+    hostHeardAt: evidence === undefined ? before.hostHeardAt : begunAt,
+    redisProcess: processNow(before.redisProcess, evidence, begunAt),
     runBesideEndedUnit: node.runsOutsideUnit || hasUnitEnded(host) ? data?.runId : undefined,
     cpu: cpuNow(before.cpu, node, begunAt),
     unitStarts: unitStartsNow(node, bootId),
@@ -153,7 +153,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     replicaContact: replicaContactNow(node, others, now),
     reception: receptionNow(node, others, now),
     lostSince: lostSince(group, node),
-    quietAt: lastQuiet(node, now),
+    quietAt: lastUnackedAt(node, now),
     hadKeys: hadKeys(group, node),
     isPersistent: data === undefined ? before.isPersistent : isPersistent(data),
     integrity: node.integrity,
@@ -175,7 +175,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     ...programsNow(group, node),
     ...keysNow(group, node),
   };
-  return filledFrom(before, noted);
+  return fillMissing(before, noted);
 }
 
 function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
@@ -196,7 +196,7 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
 }
 
 /** How long (ms) an old role in the config file is left alone after the file was written for it. */
-const oldRolePutOffMs = 600_000;
+const roleRecheckMs = 600_000;
 
 /** Notes the node's role, and whether its config file may lack it: after a change by hand, or if an old file is back. */
 function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: number): ConfigMemory {
@@ -204,7 +204,7 @@ function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: numb
   if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };
   const role = roleName(data.role === 'primary' ? undefined : (follows ?? addressOf(data)));
   const isFileOld =
-    startsInOldRole === true && (oldRoleFoundAt === undefined || at - oldRoleFoundAt >= oldRolePutOffMs);
+    startsInOldRole === true && (oldRoleFoundAt === undefined || at - oldRoleFoundAt >= roleRecheckMs);
   return isFileOld
     ? { knownRole: role, isRoleWritten: false, saved: false, oldRoleFoundAt: at }
     : { ...withRole(memory, role), oldRoleFoundAt: startsInOldRole === false ? undefined : oldRoleFoundAt };

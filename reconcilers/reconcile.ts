@@ -31,8 +31,8 @@ import { withRestore } from './restore/restore-progress.ts';
 import { withReleasedNodes } from './restore/sidelined.ts';
 import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
-import { takenOver } from './transition/open-transition.ts';
-import { takeUp } from './transition/progress.ts';
+import { withTakeoverEpoch } from './transition/open-transition.ts';
+import { withProgress } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
 
 /** The result of one pass. */
@@ -91,7 +91,7 @@ interface Planned {
 
 function gatherFacts(situation: Situation): GroupFacts {
   const current = withoutExpired(situation);
-  return remembered(derive({ ...current, status: afterDeliveries(current, situation.observation.sinks) }));
+  return withProbe(derive({ ...current, status: afterDeliveries(current, situation.observation.sinks) }));
 }
 
 const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
@@ -120,8 +120,8 @@ function decision(
   { group, verdict, plan, outcome }: Planned,
   status: Status,
 ): Decision {
-  const isNews = isWorthWriting(situation.status, status, situation.wall);
-  const isPutOff = isNews && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
+  const hasChanged = isWorthWriting(situation.status, status, situation.wall);
+  const isPutOff = hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const due = withoutBackedOff(group, plan);
   const lookAgainInMs = nextProbe(group, verdict, due, isPutOff);
   const needsStore = situation.isElected === true && due.actions.some((action) => isRiskyLift(group, action));
@@ -130,14 +130,14 @@ function decision(
   const rest = due.actions.filter((action) => !first.includes(action));
   // safeguard: record-first
   const recorded =
-    (isNews && !isPutOff) || needsStore ? [recording(situation.status, status), ...rest] : rest;
+    (hasChanged && !isPutOff) || needsStore ? [recordAction(situation.status, status), ...rest] : rest;
   return {
     verdict,
     plan,
     actions: [...first, ...recorded],
     epoch: epochOf(outcome),
     status,
-    memory: followed(group, verdict),
+    memory: memoryAfter(group, verdict),
     ...(lookAgainInMs === undefined ? {} : { lookAgainInMs }),
   };
 }
@@ -159,9 +159,9 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
 export function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
   const known = derive(situation);
-  const status = takenOver(known);
+  const status = withTakeoverEpoch(known);
   if (status === undefined) return undefined;
-  const group = remembered(known);
+  const group = withProbe(known);
   return {
     verdict: decidePrimary(group),
     plan: { actions: [] },
@@ -173,7 +173,7 @@ export function takeOver(situation: Situation): Decision | undefined {
   };
 }
 
-const remembered = (group: GroupFacts): GroupFacts => withMemory(group, noteProbe(group));
+const withProbe = (group: GroupFacts): GroupFacts => withMemory(group, noteProbe(group));
 
 /** The status after this pass. While the group is paused, an open change stays open: nothing is planned or settled. */
 function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {
@@ -181,18 +181,18 @@ function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<
   return mayClose && isFinished(group, plan.actions) ? closeTransition(group) : group.status;
 }
 
-function recording(before: Status, status: Status): Action {
+function recordAction(before: Status, status: Status): Action {
   const { transition } = status;
   const opens = transition !== undefined && transition.epoch !== before.transition?.epoch;
   return { kind: 'record', status, ...(opens ? { opens } : {}) };
 }
 
 /** Another process began this change, and its new node is already primary. This process now tracks the remaining steps. */
-function followed(
+function memoryAfter(
   { status, memory, now }: Pick<GroupFacts, 'status' | 'memory' | 'now'>,
   verdict: PrimaryVerdict,
 ): Memory {
   const open = status.transition;
   const isPrimary = verdict.settled && verdict.change === undefined && open?.to === verdict.current;
-  return isPrimary ? takeUp(memory, open, now) : memory;
+  return isPrimary ? withProgress(memory, open, now) : memory;
 }

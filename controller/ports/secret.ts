@@ -4,8 +4,8 @@ import { inspect } from 'node:util';
 import { isDistinctive, mapStrings, maskText, redacted, secretsIn } from '../../crd/mask.ts';
 
 /** A shorter text occurs by chance. */
-const shortestSecret = 4;
-const shortestBase64 = 5;
+const minSecretChars = 4;
+const minBase64Chars = 5;
 const entities: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
@@ -34,7 +34,7 @@ const base64PartsOf = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.from(' '.repeat(offset) + secret);
     const [start, end] = [Math.ceil((offset * 4) / 3), Math.floor((bytes.length * 4) / 3)];
-    if (end - start < shortestBase64) return [];
+    if (end - start < minBase64Chars) return [];
     return [
       ...spellingsOf(bytes.toString('base64').slice(start, end)),
       bytes.toString('base64url').slice(start, end),
@@ -44,7 +44,7 @@ const base64PartsOf = (secret: string): string[] =>
 const formsOf = (text: string): string[] => [...new Set([...spellingsOf(text), ...base64PartsOf(text)])];
 
 /** Returns a function that removes these secrets from a text, in every encoding. */
-function remover(secrets: readonly string[]): (text: string) => string {
+function redactorFor(secrets: readonly string[]): (text: string) => string {
   // The longest first, since one may contain another.
   const spellings = [...new Set(secrets.flatMap(spellingsOf))].sort((a, b) => b.length - a.length);
   const parts = [...new Set(secrets.flatMap(base64PartsOf))];
@@ -73,7 +73,7 @@ const proxyLogins = (): string[] =>
 /** A server's reply without the secrets that were sent to it or to a proxy. Apply it before the reply is cut. */
 export function redactReply(reply: string, sent: readonly string[]): string {
   const secrets = [...sent, ...proxyLogins()].flatMap((one) => [one, unescapeUrl(one)]);
-  return remover(secrets.filter(({ length }) => length >= shortestSecret))(reply);
+  return redactorFor(secrets.filter(({ length }) => length >= minSecretChars))(reply);
 }
 
 /** A password or key that no log, error, status or inspection shows. Only `reveal` gives it out. */
@@ -91,7 +91,7 @@ export class Secret {
 
   /** Takes the value out of a text that somebody else wrote, such as a server's error message. */
   redact(text: string): string {
-    return this.#value === '' ? text : remover([this.#value])(text);
+    return this.#value === '' ? text : redactorFor([this.#value])(text);
   }
 
   toString(): string {
@@ -125,12 +125,12 @@ const prefixAt = (text: string, at: number): number =>
   (text.charCodeAt(at) << 14) ^ (text.charCodeAt(at + 1) << 7) ^ text.charCodeAt(at + 2);
 
 /** Returns a function that lists the secrets in a text. It reads the text once, however many secrets there are. */
-function finder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<string, KnownSecret> {
+function secretFinder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<string, KnownSecret> {
   const all = [...known].flatMap(([secret, use]) => use.forms.map((form) => ({ form, secret, use })));
   const index = Map.groupBy(all, ({ form }) => prefixAt(form, 0));
   return (text) => {
     const found = new Map<string, KnownSecret>();
-    for (let at = 0; at + shortestSecret <= text.length; at += 1) {
+    for (let at = 0; at + minSecretChars <= text.length; at += 1) {
       const candidates = index.get(prefixAt(text, at));
       if (candidates === undefined) continue;
       for (const { form, secret, use } of candidates) if (text.startsWith(form, at)) found.set(secret, use);
@@ -143,7 +143,7 @@ function finder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<
 export class Masker {
   readonly #known = new Map<string, KnownSecret>();
   readonly #now: () => number;
-  #find: ReturnType<typeof finder> | undefined;
+  #find: ReturnType<typeof secretFinder> | undefined;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
@@ -178,10 +178,10 @@ export class Masker {
   /** A JSON document is masked string by string, so it stays valid. */
   mask(text: string): string {
     const maskString = (one: string): string => {
-      this.#find ??= finder(this.#known);
+      this.#find ??= secretFinder(this.#known);
       const found = this.#find(one);
       for (const use of found.values()) use.usedAt = this.#now();
-      return maskText(found.size === 0 ? one : remover([...found.keys()])(one));
+      return maskText(found.size === 0 ? one : redactorFor([...found.keys()])(one));
     };
     try {
       const document: unknown = text.startsWith('{"') ? JSON.parse(text) : undefined;

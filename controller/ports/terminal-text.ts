@@ -1,13 +1,13 @@
 /** Control characters, line separators, and the marks that reorder the text around them. */
 const unsafe = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
-const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 
 /** Escapes one character. From DEL upwards the form is also valid in JSON, since JSON.stringify leaves those alone. */
 function escaped(character: string): string {
   const code = character.charCodeAt(0);
-  return named[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
+  return shortEscapes[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
 }
 
 /** Untrusted text as one line that a terminal displays and never interprets. Bytes that are not UTF-8 appear as `\xff`. */

@@ -11,22 +11,22 @@ interface ParsedNames {
   readonly problems: readonly string[];
 }
 
-const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
+const timePattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
 
 /**
  * Parses comma-separated names, each with an optional expiry: `a until 2026-12-24T18:00:00Z, b`. One invalid entry does not
  * drop the others, and a name with an invalid time counts until it is withdrawn.
  */
-function parseTimedNames(value: string, isName: RegExp, complaint: string): ParsedNames {
+function parseTimedNames(value: string, namePattern: RegExp, complaint: string): ParsedNames {
   const names: TimedName[] = [];
   const problems: string[] = [];
   for (const part of value.split(',').map((text) => text.trim())) {
     if (part === '') continue;
     const [, name = '', until] = /^(\S+)(?: until (\S+))?$/.exec(part.replaceAll(/\s+/g, ' ')) ?? [];
-    const isKnown = isName.test(name);
-    const isTime = until !== undefined && time.test(until) && !Number.isNaN(Date.parse(until));
-    if (isKnown) names.push({ name, ...(isTime ? { until } : {}) });
-    if (!isKnown || (until !== undefined && !isTime)) problems.push(`${complaint}, but has "${part}"`);
+    const isValid = namePattern.test(name);
+    const isTime = until !== undefined && timePattern.test(until) && !Number.isNaN(Date.parse(until));
+    if (isValid) names.push({ name, ...(isTime ? { until } : {}) });
+    if (!isValid || (until !== undefined && !isTime)) problems.push(`${complaint}, but has "${part}"`);
   }
   return { names, problems };
 }

@@ -1,18 +1,18 @@
 import { z } from 'zod';
 import { checkText } from '../partial-check.ts';
 
-const isNetworkAddress = (text: string): boolean =>
+const isCidr = (text: string): boolean =>
   [z.cidrv4(), z.cidrv6()].some((format) => format.safeParse(text).success);
 
 /** Why the address cannot be a virtual IP: it is a loopback, multicast or network address. undefined: it can. */
-function strayReason(text: string): string | undefined {
+function whyUnusableIp(text: string): string | undefined {
   const [ip = '', length] = text.split('/');
   if (/^(0\.|127\.|::1?$)/.test(ip)) return 'leads to the machine itself';
   if (/^(22[4-9]|2[3-5]\d)\.|^ff/i.test(ip)) return 'leads to many machines';
   const bits = ip.split('.').map((part) => Number(part).toString(2).padStart(8, '0'));
-  const isWhole =
+  const isSubnet =
     bits.length === 4 && Number(length) < 31 && !bits.join('').slice(Number(length)).includes('1');
-  return isWhole ? 'is that of a whole network' : undefined;
+  return isSubnet ? 'is that of a whole network' : undefined;
 }
 
 const networkAddress = checkText(
@@ -25,9 +25,7 @@ const networkAddress = checkText(
     ),
   (value) => {
     if (!/^[0-9A-Fa-f.:]+\/\d{1,3}$/.test(value)) return undefined;
-    return isNetworkAddress(value)
-      ? strayReason(value)
-      : 'is not an IP address with the length of its network';
+    return isCidr(value) ? whyUnusableIp(value) : 'is not an IP address with the length of its network';
   },
 );
 
@@ -55,10 +53,10 @@ export type AddressSpec = z.infer<typeof addressSpec>;
 export const ipsOf = (address: AddressSpec | undefined): string[] =>
   address === undefined ? [] : [address.ip, ...(address.also ?? [])].map((ip) => ip.replace(/\/.*/, ''));
 
-const prefix = 'understudy-address-';
+const unitPrefix = 'understudy-address-';
 
 /** The unit that holds the virtual IP on a host. It belongs to the group like a program. */
 export const addressUnit = ({ ip }: Pick<AddressSpec, 'ip'>): string =>
-  `${prefix}${ip.slice(0, ip.indexOf('/')).toLowerCase()}.service`;
+  `${unitPrefix}${ip.slice(0, ip.indexOf('/')).toLowerCase()}.service`;
 
-export const isAddressUnit = (unit: string): boolean => unit.startsWith(prefix);
+export const isAddressUnit = (unit: string): boolean => unit.startsWith(unitPrefix);

@@ -6,8 +6,8 @@ import { scheduleFields } from './schedule-spec.ts';
 import { secretSource } from './secret-source.ts';
 import { sshTarget } from './ssh-target.ts';
 
-const places = ['directory', 'ssh', 's3'] as const;
-const listed = 'directory, ssh and s3';
+const targetKinds = ['directory', 'ssh', 's3'] as const;
+const kindsText = 'directory, ssh and s3';
 
 const target = checkAcross(
   z.strictObject({
@@ -44,10 +44,11 @@ const target = checkAcross(
       .optional()
       .describe('A bucket in any S3-compatible store.'),
   }),
-  (value) => (typeof value === 'object' && value !== null ? exactlyOneFaults(value, places, listed) : []),
+  (value) =>
+    typeof value === 'object' && value !== null ? exactlyOneFaults(value, targetKinds, kindsText) : [],
 ).meta({
   example: { directory: '/srv/backups' },
-  'x-kubernetes-validations': [exactlyOneRule(places, listed)],
+  'x-kubernetes-validations': [exactlyOneRule(targetKinds, kindsText)],
 });
 
 export const backupSpec = z.strictObject({

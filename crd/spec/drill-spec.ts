@@ -38,7 +38,7 @@ const common = {
   ),
 };
 
-const clientsSaw = {
+const clientResults = {
   writes: z.int().min(0).optional().describe('Acknowledged writes of the test client'),
   lostWrites: z.int().min(0).optional().describe('Acknowledged writes that were lost'),
   clientGapSeconds: seconds.optional().describe('Longest write downtime of the test client'),
@@ -62,7 +62,7 @@ export const drillsStatus = z
     last: z
       .strictObject({
         ...common,
-        ...clientsSaw,
+        ...clientResults,
         completionTime: time,
         outcome: z
           .enum(['Passed', 'Failed', 'Stopped'])

@@ -8,13 +8,13 @@ import { nearest } from '../nearest-name.ts';
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** Agents whose "off" does not mean that the machine has stopped, and programs that only have such a name. */
-export const noPowerFences = words(`
+export const nonPowerAgents = words(`
   fence_ack_manual fence_aws_vpc_net fence_brocade fence_cisco_mds fence_compute fence_crosslink fence_dummy
   fence_evacuate fence_heuristics_ping fence_ifmib fence_kdump fence_kdump_send fence_legacy fence_mpath fence_node
   fence_ovh fence_rcd_serial fence_sanbox2 fence_sbd fence_scsi fence_tool fence_virtd fence_watchdog`);
 
 /** Agents take these as true whenever they are given, even with the value 0. */
-export const switches = words(`
+export const flagParameters = words(`
   baremetalsolution disable_http_filter disable_ssl force inet4_only inet6_only load_on_activate msi notls pve_node_auto
   skip_race_check ssh ssl ssl_insecure ssl_secure tls1.0`);
 
@@ -24,7 +24,7 @@ const passwords = words('api_token apikey community password secret_key snmp_pri
 export const secretParameters: readonly string[] = [...passwords, 'hexadecimal_kg'];
 
 export const plainParameters: readonly string[] = [
-  ...switches,
+  ...flagParameters,
   ...words(`
     access_key api_path api_type api_url api_version apitimeout apiversion auth auth_url boot_option cipher cloud connect_retries
     connect_timeout crn drac_version hmc_version host_os instance ip ipmitool_timeout ipport lanplus limit login_timeout
@@ -37,7 +37,7 @@ export const plainParameters: readonly string[] = [
 
 /** Agents read these as numbers or truth values. Any other parameter is a name, in which 1.10 is not 1.1. */
 export const isQuantity = (name: string): boolean =>
-  switches.includes(name) ||
+  flagParameters.includes(name) ||
   /(timeout|wait|sleep|retries|port)$|^(cipher|(drac|hmc|snmp)_version|lanplus|limit|page|retry_on|skip_os_shutdown|target)$/.test(
     name,
   );

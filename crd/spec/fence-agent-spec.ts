@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { checkAcross, type Fault, isRecord, valueAt } from '../partial-check.ts';
 import {
   nameFault,
-  noPowerFences,
+  nonPowerAgents,
   plainParameters,
   secretParameters,
   valueFault,
@@ -10,18 +10,18 @@ import {
 } from './fence-agent-rules.ts';
 import { secretSource } from './secret-source.ts';
 
-const mostParameters = 32;
-const longestValue = 255;
+const maxParameters = 32;
+const maxValueLength = 255;
 const celList = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
 
 const parameterValue = z
-  .union([z.string().max(longestValue), z.number(), z.boolean()])
+  .union([z.string().max(maxValueLength), z.number(), z.boolean()])
   .transform((value) => String(typeof value === 'boolean' ? Number(value) : value))
-  .meta({ 'x-kubernetes-int-or-string': true, maxLength: longestValue, pattern: valuePattern.source });
+  .meta({ 'x-kubernetes-int-or-string': true, maxLength: maxValueLength, pattern: valuePattern.source });
 
 const parameterMap = <Value extends z.ZodType>(value: Value, names: readonly string[], message: string) =>
   z.record(z.string(), value).meta({
-    maxProperties: mostParameters,
+    maxProperties: maxParameters,
     propertyNames: { enum: names },
     'x-kubernetes-validations': [{ rule: `self.all(k, k in ${celList(names)})`, message }],
   });
@@ -30,9 +30,9 @@ function parameterFaults(agent: unknown, field: 'parameters' | 'parametersFrom')
   const given = valueAt(agent, field);
   if (!isRecord(given)) return [];
   const entries = Object.entries(given);
-  if (entries.length > mostParameters)
+  if (entries.length > maxParameters)
     return [
-      { path: [field], message: `must have at most ${mostParameters} entries, but has ${entries.length}` },
+      { path: [field], message: `must have at most ${maxParameters} entries, but has ${entries.length}` },
     ];
   return entries.flatMap(([name, value]): Fault[] => {
     const path = [field, name];
@@ -51,7 +51,7 @@ function parameterFaults(agent: unknown, field: 'parameters' | 'parametersFrom')
 }
 
 function agentFaults(agent: unknown): readonly Fault[] {
-  const name = noPowerFences.find((one) => one === valueAt(agent, 'name'));
+  const name = nonPowerAgents.find((one) => one === valueAt(agent, 'name'));
   const message = `is ${name}, which cannot confirm that a machine is powered off: take a power fence, such as fence_pve or fence_ipmilan`;
   return [
     ...(name === undefined ? [] : [{ path: ['name'], message }]),
@@ -92,7 +92,7 @@ const agentFields = z.strictObject({
 export const fenceAgentSpec = checkAcross(agentFields, agentFaults).meta({
   'x-kubernetes-validations': [
     {
-      rule: `!(self.name in ${celList(noPowerFences)})`,
+      rule: `!(self.name in ${celList(nonPowerAgents)})`,
       message: 'this agent cannot confirm that a machine is powered off',
     },
     {

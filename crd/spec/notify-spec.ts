@@ -17,7 +17,7 @@ export const noticeKinds = ['PrimaryChanged', 'ProtectionLost', 'ProgramTrouble'
 const urlFrom = (what: string) => secretSource.describe(`Source of the URL: ${what}`);
 
 /** The base URL of a sink's API, which can be changed to a regional or self-hosted server. */
-const service = (url: string) =>
+const serverUrl = (url: string) =>
   z
     .string()
     .max(512)
@@ -57,7 +57,7 @@ const webhooks = {
         )
         .describe('The chat that the bot writes to, in quotes.')
         .meta({ example: '-1001234567890' }),
-      server: service('https://api.telegram.org').describe('The Bot API server.'),
+      server: serverUrl('https://api.telegram.org').describe('The Bot API server.'),
     })
     .optional()
     .describe('A chat in Telegram.'),
@@ -71,7 +71,7 @@ const webhooks = {
   pagerduty: z
     .strictObject({
       routingKeyFrom: secretSource.describe('Source of the integration key (Events API v2).'),
-      server: service('https://events.pagerduty.com').describe(
+      server: serverUrl('https://events.pagerduty.com').describe(
         'The Events API server. In the EU, use https://events.eu.pagerduty.com instead.',
       ),
     })
@@ -119,7 +119,7 @@ const emailAddress = z
   .max(254)
   .regex(/^[^\s<>,;:"]+@[^\s<>,;:"]+$/, 'must be an e-mail address');
 
-const others = {
+const otherSinks = {
   email: z
     .strictObject({
       smtpFrom: secretSource.describe(
@@ -166,11 +166,11 @@ const others = {
     .describe('A URL that is called as long as the controller works.'),
 };
 
-const presets = { ...webhooks, ...others };
+const presets = { ...webhooks, ...otherSinks };
 export type SinkKind = keyof typeof presets;
 export const sinkKinds = Object.keys(presets) as readonly SinkKind[];
 /** These sinks get no notifications, so `on`, `afterSeconds` and `remind` do not apply to them. */
-export const wordless: readonly SinkKind[] = ['postgres', 'ping'];
+export const messagelessSinks: readonly SinkKind[] = ['postgres', 'ping'];
 
 const kinds = z.array(z.enum(noticeKinds)).min(1).max(noticeKinds.length).optional();
 
@@ -207,7 +207,7 @@ function faults(value: unknown): readonly Fault[] {
   const chosen = (['on', 'afterSeconds', 'remind'] as const).filter(
     (field) => valueAt(value, field) !== undefined,
   );
-  return wordless.includes(kind)
+  return messagelessSinks.includes(kind)
     ? chosen.map((field) => ({
         path: [field],
         message: `has no effect on ${kind}, which gets no messages; take it out`,

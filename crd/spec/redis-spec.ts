@@ -3,28 +3,28 @@ import { plainLine, plainLineOrInteger, unitName } from '../field-formats.ts';
 import { checkAcross, type Fault, isRecord } from '../partial-check.ts';
 import { secretSource } from './secret-source.ts';
 
-const role = 'the controller moves the primary with it';
-const password = 'it comes from spec.redis.auth';
-const safety = 'the controller switches it as the replicas come and go';
-const place = 'it belongs to the machine, not to the group';
+const roleReason = 'the controller moves the primary with it';
+const authReason = 'it comes from spec.redis.auth';
+const fenceReason = 'the controller switches it as the replicas come and go';
+const hostReason = 'it belongs to the machine, not to the group';
 
 /** Settings that the controller owns or that belong to one machine, and why none may be set for the group. */
 const ownedSettings: Readonly<Record<string, string>> = {
-  replicaof: role,
-  slaveof: role,
-  requirepass: password,
-  masterauth: password,
+  replicaof: roleReason,
+  slaveof: roleReason,
+  requirepass: authReason,
+  masterauth: authReason,
   masteruser: 'it comes from spec.redis.auth.username',
-  'min-replicas-to-write': safety,
-  'min-slaves-to-write': safety,
-  'min-replicas-max-lag': safety,
-  'min-slaves-max-lag': safety,
+  'min-replicas-to-write': fenceReason,
+  'min-slaves-to-write': fenceReason,
+  'min-replicas-max-lag': fenceReason,
+  'min-slaves-max-lag': fenceReason,
   'repl-ping-replica-period': 'the controller keeps it at 1 so that silence is noticed',
   'repl-ping-slave-period': 'the controller keeps it at 1 so that silence is noticed',
-  dir: place,
-  dbfilename: place,
+  dir: hostReason,
+  dbfilename: hostReason,
   port: 'it comes from spec.nodes[].redis.port',
-  bind: place,
+  bind: hostReason,
 };
 
 const maxSettings = 64;

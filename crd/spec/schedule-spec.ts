@@ -30,18 +30,18 @@ function faultOf(expression: string): string | undefined {
   if (expression.includes(':')) return 'a time of day is two fields: for 06:30, write "30 6 * * *"';
   if (/TZ=/.test(expression)) return 'its time zone belongs in the field timeZone';
   if (fields.length !== ranges.length) return `that is five fields, and it has ${fields.length}`;
-  const alone = (field: string, at: number): string =>
+  const withOnlyField = (field: string, at: number): string =>
     ranges
       .map(() => '*')
       .with(at, field)
       .join(' ');
-  const at = fields.findIndex((field, index) => firstRun(alone(field, index)) === undefined);
+  const at = fields.findIndex((field, index) => firstRun(withOnlyField(field, index)) === undefined);
   const [name, range] = ranges[at] ?? [];
   if (name === undefined) return 'its fields do not fit together';
   return `its ${name} is "${fields[at]}", but takes ${range}, in forms such as "*", "*/2", "1,3" or the rising range "1-5"`;
 }
 
-const wanted = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';
+const formatHint = 'must be minute, hour, day, month and weekday, such as "0 6 * * SAT"';
 
 const isTimeZone = (name: string): boolean => firstRun('0 0 * * *', name) !== undefined;
 
@@ -52,7 +52,7 @@ export const timeZoneName = checkText(z.string().max(64), (value) =>
 export const scheduleFields = {
   schedule: checkText(z.string().max(100), (value) => {
     const fault = faultOf(value);
-    return fault === undefined ? undefined : `${wanted}: ${fault}`;
+    return fault === undefined ? undefined : `${formatHint}: ${fault}`;
   })
     .describe('Five-field cron expression: minute, hour, day, month and weekday.')
     .meta({ example: '0 6 * * SAT' }),
@@ -68,7 +68,7 @@ const datedSchedules = (spec: unknown): readonly Fault[] =>
     .filter((section) => String(valueAt(spec, section, 'schedule')).includes(':'))
     .map((section) => ({
       path: ['spec', section, 'schedule'],
-      message: `${wanted}: with a date, no ${section} ever starts`,
+      message: `${formatHint}: with a date, no ${section} ever starts`,
     }));
 
 /** Safe zone abbreviations. Node.js reads others as Java did: BST is Bangladesh, and EST has no summer time. */

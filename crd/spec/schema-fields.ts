@@ -71,24 +71,25 @@ export function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined
 }
 
 /** Longer than any field name, quoted number or enum value. */
-const longestWord = 1_024;
+const maxWordLength = 1_024;
 
 /** The longest text that a field may take. */
-function roomOf(schema: Schema | undefined): number {
+function maxLengthOf(schema: Schema | undefined): number {
   const inner = schema && unwrapped(schema);
   if (inner instanceof z.ZodString) return inner.maxLength ?? Number.POSITIVE_INFINITY;
-  return inner instanceof z.ZodUnion ? Math.max(...inner.options.map(roomOf)) : longestWord;
+  return inner instanceof z.ZodUnion ? Math.max(...inner.options.map(maxLengthOf)) : maxWordLength;
 }
 
 /** Truncates each overlong string to its limit plus one character. It still fails, but no other check sees all of it. */
-export function withinBounds(value: unknown, schema: Schema | undefined): unknown {
+export function truncateStrings(value: unknown, schema: Schema | undefined): unknown {
   if (schema instanceof z.ZodUnknown) return value;
-  if (typeof value === 'string') return value.slice(0, roomOf(schema) + 1);
+  if (typeof value === 'string') return value.slice(0, maxLengthOf(schema) + 1);
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;
   const bounded = (item: unknown, key: PropertyKey): unknown =>
-    withinBounds(item, schema && childOf(schema, key));
+    truncateStrings(item, schema && childOf(schema, key));
   if (Array.isArray(value)) return value.map(bounded);
-  const keyRoom = schema !== undefined && unwrapped(schema) instanceof z.ZodRecord ? undefined : longestWord;
+  const keyRoom =
+    schema !== undefined && unwrapped(schema) instanceof z.ZodRecord ? undefined : maxWordLength;
   return Object.fromEntries(
     Object.entries(value).map(([key, item]) => [key.slice(0, keyRoom), bounded(item, key)]),
   );

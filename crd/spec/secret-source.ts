@@ -3,7 +3,7 @@ import { absolutePath, dnsSubdomain } from '../field-formats.ts';
 import { checkAcross, exactlyOneFaults, exactlyOneRule, isRecord } from '../partial-check.ts';
 
 const kinds = ['secret', 'file', 'env'] as const;
-const listed = 'secret, file and env';
+const kindsText = 'secret, file and env';
 
 const fields = z.strictObject({
   secret: z
@@ -33,10 +33,10 @@ const fields = z.strictObject({
 
 /** Where a secret comes from. The value itself is never in the resource. */
 export const secretSource = checkAcross(fields, (value) =>
-  isRecord(value) ? exactlyOneFaults(value, kinds, listed) : [],
+  isRecord(value) ? exactlyOneFaults(value, kinds, kindsText) : [],
 ).meta({
   example: { secret: { name: 'redis-auth', key: 'password' } },
-  'x-kubernetes-validations': [exactlyOneRule(kinds, listed)],
+  'x-kubernetes-validations': [exactlyOneRule(kinds, kindsText)],
 });
 
 export type SecretSource = z.infer<typeof secretSource>;

@@ -94,11 +94,11 @@ function localTimerFaults(spec: unknown, nodes: readonly unknown[]): readonly Fa
 
 function sshFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   if (valueAt(spec, 'ssh') !== undefined) return [];
-  const user = nodes.findIndex(
+  const sshIndex = nodes.findIndex(
     (node) => valueAt(node, 'ssh') !== undefined || valueAt(node, 'fence', 'ssh') !== undefined,
   );
-  if (user < 0) return [];
-  const message = `is missing: spec.nodes[${user}] is reached by SSH, which needs {privateKeyFrom, knownHostsFrom}`;
+  if (sshIndex < 0) return [];
+  const message = `is missing: spec.nodes[${sshIndex}] is reached by SSH, which needs {privateKeyFrom, knownHostsFrom}`;
   return [{ path: ['ssh'], message }];
 }
 

@@ -17,26 +17,26 @@ interface Splice {
   readonly text: string;
 }
 
-interface Read {
+interface ParsedGroup {
   readonly map: YAMLMap;
   /** The document as plain data without shared parts; undefined when it cannot be converted. */
   readonly data: { readonly spec?: object } | undefined;
 }
 
-function plain(document: Document.Parsed): Read['data'] {
+function toPlainData(document: Document.Parsed): ParsedGroup['data'] {
   if (exceededExpansion(document) !== undefined) return undefined;
   return attempt(() =>
     JSON.parse(JSON.stringify(valueAt(document.toJS({ maxAliasCount: -1 }), ...groupPath(document)))),
   );
 }
 
-function read(text: string): Read {
+function read(text: string): ParsedGroup {
   const limit = exceededLimit(text);
   if (limit !== undefined) throw new EditError(limit.message);
   const [first, ...others] = yamlDocuments(text, new LineCounter(), { keepSourceTokens: true });
   const map = first?.getIn(groupPath(first), true);
   if (first !== undefined && others.length === 0 && first.errors.length === 0 && isMap(map))
-    return { map, data: plain(first) };
+    return { map, data: toPlainData(first) };
   throw new EditError('the text is not one valid YAML map: fix it first');
 }
 
@@ -47,7 +47,7 @@ function plainIsSafe(text: string): boolean {
   return /^[a-z][a-z0-9-]*$/.test(text) && !/^(y|n|yes|no|on|off|true|false|null)$/.test(text);
 }
 
-function written(value: Value, style: string | null | undefined): string {
+function scalarText(value: Value, style: string | null | undefined): string {
   if (typeof value === 'boolean') return String(value);
   if (style === Scalar.QUOTE_SINGLE) return `'${value.replaceAll("'", "''")}'`;
   return style === Scalar.PLAIN && plainIsSafe(value) ? value : JSON.stringify(value);
@@ -66,7 +66,7 @@ function replacement(text: string, pair: Pair, value: Value): Splice {
   const node = pair.value;
   if (isEmpty(node)) {
     const start = colonEnd(pair);
-    if (start !== undefined) return { start, end: start, text: ` ${written(value, Scalar.PLAIN)}` };
+    if (start !== undefined) return { start, end: start, text: ` ${scalarText(value, Scalar.PLAIN)}` };
   }
   if ((!isScalar(node) && !isAlias(node)) || !node.range) {
     throw new EditError(`${String(pair.key)} holds no single value: edit it by hand`);
@@ -74,12 +74,12 @@ function replacement(text: string, pair: Pair, value: Value): Splice {
   const [start, end] = node.range;
   const style = isScalar(node) ? node.type : Scalar.PLAIN;
   if (style !== Scalar.BLOCK_FOLDED && style !== Scalar.BLOCK_LITERAL) {
-    return { start, end, text: written(value, style) };
+    return { start, end, text: scalarText(value, style) };
   }
   // A block scalar: its header may carry a comment, and its line ends belong to it.
   const old = text.slice(start, end);
   const comment = /^[^\r\n#]*?([ \t]+#[^\r\n]*)/.exec(old)?.[1] ?? '';
-  return { start, end, text: written(value, Scalar.PLAIN) + comment + (/(\r?\n)+$/.exec(old)?.[0] ?? '') };
+  return { start, end, text: scalarText(value, Scalar.PLAIN) + comment + (/(\r?\n)+$/.exec(old)?.[0] ?? '') };
 }
 
 /** Where the last thing in a value ends, before the comment behind it. */
@@ -104,7 +104,7 @@ function keyText(key: string, map: YAMLMap): string {
 
 function insertInFlow(map: YAMLMap, field: string, value: Value): Splice {
   const last = map.items.at(-1);
-  const added = `${keyText(field, map)}: ${written(value, null)}`;
+  const added = `${keyText(field, map)}: ${scalarText(value, null)}`;
   const start = last === undefined ? (map.range?.[0] ?? 0) + 1 : endOf(last);
   return { start, end: start, text: last === undefined ? added : `, ${added}` };
 }
@@ -116,7 +116,7 @@ function insertInBlock(text: string, map: YAMLMap, field: string, value: Value):
     throw new EditError(`no place was found for ${field}: edit it by hand`);
   }
   const column = key.range[0] - (text.lastIndexOf('\n', key.range[0] - 1) + 1);
-  const line = `${' '.repeat(column)}${field}: ${written(value, null)}`;
+  const line = `${' '.repeat(column)}${field}: ${scalarText(value, null)}`;
   const eol = /\r?\n/.exec(text)?.[0] ?? '\n';
   const end = endOf(last);
   const newline = text[end - 1] === '\n' ? end - 1 : text.indexOf('\n', end);

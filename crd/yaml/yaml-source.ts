@@ -61,11 +61,16 @@ const messages: Readonly<Record<string, string>> = {
 };
 
 // After any other error the parser misreads the rest of the text, and further errors would only confuse.
-const standAlone: readonly string[] = ['DUPLICATE_KEY', 'BAD_ALIAS', 'TAG_RESOLVE_FAILED', 'BAD_DQ_ESCAPE'];
+const nonFatalCodes: readonly string[] = [
+  'DUPLICATE_KEY',
+  'BAD_ALIAS',
+  'TAG_RESOLVE_FAILED',
+  'BAD_DQ_ESCAPE',
+];
 
 function worthReporting(errors: readonly YAMLError[]): readonly YAMLError[] {
   const sorted = [...errors].sort((a, b) => a.pos[0] - b.pos[0]);
-  const fatal = sorted.findIndex(({ code }) => !standAlone.includes(code));
+  const fatal = sorted.findIndex(({ code }) => !nonFatalCodes.includes(code));
   return fatal < 0 ? sorted : sorted.slice(0, fatal + 1);
 }
 

@@ -1,4 +1,4 @@
-import { foundPrograms, isSingle } from './programs.ts';
+import { foundPrograms, isSingleton } from './programs.ts';
 import { primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
 /** Where the service has its secrets (deploy/systemd/understudy.service). */
@@ -19,12 +19,12 @@ const targets = {
 } as const;
 
 /** Quotes a name that YAML would not parse as a string. */
-const word = (name: string): string =>
+const yamlString = (name: string): string =>
   /^[a-z][a-z0-9.-]*$/.test(name) && !/^(true|false|null|yes|no|on|off|y|n)$/.test(name)
     ? name
     : JSON.stringify(name);
 
-const flow = (fields: Readonly<Record<string, string | number>>): string =>
+const flowMap = (fields: Readonly<Record<string, string | number>>): string =>
   `{${Object.entries(fields)
     .map(([name, value]) => `${name}: ${value}`)
     .join(', ')}}`;
@@ -54,12 +54,12 @@ export function groupDraft(
     `# Generated from the running hosts. See ${target.guide}.`,
     'apiVersion: understudy.dev/v1alpha1',
     'kind: FailoverGroup',
-    `metadata: ${flow({ name: word(name), ...(namespace === undefined ? {} : { namespace: word(namespace) }) })}`,
+    `metadata: ${flowMap({ name: yamlString(name), ...(namespace === undefined ? {} : { namespace: yamlString(namespace) }) })}`,
     'spec:',
     '  # While paused, the controller only observes. See: understudy plan, understudy resume',
     '  paused: true',
     '  # Edit this line for a switchover.',
-    `  primary: ${word(primary?.name ?? '')}`,
+    `  primary: ${yamlString(primary?.name ?? '')}`,
     '  nodes:',
     ...hosts.flatMap(nodeLines),
     '  redis:',
@@ -81,10 +81,10 @@ const leaseLines: readonly string[] = [
 ];
 
 const nodeLines = ({ name, address, redis, ssh = { host: address, port: 22 } }: SurveyedHost): string[] => [
-  `    - name: ${word(name)}`,
-  `      redis: ${flow({ host: address, port: redis?.port ?? 6379 })}`,
+  `    - name: ${yamlString(name)}`,
+  `      redis: ${flowMap({ host: address, port: redis?.port ?? 6379 })}`,
   `      # The controller gets a login of its own there.`,
-  `      ssh: ${flow({ host: ssh.host, ...(ssh.port === 22 ? {} : { port: ssh.port }), user: 'understudy' })}`,
+  `      ssh: ${flowMap({ host: ssh.host, ...(ssh.port === 22 ? {} : { port: ssh.port }), user: 'understudy' })}`,
 ];
 
 function redisLines(primary: SurveyedHost | undefined, passwordFrom: string): string[] {
@@ -104,18 +104,18 @@ const noSettings: readonly string[] = [
 
 function copiedSettings(primary: SurveyedHost | undefined): string[] {
   const { settings = {} } = primary?.redis ?? {};
-  const said = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
+  const copied = Object.entries(settings).filter(([name, value]) => name !== 'maxmemory' || value !== '0');
   return [
     '    # As the primary has them now. Every node gets the same.',
     '    config:',
-    ...said.map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),
+    ...copied.map(([name, value]) => `      ${name}: ${JSON.stringify(value)}`),
   ];
 }
 
 function programLines(hosts: readonly SurveyedHost[]): string[] {
   const found = foundPrograms(hosts);
-  const single = found.filter(isSingle);
-  const others = found.filter((program) => !isSingle(program));
+  const single = found.filter(isSingleton);
+  const others = found.filter((program) => !isSingleton(program));
   return [
     '  # These run beside the primary, and nowhere else. Leave out what does not depend on it.',
     single.length === 0 ? '  units: []' : '  units:',

@@ -23,14 +23,14 @@ import {
 } from './surveyed-host.ts';
 
 /** Returns the user's command line with more arguments appended. */
-type Again = (...more: string[]) => string;
+type RerunCommand = (...more: string[]) => string;
 type Obstacle = (
   host: SurveyedHost,
   hosts: readonly SurveyedHost[],
-  again: Again,
+  rerun: RerunCommand,
 ) => WithFix<Finding> | undefined;
 
-const oldest = [6, 2] as const;
+const minVersion = [6, 2] as const;
 
 const noRedis: Obstacle = ({ name, redis, ports }) =>
   redis !== undefined || ports.length > 1
@@ -42,17 +42,17 @@ const noRedis: Obstacle = ({ name, redis, ports }) =>
         command: 'apt-get install -y redis-server && systemctl start redis-server',
       };
 
-const severalServers: Obstacle = ({ name, ports }, _hosts, again) =>
+const severalServers: Obstacle = ({ name, ports }, _hosts, rerun) =>
   ports.length < 2
     ? undefined
     : {
         reason: 'several-redis',
         message: `${name} has several Redis servers (ports ${ports.join(', ')}), and a group is about one. Say which port.`,
         on: theController,
-        command: again('--port', String(ports[0])),
+        command: rerun('--port', String(ports[0])),
       };
 
-const isKnown = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
+const answersPing = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 
 /** Redis is open, or rejects the password of its own config file. */
 const overriddenPassword: Obstacle = ({ name, redis }) => {
@@ -60,13 +60,13 @@ const overriddenPassword: Obstacle = ({ name, redis }) => {
   return leftoverFindings(name, redis).find(
     (one) =>
       one.reason === Reason.PasswordOverridden &&
-      (severityOf(one) === 'critical' || (severityOf(one) === 'warning' && !isKnown(redis))),
+      (severityOf(one) === 'critical' || (severityOf(one) === 'warning' && !answersPing(redis))),
   );
 };
 
-const noAnswer: Obstacle = (host, hosts, again) => {
+const noAnswer: Obstacle = (host, hosts, rerun) => {
   const { name, redis } = host;
-  if (redis === undefined || isKnown(redis) || overriddenPassword(host, hosts, again)) return undefined;
+  if (redis === undefined || answersPing(redis) || overriddenPassword(host, hosts, rerun)) return undefined;
   const { answer, unit } = redis;
   if (answer === '')
     return {
@@ -79,11 +79,11 @@ const noAnswer: Obstacle = (host, hosts, again) => {
     reason: 'redis-refuses',
     message: `Redis on ${name} does not tell anything about itself: ${answer.replace(/\.$/, '')}. Put its password into a file.`,
     on: theController,
-    command: again('--password-from', '/etc/understudy/redis-password'),
+    command: rerun('--password-from', '/etc/understudy/redis-password'),
   };
 };
 
-const otherMode: Obstacle = ({ name, redis }) => {
+const notStandalone: Obstacle = ({ name, redis }) => {
   const mode = redis?.info?.mode ?? 'standalone';
   if (mode === 'standalone') return undefined;
   const message = `Redis on ${name} runs as ${mode}. Understudy looks after a single primary with its replicas.`;
@@ -93,8 +93,8 @@ const otherMode: Obstacle = ({ name, redis }) => {
 const tooOld: Obstacle = ({ name, redis }) => {
   const version = redis?.info?.version;
   const [, major = 99, minor = 0] = (/ (\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number);
-  if (major > oldest[0] || (major === oldest[0] && minor >= oldest[1])) return undefined;
-  const message = `${name} runs ${version}. Understudy needs ${oldest.join('.')} or newer.`;
+  if (major > minVersion[0] || (major === minVersion[0] && minor >= minVersion[1])) return undefined;
+  const message = `${name} runs ${version}. Understudy needs ${minVersion.join('.')} or newer.`;
   return {
     reason: 'old-redis',
     message,
@@ -106,7 +106,7 @@ const tooOld: Obstacle = ({ name, redis }) => {
 const scriptsBypassFence: Obstacle = ({ name, redis }) =>
   hasUnfencedScripts(redis?.info?.version) ? unfencedScripts(name) : undefined;
 
-const followsStranger: Obstacle = (host, hosts, again) => {
+const unlistedPrimary: Obstacle = (host, hosts, rerun) => {
   const source = host.redis?.info?.follows;
   if (source === undefined || hosts.some(({ name, address }) => source === name || source === address))
     return undefined;
@@ -114,7 +114,7 @@ const followsStranger: Obstacle = (host, hosts, again) => {
     reason: 'other-primary',
     message: `${host.name} is a replica of ${source}, which you did not name.`,
     on: theController,
-    command: again(source),
+    command: rerun(source),
   };
 };
 
@@ -125,8 +125,8 @@ const twoPrimaries: Obstacle = (host, hosts) => {
   return { reason: 'two-primaries', message };
 };
 
-const hidden: Obstacle = ({ name, address, redis }) => {
-  if (redis === undefined || !isKnown(redis) || !redis.listens.every(isLocal)) return undefined;
+const loopbackOnly: Obstacle = ({ name, address, redis }) => {
+  if (redis === undefined || !answersPing(redis) || !redis.listens.every(isLocal)) return undefined;
   const cli = redis.info?.version?.startsWith('Valkey') === true ? 'valkey-cli' : 'redis-cli';
   const ask = `${cli} -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
   return {
@@ -137,8 +137,8 @@ const hidden: Obstacle = ({ name, address, redis }) => {
   };
 };
 
-const openDoor: Obstacle = ({ name, redis }) =>
-  redis === undefined || !isKnown(redis) || redis.password !== undefined
+const noPassword: Obstacle = ({ name, redis }) =>
+  redis === undefined || !answersPing(redis) || redis.password !== undefined
     ? undefined
     : {
         reason: 'no-password',
@@ -169,7 +169,7 @@ const restartsItself: Obstacle = ({ name, redis }) => {
   };
 };
 
-const byHand: Obstacle = ({ name, redis }) =>
+const noRedisUnit: Obstacle = ({ name, redis }) =>
   redis === undefined || redis.unit !== ''
     ? undefined
     : {
@@ -216,7 +216,7 @@ const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
         command: commandLine(['systemctl', 'disable', '--now', agent]),
       };
 
-const cutOff: Obstacle = ({ name, cutOffFrom }, hosts) => {
+const unreachablePeer: Obstacle = ({ name, cutOffFrom }, hosts) => {
   const other = hosts.find((host) => cutOffFrom.includes(host.name));
   if (other?.redis === undefined || other.redis.listens.every(isLocal)) return undefined;
   const message = `${name} cannot connect to Redis on ${other.name} (${other.address}:${other.redis.port}). Check the firewalls, the route, and bind on ${other.name}.`;
@@ -227,12 +227,12 @@ const obstacles: readonly Obstacle[] = [
   tooOld,
   scriptsBypassFence,
   twoPrimaries,
-  hidden,
-  openDoor,
+  loopbackOnly,
+  noPassword,
   otherPassword,
   otherAgents,
-  cutOff,
-  byHand,
+  unreachablePeer,
+  noRedisUnit,
   otherUnit,
   restartsItself,
 ];
@@ -243,24 +243,30 @@ const blocking: readonly Obstacle[] = [
   severalServers,
   overriddenPassword,
   noAnswer,
-  otherMode,
-  followsStranger,
+  notStandalone,
+  unlistedPrimary,
 ];
 
-const found = (checks: readonly Obstacle[], hosts: readonly SurveyedHost[], again: Again): DoctorFinding[] =>
-  hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, again) ?? [])).map(asObstacle);
+const runChecks = (
+  checks: readonly Obstacle[],
+  hosts: readonly SurveyedHost[],
+  rerun: RerunCommand,
+): DoctorFinding[] =>
+  hosts.flatMap((host) => checks.flatMap((check) => check(host, hosts, rerun) ?? [])).map(asObstacle);
 
-export const blockingObstacles = (hosts: readonly SurveyedHost[], again: Again): readonly DoctorFinding[] =>
-  found(blocking, hosts, again);
+export const blockingObstacles = (
+  hosts: readonly SurveyedHost[],
+  rerun: RerunCommand,
+): readonly DoctorFinding[] => runChecks(blocking, hosts, rerun);
 
 /** What stands between these machines and a group that can fail over, the most urgent first. */
 export function obstaclesOf(
   hosts: readonly SurveyedHost[],
-  again: Again,
+  rerun: RerunCommand,
   { staysPaused = false }: { readonly staysPaused?: boolean } = {},
 ): readonly DoctorFinding[] {
   const sentinel = staysPaused ? sentinelStillNeeded : sentinelInTheWay;
-  const all = found([...blocking, sentinel, ...obstacles], hosts, again);
+  const all = runChecks([...blocking, sentinel, ...obstacles], hosts, rerun);
   return [...all, ...programObstacles(hosts).map(asObstacle)].sort(
     (one, other) => one.urgency - other.urgency,
   );

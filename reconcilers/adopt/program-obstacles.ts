@@ -2,7 +2,7 @@ import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { WithFix } from '../doctor/doctor-finding.ts';
 import { commandLine } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
-import { type FoundProgram, foundPrograms, isSingle, serviceOf } from './programs.ts';
+import { type FoundProgram, foundPrograms, isSingleton, serviceOf } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
 type Obstacle = (program: FoundProgram, hosts: readonly SurveyedHost[]) => readonly WithFix<Finding>[];
@@ -23,8 +23,8 @@ const runsTwice: Obstacle = ({ unit, on, peers }, hosts) => {
   ];
 };
 
-const missing: Obstacle = (program) =>
-  !isSingle(program)
+const notInstalled: Obstacle = (program) =>
+  !isSingleton(program)
     ? []
     : program.missingOn.map(({ name }) => ({
         reason: 'not-installed',
@@ -32,7 +32,7 @@ const missing: Obstacle = (program) =>
       }));
 
 const atBoot: Obstacle = (program, hosts) =>
-  !isSingle(program)
+  !isSingleton(program)
     ? []
     : hosts
         .filter(({ units }) => units[program.unit]?.startsAtBoot === true)
@@ -45,7 +45,7 @@ const atBoot: Obstacle = (program, hosts) =>
 
 const fixedAddress: Obstacle = (program, hosts) => {
   const peer = program.peers?.find((one) => !isLocal(one));
-  if (peer === undefined || !isSingle(program)) return [];
+  if (peer === undefined || !isSingleton(program)) return [];
   const there = hosts.find(({ address }) => peer.startsWith(`${address}:`));
   const message = `${program.unit} connects to ${peer}${there === undefined ? '' : `, which stays ${there.name} when another node takes over`}. Let it use 127.0.0.1: it runs beside the primary.`;
   return [{ reason: 'fixed-address', message }];
@@ -53,7 +53,8 @@ const fixedAddress: Obstacle = (program, hosts) => {
 
 const onStandby: Obstacle = (program, hosts) => {
   const primary = primaryAmong(hosts);
-  if (!isSingle(program) || primary === undefined || program.on.every((host) => host === primary)) return [];
+  if (!isSingleton(program) || primary === undefined || program.on.every((host) => host === primary))
+    return [];
   const message = `${program.unit} runs on ${names(program.on)}, but ${primary.name} is the primary. The controller would stop it and start it there.`;
   return [{ reason: 'on-standby', message }];
 };
@@ -72,7 +73,7 @@ const idleTimer: Obstacle = ({ unit, on, peers }) => {
 
 const obstacles: readonly Obstacle[] = [
   runsTwice,
-  missing,
+  notInstalled,
   atBoot,
   fixedAddress,
   onStandby,
@@ -81,7 +82,7 @@ const obstacles: readonly Obstacle[] = [
 ];
 
 /** Programs that belong to no system service, such as those in a login session or a container. */
-const strays = (hosts: readonly SurveyedHost[]): Finding[] =>
+const unitlessPrograms = (hosts: readonly SurveyedHost[]): Finding[] =>
   hosts.flatMap(({ name, programs }) =>
     [
       ...new Set(programs.filter((program) => serviceOf(program) === undefined).map(({ place }) => place)),
@@ -91,7 +92,7 @@ const strays = (hosts: readonly SurveyedHost[]): Finding[] =>
     })),
   );
 
-function outsiders(hosts: readonly SurveyedHost[]): Finding[] {
+function externalClients(hosts: readonly SurveyedHost[]): Finding[] {
   const inside = new Set(hosts.map(({ address }) => address));
   const all = hosts.flatMap(({ redis }) => redis?.clients ?? []);
   const outside = [...new Set(all)]
@@ -104,6 +105,6 @@ function outsiders(hosts: readonly SurveyedHost[]): Finding[] {
 
 export const programObstacles = (hosts: readonly SurveyedHost[]): readonly WithFix<Finding>[] => [
   ...foundPrograms(hosts).flatMap((program) => obstacles.flatMap((check) => check(program, hosts))),
-  ...strays(hosts),
-  ...outsiders(hosts),
+  ...unitlessPrograms(hosts),
+  ...externalClients(hosts),
 ];

@@ -52,4 +52,4 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
 }
 
 /** Connected now, and running on one machine only: it may have to run exactly once. */
-export const isSingle = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;
+export const isSingleton = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;

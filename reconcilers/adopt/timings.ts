@@ -1,7 +1,7 @@
 import { lanLines, pairLines } from './group-draft.ts';
 
 /** A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings allow. */
-const longestLanMs = 20;
+const maxLanRttMs = 20;
 
 /** The round trip of one link that the group depends on. */
 export interface Link {
@@ -27,7 +27,7 @@ export function timingsFor(links: readonly Link[], controllers: 'one' | 'onEachN
   if (ms === undefined)
     return { lines: '', message: `The round trip from ${from} to ${to} could not be measured, ${defaults}` };
   const seen = `The longest round trip is ${ms < 1 ? 'under 1' : Math.round(ms)} ms (${from} to ${to})`;
-  if (ms > longestLanMs) return { lines: '', message: `${seen}, ${defaults}` };
+  if (ms > maxLanRttMs) return { lines: '', message: `${seen}, ${defaults}` };
   return {
     lines: controllers === 'one' ? lanLines : pairLines,
     message: `${seen}, so the group gets the fast timings for a LAN in spec.failover.`,

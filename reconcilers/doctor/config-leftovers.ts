@@ -18,7 +18,7 @@ const managedAlways = [
 const placeOf = (place: ConfigLine | undefined): string =>
   place === undefined || place.file === commandLine ? "Redis's command line" : `${place.file}:${place.line}`;
 
-function described(node: string, { kind, name, at, overrides }: Leftover): Finding {
+function findingOf(node: string, { kind, name, at, overrides }: Leftover): Finding {
   const [here, there] = [placeOf(at), placeOf(overrides)];
   const remedy =
     'Delete that line, or give it the new password if its other rules are yours. Then restart Redis.';
@@ -68,7 +68,7 @@ export function leftoverFindings(
 ): WithFix<Finding>[] {
   const isIntended = ({ kind, name }: Leftover): boolean =>
     kind === 'overriding' && [...managedAlways, ...managed].includes(name);
-  const found = leftovers.map((one) => described(node, isIntended(one) ? { ...one, kind: 'copied' } : one));
+  const found = leftovers.map((one) => findingOf(node, isIntended(one) ? { ...one, kind: 'copied' } : one));
   const isUnexplained = ignoresRequirepass === true && !leftovers.some(({ kind }) => kind === 'open');
   return [...(isUnexplained ? [openRedis(node)] : []), ...found].map((one) => ({
     ...one,

@@ -12,7 +12,7 @@ import {
   withDefaults,
 } from './doctor-finding.ts';
 import type { ExaminedGroup } from './examined-group.ts';
-import { askedFenceFindings, isOutdatedFailure } from './fence-checks.ts';
+import { fenceQueryFindings, isOutdatedFailure } from './fence-checks.ts';
 import { groupFindings } from './group-checks.ts';
 import { machineFindings } from './machine-checks.ts';
 import { redisFindings } from './redis-checks.ts';
@@ -77,7 +77,7 @@ export function examine(
   findings: readonly ReportedFinding[],
   more: readonly Finding[] = [],
 ): Examination {
-  const checks = [groupFindings, askedFenceFindings, machineFindings, redisFindings, rewriteFindings];
+  const checks = [groupFindings, fenceQueryFindings, machineFindings, redisFindings, rewriteFindings];
   const outdated = findings.filter((finding) => isOutdatedFailure(finding, examined));
   const own = [
     ...withLogs(findings, examined),

@@ -6,16 +6,16 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
 /** Each of these explains an "off" for a running node. */
-const explanations: readonly string[] = Object.values(fenceFaults).filter(
+const wrongOffReasons: readonly string[] = Object.values(fenceFaults).filter(
   (one) => one !== Reason.FenceFailing,
 );
 
 /** Whether a finding says that a failover cannot count on a fence. */
 export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boolean =>
-  ['fence', Reason.FenceFailing, ...explanations].includes(reason);
+  ['fence', Reason.FenceFailing, ...wrongOffReasons].includes(reason);
 
 /** The findings from doctor's own query of each fence. `known`: the group's findings. */
-export const askedFenceFindings = (
+export const fenceQueryFindings = (
   { group, nodes }: ExaminedGroup,
   known: readonly ReportedFinding[],
 ): Finding[] =>
@@ -26,7 +26,7 @@ export const askedFenceFindings = (
       const message = `The fence of ${subject} does not work, so a dead ${subject} could not be proved off: ${fence.answer.message}`;
       return { reason: 'fence', subject, message };
     }
-    const isKnown = known.some((one) => one.subject === subject && explanations.includes(one.reason));
+    const isKnown = known.some((one) => one.subject === subject && wrongOffReasons.includes(one.reason));
     if (!fence.ranThroughout || isKnown) return [];
     const wrong = fenceFault(group, { ...facts, powerFence: { ...powerFence, state: 'Wrong' } });
     return wrong === undefined ? [] : { ...wrong, subject };

@@ -37,7 +37,7 @@ interface Job extends NonNullable<UnitView['job']> {
 
 type JobCheck = (job: Job) => Finding | false | undefined;
 
-const failed: JobCheck = ({ name, failedWith, timer, node }) =>
+const lastRunFailed: JobCheck = ({ name, failedWith, timer, node }) =>
   failedWith !== undefined &&
   timer.state === 'running' && {
     reason: 'job-failed',
@@ -57,7 +57,7 @@ export const timerFindings = ({ group }: Pick<ExaminedGroup, 'group'>): Finding[
     (host.state === 'answers' ? host.units : []).flatMap((timer) => {
       const { job } = timer;
       if (job === undefined) return [];
-      return [failed, atBoot]
+      return [lastRunFailed, atBoot]
         .flatMap((check) => check({ ...job, timer, node }) || [])
         .map((finding) => ({ ...finding, subject: `${node}/${job.name}` }));
     }),

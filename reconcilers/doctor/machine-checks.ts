@@ -9,8 +9,8 @@ import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 type MachineCheck = (node: ExaminedNode, examined: ExaminedGroup) => Finding | false | undefined;
 
 /** How far (s) two clocks may differ: the logs of both are read side by side. */
-const clockSeconds = 5;
-const fullDisk = 0.1;
+const maxSkewSeconds = 5;
+const minFreeDisk = 0.1;
 
 const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.overcommitMemory === '0' && {
@@ -34,10 +34,10 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
   };
 
 /** If the nodes' clocks agree with each other but not with this machine's, this machine's is the wrong one. */
-function ownClock({ nodes }: ExaminedGroup): Finding | undefined {
+function controllerSkew({ nodes }: ExaminedGroup): Finding | undefined {
   const offsets = nodes.flatMap(({ machine }) => machine?.clockAheadSeconds ?? []);
   const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
-  if (offsets.length < 2 || most - least > clockSeconds || Math.max(least, -most) <= clockSeconds)
+  if (offsets.length < 2 || most - least > maxSkewSeconds || Math.max(least, -most) <= maxSkewSeconds)
     return undefined;
   return {
     reason: 'clock',
@@ -45,9 +45,9 @@ function ownClock({ nodes }: ExaminedGroup): Finding | undefined {
   };
 }
 
-const clock: MachineCheck = ({ facts: { name }, machine }, examined) => {
+const clockSkew: MachineCheck = ({ facts: { name }, machine }, examined) => {
   const ahead = machine?.clockAheadSeconds ?? 0;
-  if (Math.abs(ahead) <= clockSeconds || ownClock(examined) !== undefined) return undefined;
+  if (Math.abs(ahead) <= maxSkewSeconds || controllerSkew(examined) !== undefined) return undefined;
   return {
     reason: 'clock',
     message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
@@ -55,14 +55,14 @@ const clock: MachineCheck = ({ facts: { name }, machine }, examined) => {
   };
 };
 
-const disk: MachineCheck = ({ facts: { name }, machine }) =>
-  (machine?.freeDisk ?? 1) < fullDisk && {
+const diskAlmostFull: MachineCheck = ({ facts: { name }, machine }) =>
+  (machine?.freeDisk ?? 1) < minFreeDisk && {
     reason: 'disk',
     message: `The disk under Redis's data on ${name} is almost full: soon Redis cannot save, and then refuses writes. The command shows what takes the room.`,
     remedies: [runOn(name, 'sh', '-c', 'du -xhd2 / 2>/dev/null | sort -h | tail -n 20')],
   };
 
-const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
+const noHandoverUnit: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent !== undefined &&
   machine.handover !== 'active' &&
   group.spec.switchover.shutdownHoldSeconds > 0 && {
@@ -71,7 +71,7 @@ const handover: MachineCheck = ({ facts: { name }, machine }, { group }) =>
     remedies: [installNode(group, name)],
   };
 
-const script: MachineCheck = ({ facts: { name }, machine }, { group }) =>
+const oldNodeScript: MachineCheck = ({ facts: { name }, machine }, { group }) =>
   machine?.isScriptCurrent === false && outdatedScript(group, name);
 
 /** Reports a reachable host whose examination failed. An unreachable host has a finding of its own. */
@@ -92,7 +92,7 @@ const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { grou
   };
 };
 
-const outdated: MachineCheck = ({ facts: { name }, machine }) => {
+const pendingUpdate: MachineCheck = ({ facts: { name }, machine }) => {
   const { installed, candidate } = machine?.package ?? {};
   if (installed === undefined || installed === candidate || candidate === '(none)') return undefined;
   return {
@@ -102,7 +102,7 @@ const outdated: MachineCheck = ({ facts: { name }, machine }) => {
   };
 };
 
-const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => {
+const unreachablePeer: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => {
   const other = nodes.find(({ facts }) => machine?.cutOffFrom.includes(facts.name));
   if (other === undefined) return undefined;
   const { name: peer, spec, redis, host } = other.facts;
@@ -123,7 +123,7 @@ const reach: MachineCheck = ({ facts: { name }, machine }, { nodes, group }) => 
   return { reason: 'reach', message: `${fact} ${cause}` };
 };
 
-const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
+const disabledAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   // The controller starts the Redis of a local host itself.
   if (unit === undefined || unit.enabledAtBoot || spec?.local !== undefined) return undefined;
@@ -135,16 +135,16 @@ const startsAtBoot: MachineCheck = ({ facts: { name, host, spec } }) => {
 };
 
 const checks: readonly MachineCheck[] = [
-  reach,
+  unreachablePeer,
   overcommit,
-  disk,
-  startsAtBoot,
-  handover,
-  script,
+  diskAlmostFull,
+  disabledAtBoot,
+  noHandoverUnit,
+  oldNodeScript,
   unexamined,
   hugePages,
-  clock,
-  outdated,
+  clockSkew,
+  pendingUpdate,
 ];
 
 export const machineFindings = (examined: ExaminedGroup): Finding[] =>
@@ -154,4 +154,4 @@ export const machineFindings = (examined: ExaminedGroup): Finding[] =>
         .flatMap((check) => check(node, examined) || [])
         .map((one) => ({ ...one, subject: node.facts.name })),
     )
-    .concat(ownClock(examined) ?? []);
+    .concat(controllerSkew(examined) ?? []);

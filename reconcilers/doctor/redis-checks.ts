@@ -12,7 +12,7 @@ import type { WithFix } from './doctor-finding.ts';
 import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 
 /** A risky Redis setting: how to detect it, its effect, and a better value. */
-interface Trap {
+interface RiskySetting {
   /** Also the reason of its finding. */
   readonly setting: Reason;
   readonly isTrap: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
@@ -20,17 +20,17 @@ interface Trap {
   readonly better: string | ((node: ExaminedNode, examined: ExaminedGroup) => string);
 }
 
-const mega = 1_048_576;
+const mib = 1_048_576;
 /** The replication backlog must cover a network partition of this many seconds. */
-const cutSeconds = 60;
+const partitionSeconds = 60;
 
 /** The backlog size that holds a minute of writes at the highest observed rate. */
 function backlogFor({ group }: ExaminedGroup): number {
   const rate = group.status.primaryLastSeen?.bytesPerSecond ?? 0;
-  return Math.max(mega, Math.ceil((rate * cutSeconds) / mega) * mega);
+  return Math.max(mib, Math.ceil((rate * partitionSeconds) / mib) * mib);
 }
 
-const traps: readonly Trap[] = [
+const riskySettings: readonly RiskySetting[] = [
   {
     setting: 'appendfsync',
     isTrap: (value, { settings }) => value === 'no' && settings.appendonly === 'yes',
@@ -41,7 +41,7 @@ const traps: readonly Trap[] = [
     setting: 'maxmemory',
     isTrap: (value, { machine }) => Number(value) > (machine?.memoryBytes ?? Number.POSITIVE_INFINITY) * 0.9,
     why: 'may use more memory than its machine has: the kernel kills it one day',
-    better: ({ machine }) => String(Math.floor(((machine?.memoryBytes ?? 0) * 0.6) / mega) * mega),
+    better: ({ machine }) => String(Math.floor(((machine?.memoryBytes ?? 0) * 0.6) / mib) * mib),
   },
   {
     setting: 'repl-backlog-size',
@@ -51,7 +51,7 @@ const traps: readonly Trap[] = [
   },
   {
     setting: 'client-output-buffer-limit',
-    isTrap: (value) => (replicaBuffer(value)?.hard || Number.POSITIVE_INFINITY) < 64 * mega,
+    isTrap: (value) => (replicaBuffer(value)?.hard || Number.POSITIVE_INFINITY) < 64 * mib,
     why: 'drops a replica that is a few megabytes behind (client-output-buffer-limit): it may never get in sync',
     better: 'replica 268435456 67108864 60',
   },
@@ -95,21 +95,23 @@ const traps: readonly Trap[] = [
 
 /** The settings that the doctor asks for. None of them is a secret. */
 export const examinedSettings: readonly string[] = [
-  ...traps.map(({ setting }) => setting),
+  ...riskySettings.map(({ setting }) => setting),
   'appendonly',
   'bind',
 ];
 
 export const redisFindings = (examined: ExaminedGroup): WithFix<Finding>[] => [
   ...configFindings(examined),
-  ...examined.nodes.flatMap((node) => traps.flatMap((trap) => trapFinding(trap, node, examined) ?? [])),
+  ...examined.nodes.flatMap((node) =>
+    riskySettings.flatMap((risk) => riskFinding(risk, node, examined) ?? []),
+  ),
 ];
 
-function trapFinding(trap: Trap, node: ExaminedNode, examined: ExaminedGroup): Finding | undefined {
-  const { setting, why, better } = trap;
+function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedGroup): Finding | undefined {
+  const { setting, why, better } = risk;
   const { facts, config, settings } = node;
   const value = settings[setting];
-  if (value === undefined || !trap.isTrap(value, node, examined)) return undefined;
+  if (value === undefined || !risk.isTrap(value, node, examined)) return undefined;
   const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
   const set = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, examined)];
   const { remedies = [] } = lastingRedisCommand(examined.group.spec, facts, set, isRewriteUnsafe);

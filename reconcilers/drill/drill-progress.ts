@@ -14,44 +14,45 @@ import { withDueDrill } from './due-drill.ts';
 /** How long (ms) the drill's own client writes before anything happens. */
 const baselineMs = 1_000;
 /** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
-const missedMs = 3_000;
+const minKillWaitMs = 3_000;
 
 /** Returns the status after advancing the open drill, or opening one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
-  const known = withProbe(group, scheduleInForce(group.spec.drill, status.drills, group));
+  const known = withClientResults(group, scheduleInForce(group.spec.drill, status.drills, group));
   const open = known?.open;
-  const drills = open === undefined ? known : advanced(group, { ...known, open });
+  const drills = open === undefined ? known : advanceDrill(group, { ...known, open });
   return withOutcome(status, 'drills', withDueDrill(group, drills));
 }
 
 /** Adds the results of the drill's own client, which arrive a moment after the drill ends. */
-function withProbe({ reports }: GroupFacts, drills: Drills | undefined): Drills | undefined {
+function withClientResults({ reports }: GroupFacts, drills: Drills | undefined): Drills | undefined {
   const [probe, last] = [reports.drillProbe, drills?.last];
   if (probe === undefined || last === undefined || probe.startTime !== last.startTime) return drills;
   if (last.writes !== undefined || last.clientProblem !== undefined) return drills;
-  const { startTime: _same, ...saw } = probe;
-  return { ...drills, last: { ...last, ...saw } };
+  const { startTime: _same, ...results } = probe;
+  return { ...drills, last: { ...last, ...results } };
 }
 
-function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }): Drills {
+function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill }): Drills {
   const { open } = drills;
   const { spec, status, now, wall } = group;
   const attempt = status.failedAttempt;
   // First, because a rollback changes lastRequestedPrimary, too.
   if (attempt !== undefined && pastInstantOf(group, attempt.time) >= instantOf(wall, open.startTime))
-    return ended(
+    return endDrill(
       group,
       drills,
       'Failed',
       `The switchover to ${attempt.to} was rolled back: ${attempt.message}`,
     );
   if (spec.paused || isPrimaryRequested(group))
-    return ended(group, drills, 'Stopped', 'Somebody asked for something else meanwhile.');
+    return endDrill(group, drills, 'Stopped', 'Somebody asked for something else meanwhile.');
   const drained = group.drained.find(({ name }) => name === open.from || name === open.to);
-  if (drained !== undefined) return ended(group, drills, 'Stopped', `${drained.name} was drained meanwhile.`);
+  if (drained !== undefined)
+    return endDrill(group, drills, 'Stopped', `${drained.name} was drained meanwhile.`);
   const failure = whyFailed(group, open);
-  if (failure !== undefined) return ended(group, drills, 'Failed', failure);
+  if (failure !== undefined) return endDrill(group, drills, 'Failed', failure);
   if (!isDone[open.step](group, open)) return drills;
   const seconds = secondsSince(group, open.stepTime);
   const steps = [...open.steps, { step: open.step, seconds }];
@@ -59,7 +60,7 @@ function advanced(group: GroupFacts, drills: Drills & { readonly open: Drill }):
   if (next !== undefined)
     return { ...drills, open: { ...open, steps, step: next, stepTime: stamp(wall, now) } };
   const took = Math.round((now - instantOf(wall, open.startTime)) / 1000);
-  return ended(group, { ...drills, open: { ...open, steps } }, 'Passed', `It took ${took} s.`);
+  return endDrill(group, { ...drills, open: { ...open, steps } }, 'Passed', `It took ${took} s.`);
 }
 
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
@@ -72,7 +73,7 @@ const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => bo
   Restore: (group, { kind, from, stepTime }) => {
     const { status, now, wall } = group;
     if (kind === 'kill-programs')
-      return now - instantOf(wall, stepTime) >= missedMs && isSettled(status, ['Ready', 'UnitsPlaced']);
+      return now - instantOf(wall, stepTime) >= minKillWaitMs && isSettled(status, ['Ready', 'UnitsPlaced']);
     return nodeOf(group, from).inSyncWith === status.currentPrimary && isSettled(status, ['Ready']);
   },
   Return: ({ status }, { from }) => status.currentPrimary === from && isSettled(status, ['Ready']),
@@ -94,13 +95,14 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
   const { status, wall } = group;
   const { lastTransition, history = [] } = status;
   const begunAt = instantOf(wall, drill.startTime);
-  const real = [lastTransition, ...history].find(
+  const realFailover = [lastTransition, ...history].find(
     (record) =>
       record?.kind === 'Failover' &&
       pastInstantOf(group, record.startTime) >= begunAt &&
       record.from !== drill.from,
   );
-  if (real !== undefined) return `${real.from ?? 'The primary'} failed meanwhile (${real.cause}).`;
+  if (realFailover !== undefined)
+    return `${realFailover.from ?? 'The primary'} failed meanwhile (${realFailover.cause}).`;
   const fence = drill.kind === 'power-off' ? nodeOf(group, drill.from).powerFence : undefined;
   if (fence?.failure !== undefined)
     return `The fence of ${drill.from} did not power it off. ${fence.failure}`;
@@ -112,7 +114,7 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
 }
 
 /** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */
-function ended(
+function endDrill(
   { now, wall }: GroupFacts,
   { open, ...drills }: Drills & { readonly open: Drill },
   outcome: 'Passed' | 'Failed' | 'Stopped',

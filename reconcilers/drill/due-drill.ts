@@ -1,7 +1,7 @@
 import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
 import { canPowerOn } from '../../crd/spec/fence-spec.ts';
 import { isTimer } from '../../crd/spec/unit-spec.ts';
-import { conditionOf, isStandbyReady, isTrue, lacksOnly } from '../facts/condition-of.ts';
+import { conditionOf, isBlockedOnlyBy, isStandbyReady, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { fenceFaults } from '../facts/power-fence.ts';
@@ -26,15 +26,15 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
   const { drill: asked } = group.overrides;
   // A server may take minutes to boot.
   const maxSeconds = group.spec.drill?.maxSeconds ?? (asked?.kind === 'power-off' ? 600 : 120);
-  const begin = (request: string) => asked && opened(group, { kind: asked.kind, request, maxSeconds });
+  const begin = (request: string) => asked && openDrill(group, { kind: asked.kind, request, maxSeconds });
   const answered = withAnswer(group, { kind: 'drill', asked, known, begin });
-  const due = answered === known ? scheduled(group) : undefined;
-  const open = due && opened(group, due);
+  const due = answered === known ? dueBySchedule(group) : undefined;
+  const open = due && openDrill(group, due);
   return open === undefined || 'reason' in open ? answered : { ...known, open };
 }
 
 /** The record of a new drill, or the finding that refuses it. undefined: the group is not ready, so the drill waits. */
-function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined {
+function openDrill(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
   if (isPrimaryRequested(group)) return undefined;
@@ -49,7 +49,7 @@ function opened(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined 
 }
 
 /** The scheduled drill that is due. A failure needs a diagnosis, so it stops the schedule until a manual drill passes. */
-function scheduled(group: GroupFacts): Wanted | undefined {
+function dueBySchedule(group: GroupFacts): Wanted | undefined {
   const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;
   const { since, last } = status.drills ?? {};
@@ -71,7 +71,7 @@ export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: Dri
   if (running !== undefined) return running;
   // Only a drill shows that a misdirected fence is right again.
   const isTolerated =
-    kind === 'power-off' ? lacksOnly(status, [Reason.FenceMisdirected]) : isStandbyReady(spec, status);
+    kind === 'power-off' ? isBlockedOnlyBy(status, [Reason.FenceMisdirected]) : isStandbyReady(spec, status);
   for (const type of ['Ready', 'FailoverReady'] as const) {
     const { reason = Reason.NoPrimaryKnown, message = 'The controller has not observed the group yet.' } =
       conditionOf(status, type) ?? {};

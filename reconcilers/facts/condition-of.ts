@@ -20,7 +20,7 @@ export const needsStopProof = ({ units, failover }: Policy): boolean =>
   units.length > 0 && failover.fencing === 'Required';
 
 /** Whether nothing but findings of these reasons keeps the group from being FailoverReady. */
-export function lacksOnly(status: Report, reasons: readonly string[]): boolean {
+export function isBlockedOnlyBy(status: Report, reasons: readonly string[]): boolean {
   const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
   return [conditionOf(status, 'FailoverReady'), ...obstacles].every((one) =>
     reasons.includes(one?.reason ?? ''),
@@ -28,7 +28,7 @@ export function lacksOnly(status: Report, reasons: readonly string[]): boolean {
 }
 
 /** The reasons that matter only if a whole machine is lost. A missing watchdog is not excused if the spec requires one. */
-const ofLostMachine = (spec: Policy): readonly string[] => [
+const machineLossReasons = (spec: Policy): readonly string[] => [
   ...(leaseSecondsOf(spec) > 0 && spec.failover.fencing === 'Required' ? [] : [Reason.FencingMissing]),
   Reason.ControllerBesidePrimary,
   ...Object.values(fenceFaults),
@@ -36,7 +36,8 @@ const ofLostMachine = (spec: Policy): readonly string[] => [
 
 /**
  * FailoverReady, as a precondition for other work. A group without `needsStopProof` may be set up to survive only a crash of
- * Redis. It would wait forever, so `ofLostMachine` is ignored for it.
+ * Redis. It would wait forever, so `machineLossReasons` is ignored for it.
  */
 export const isStandbyReady = (spec: Policy, status: Report): boolean =>
-  isTrue(status, 'FailoverReady') || (!needsStopProof(spec) && lacksOnly(status, ofLostMachine(spec)));
+  isTrue(status, 'FailoverReady') ||
+  (!needsStopProof(spec) && isBlockedOnlyBy(status, machineLossReasons(spec)));

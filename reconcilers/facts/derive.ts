@@ -24,7 +24,7 @@ import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import { serverOf } from './replication/server-abilities.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
 
-const unseen = (name: string): NodeObservation => ({
+const unreachableProbe = (name: string): NodeObservation => ({
   name,
   redis: { state: 'silent' },
   host: { state: 'silent' },
@@ -32,7 +32,7 @@ const unseen = (name: string): NodeObservation => ({
 
 /** The node's probe. The host of a foreign Redis counts as unreachable, even if it is a clone with the same SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
-  const probe = nodes.find((node) => node.name === name) ?? unseen(name);
+  const probe = nodes.find((node) => node.name === name) ?? unreachableProbe(name);
   return 'isForeign' in probe.redis && ssh?.host === redis.host
     ? { ...probe, host: { state: 'silent' } }
     : probe;
@@ -78,7 +78,7 @@ export function derive(situation: Situation): GroupFacts {
       ),
     progress: undefined,
   };
-  return recalled(group);
+  return withStoredFacts(group);
 }
 
 function whyIdle({ spec, isUnattended }: Situation): string | undefined {
@@ -88,23 +88,26 @@ function whyIdle({ spec, isUnattended }: Situation): string | undefined {
 
 /** The same observation with another status. Only the facts that depend on status are derived again. */
 export function withStatus(group: GroupFacts, status: Status): GroupFacts {
-  return status === group.status ? group : recalled({ ...group, status });
+  return status === group.status ? group : withStoredFacts({ ...group, status });
 }
 
 /** The same observation with another memory. */
 export function withMemory(group: GroupFacts, memory: Memory): GroupFacts {
-  return memory === group.memory ? group : recalled({ ...group, memory });
+  return memory === group.memory ? group : withStoredFacts({ ...group, memory });
 }
 
 /** The facts of a node by its name. A node that is no longer in the spec counts as unreachable. */
 export function nodeOf(group: GroupFacts, name: string): NodeFacts {
   return (
     group.nodes.find((node) => node.name === name) ??
-    remembered(fromProbe(unseen(name), undefined, { probes: [], spec: group.spec, drained: [] }), group)
+    withNodeRecords(
+      fromProbe(unreachableProbe(name), undefined, { probes: [], spec: group.spec, drained: [] }),
+      group,
+    )
   );
 }
 
-interface Surroundings extends Pick<GroupFacts, 'spec' | 'drained'> {
+interface ProbeContext extends Pick<GroupFacts, 'spec' | 'drained'> {
   readonly probes: readonly NodeObservation[];
   readonly comparisons?: Observation['comparisons'];
 }
@@ -124,7 +127,7 @@ function fromProbe(
     isDnsUnreachable,
   }: NodeObservation,
   spec: NodeSpec | undefined,
-  { probes, spec: group, drained, comparisons }: Surroundings,
+  { probes, spec: group, drained, comparisons }: ProbeContext,
 ): NodeFacts {
   const data = redis.state === 'answers' ? redis : undefined;
   const replica = data?.role === 'replica' ? data : undefined;
@@ -231,17 +234,17 @@ function activeUnits(host: HostView, { units: wanted }: FailoverGroupSpec): stri
   return active.map(({ name }) => name);
 }
 
-function recalled(group: GroupFacts): GroupFacts {
+function withStoredFacts(group: GroupFacts): GroupFacts {
   const { progress } = group.memory;
   return {
     ...group,
-    nodes: group.nodes.map((node) => remembered(node, group)),
+    nodes: group.nodes.map((node) => withNodeRecords(node, group)),
     progress: progress?.epoch === group.status.transition?.epoch ? progress : undefined,
   };
 }
 
 /** The facts about a node that come from memory and from status. Both change within a pass. */
-function remembered(node: NodeFacts, group: GroupFacts): NodeFacts {
+function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
   const { name, data, primary } = node;
   const { status } = group;
   const memory = group.memory.nodes[name] ?? {};
@@ -281,7 +284,7 @@ function proofOfPowerOff(
 }
 
 /** A replica that has not acknowledged for longer than this (s) is probably an old connection that has been replaced. */
-const longestQuietSeconds = 10;
+const maxAckAgeSeconds = 10;
 
 /**
  * Whether a primary has more replicas than the group has other nodes that may be attached. Then one is outside the spec, and
@@ -290,7 +293,7 @@ const longestQuietSeconds = 10;
  */
 function hasMoreReplicas(view: PrimaryView, primary: NodeFacts, nodes: readonly NodeFacts[]): boolean {
   const explained = othersThan(nodes, primary).filter((node) => mayBeAttached(node, primary));
-  return acknowledging(view, longestQuietSeconds) > explained.length;
+  return acknowledging(view, maxAckAgeSeconds) > explained.length;
 }
 
 /** A node may be attached even if it is unreachable, or replicates from the primary under another address. */

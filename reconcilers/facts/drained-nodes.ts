@@ -44,7 +44,7 @@ export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }
  * Whether all other nodes are drained, so that none may take over. This node must then survive the loss of the others and of
  * a controller on them: it neither refuses writes nor stops its programs when it is isolated.
  */
-export const hasNoHeir = (
+export const areOthersDrained = (
   nodes: readonly { readonly name: string }[],
   drained: readonly { readonly name: string }[],
   node: string,

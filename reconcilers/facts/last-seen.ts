@@ -147,7 +147,7 @@ export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: C
 }
 
 /** How long (ms) a peak write rate counts. The latest may be too low: clients pause and servers hang before a failure. */
-const paceCountsMs = 60_000;
+const peakWindowMs = 60_000;
 
 /** Speed is not measured between two probes that are closer together than this (ms). */
 const shortestMeasureMs = 500;
@@ -155,7 +155,7 @@ const shortestMeasureMs = 500;
 /** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */
 export function fastestPace(memory: Memory, now: number): number | undefined {
   const speeds = Object.values(memory.nodes).flatMap(({ pace }) => {
-    const isLate = pace?.measuredAt !== undefined && now - pace.measuredAt <= paceCountsMs;
+    const isLate = pace?.measuredAt !== undefined && now - pace.measuredAt <= peakWindowMs;
     return isLate ? (pace?.bytesPerSecond ?? []) : [];
   });
   return speeds.length === 0 ? undefined : Math.max(...speeds);
@@ -172,7 +172,13 @@ export function measured(
   const grown = Math.max(0, offset - before.offset);
   const measure = { bytesPerSecond: Math.round((grown * 1000) / elapsedMs), measuredAt: now };
   const { bytesPerSecond = 0, measuredAt = Number.NEGATIVE_INFINITY } = before;
-  const stands = bytesPerSecond > measure.bytesPerSecond && now - measuredAt <= paceCountsMs;
+  const keepsPeak = bytesPerSecond > measure.bytesPerSecond && now - measuredAt <= peakWindowMs;
   const earlier = { offset: before.offset, at: before.at };
-  return { replicationId, offset, at: now, earlier, ...(stands ? { bytesPerSecond, measuredAt } : measure) };
+  return {
+    replicationId,
+    offset,
+    at: now,
+    earlier,
+    ...(keepsPeak ? { bytesPerSecond, measuredAt } : measure),
+  };
 }

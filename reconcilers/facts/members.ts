@@ -37,9 +37,9 @@ export function withMembers({ spec, status }: Recorded, previous?: FailoverGroup
       () => nodeSpec.safeParse({ ...(fence && { fence }), ...JSON.parse(text), name }).data,
     );
     if (node === undefined) continue;
-    const heir = spec.nodes.find((other) => isSameMachine(node, other));
-    if (heir === undefined) removed.push({ ...reachableWith(spec, node), isRemoved: true });
-    else if (!hasName(status.nodes, heir.name)) current = renamed(current, name, heir.name);
+    const newEntry = spec.nodes.find((other) => isSameMachine(node, other));
+    if (newEntry === undefined) removed.push({ ...reachableWith(spec, node), isRemoved: true });
+    else if (!hasName(status.nodes, newEntry.name)) current = renamed(current, name, newEntry.name);
   }
   // Of two entries that lead to one server, only the first is used.
   return {

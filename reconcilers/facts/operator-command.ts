@@ -33,7 +33,7 @@ export const acceptDataOf = (target: Target, node: string): Remedy =>
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
 /** Whether the remedy is `accept-data-of` or `confirm-off`. Status stores a remedy only as its arguments. */
-export const isAnswer = ({ args }: Remedy): boolean =>
+export const isOperatorAnswer = ({ args }: Remedy): boolean =>
   args[1] === 'accept-data-of' || args[1] === 'confirm-off';
 
 type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };

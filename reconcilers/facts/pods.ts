@@ -39,20 +39,20 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
   const uid = pod?.state === 'placed' ? pod.uid : undefined;
   const since = before?.uid === uid ? before?.unreachableSince : undefined;
   const unreachableSince = node.redis.state === 'silent' ? (since ?? now) : undefined;
-  const held = last === undefined ? before?.held : heldAs(last.role, last);
+  const held = last === undefined ? before?.held : requiredPosition(last.role, last);
   return { podAbsence: { uid, unreachableSince, held } };
 }
 
 type Position = NonNullable<PodAbsence['held']>;
 
 /** A failover has given up a primary's last writes already, so only its replication ID counts. */
-const heldAs = (role: string, { replicationId, offset }: Position): Position => ({
+const requiredPosition = (role: string, { replicationId, offset }: Position): Position => ({
   replicationId,
   offset: role === 'primary' ? 0 : offset,
 });
 
 /** What the pod had when it was last seen, by this controller or an earlier one. */
-function heldBy(
+function lastPositionOf(
   { name, memory }: NodeFacts,
   { internal, nodes, primaryLastSeen }: Status,
 ): Position | undefined {
@@ -60,13 +60,13 @@ function heldBy(
   if (known !== undefined) return known;
   const { reachable, role = 'unknown', inSync } = nodes?.find((node) => node.name === name) ?? {};
   const wasCurrent = reachable === true && (role === 'primary' || inSync === true);
-  return wasCurrent && primaryLastSeen !== undefined ? heldAs(role, primaryLastSeen) : undefined;
+  return wasCurrent && primaryLastSeen !== undefined ? requiredPosition(role, primaryLastSeen) : undefined;
 }
 
 /** Records what each absent pod had. That changes only together with the pod's `reachable`, so it costs no write. */
 export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: Status): Status {
   const absentPods = nodes.flatMap((node) => {
-    const held = node.memory.podAbsence && heldBy(node, before);
+    const held = node.memory.podAbsence && lastPositionOf(node, before);
     return held === undefined
       ? []
       : [{ node: node.name, replicationId: held.replicationId, offset: held.offset }];
@@ -75,8 +75,8 @@ export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: St
 }
 
 /** Whether the primary provably holds the data of an absent pod. One that has restarted empty or was flushed does not. */
-export function isDataCarriedOn(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
-  const held = heldBy(node, group.status);
+export function isDataOnPrimary(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
+  const held = lastPositionOf(node, group.status);
   if (held === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;
   return hasPassed(ledgerOf(group), primary, held);
 }

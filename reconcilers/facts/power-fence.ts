@@ -22,10 +22,10 @@ export function knownFence(name: string, group: Known): FenceMemory | undefined 
   const node = group.spec.nodes.find((one) => one.name === name);
   const own = node && ownRecord(node, group);
   if (own === undefined) return undefined;
-  const isHit = group.spec.nodes.some((other) => ownRecord(other, group)?.hit?.node === name);
-  if (twinsOf(name, group.spec).length > 0) return { ...own, state: 'Identical' };
+  const isHitByMistake = group.spec.nodes.some((other) => ownRecord(other, group)?.hit?.node === name);
+  if (nodesSharingFence(name, group.spec).length > 0) return { ...own, state: 'Identical' };
   // After a swap, the fence of the node that was hit is as wrong as the one that hit it.
-  if (isHit || own.hit !== undefined) return { ...own, state: 'Misdirected' };
+  if (isHitByMistake || own.hit !== undefined) return { ...own, state: 'Misdirected' };
   return own.state === 'Identical' || own.state === 'Misdirected' ? { ...own, state: 'Unchecked' } : own;
 }
 
@@ -57,7 +57,7 @@ function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string
 }
 
 /** The other nodes whose fences switch or ask about the same machine as this one's. */
-export function twinsOf(name: string, { nodes }: Pick<FailoverGroupSpec, 'nodes'>): string[] {
+export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpec, 'nodes'>): string[] {
   const own = nodes.find((node) => node.name === name)?.fence;
   const targets = own === undefined ? [] : targetsOf(own);
   return nodes
@@ -73,7 +73,7 @@ export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): bool
   dependable.includes(fence?.state);
 
 /** Whether the fence gets commands, and is trusted. A failing one may work again when it is needed. */
-export const isInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
+export const isFenceInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
   isDependable(powerFence) || powerFence?.state === 'Failing';
 
 /** Whether an unconfirmed power-off may still hit the node. Always false during a power-off drill, which intends that. */

@@ -92,7 +92,7 @@ interface CpuMeasure {
 /** How busy a Redis is cannot be measured in less time than this (ms): the kernel counts in steps of 10. */
 const shortestMeasureMs = 300;
 /** The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses none. */
-const leastShare = 0.1;
+const minBusyShare = 0.1;
 /** A busy Redis that waits for its disk may be idle for less than this (ms) in the middle of a command. */
 const longIdleMs = 5_000;
 
@@ -120,7 +120,7 @@ export function cpuNow(
   const elapsedMs = now - before.at;
   if (elapsedMs < shortestMeasureMs) return before;
   // safeguard: busy-not-hung
-  const works = (seconds - before.seconds) * 1000 >= leastShare * elapsedMs;
+  const works = (seconds - before.seconds) * 1000 >= minBusyShare * elapsedMs;
   // It may have served its clients until this probe.
   const isFirstTimeout = before.answered === true && redis.state === 'silent';
   const { idleSince = isFirstTimeout ? now : before.at, worksSince } = before;

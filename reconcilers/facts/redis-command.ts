@@ -6,7 +6,7 @@ import type { NodeFacts } from './group-facts.ts';
 import { commandLine } from './shell-word.ts';
 
 /** The group's own ACL user may lack the right to these (docs/redis-acl.md): the default user runs them. */
-const forAdministrator: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
+const adminCommands: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
 
 type Place = Pick<NodeFacts, 'spec' | 'data'>;
 
@@ -20,7 +20,7 @@ export function redisCommand(
   args: readonly string[],
 ): Remedy {
   const port = spec?.redis.port ?? 6379;
-  const user = forAdministrator.includes(args[0] ?? '') ? undefined : auth?.username;
+  const user = adminCommands.includes(args[0] ?? '') ? undefined : auth?.username;
   return runOn(
     spec?.name ?? 'that node',
     data?.version?.startsWith('Valkey ') === true ? 'valkey-cli' : 'redis-cli',

@@ -26,12 +26,12 @@ export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: 
   repair?.[kind] !== false;
 
 /** The repairs within `episodeMs`. A record from the future counts as old, so that a clock set back delays no repair. */
-const recent = (known: Known): RepairRecord[] =>
+const recentRecords = (known: Known): RepairRecord[] =>
   (known.status.repairs ?? []).filter(({ time }) => known.now - pastInstantOf(known, time) < episodeMs);
 
 /** The record of the last attempt, if that was made a short while ago. */
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
-  recent(known).find((one) => isSameRepair(one, repair));
+  recentRecords(known).find((one) => isSameRepair(one, repair));
 
 /** The number of failed attempts in a row. 0 if the node has become primary since the last one. */
 export function failedRepairs(known: Known, repair: Repair): number {
@@ -71,7 +71,7 @@ export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): 
     time,
     attempts: failedRepairs(known, repair) + 1,
   }));
-  const others = recent(known).filter((one) => !planned.some((repair) => isSameRepair(one, repair)));
+  const others = recentRecords(known).filter((one) => !planned.some((repair) => isSameRepair(one, repair)));
   return { repairs: [...attempted, ...others] };
 }
 

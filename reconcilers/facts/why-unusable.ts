@@ -20,10 +20,10 @@ const problems: Readonly<Record<Exclude<RedisView['state'], 'refused'>, string>>
 };
 
 /** Advice for a `redisProblem`. Only a closed port shows that no Redis runs. */
-export const redisCure = (redis: RedisView): string =>
-  'isForeign' in redis ? 'Fix its address in the spec.' : (cures[redis.state] ?? '');
+export const redisFix = (redis: RedisView): string =>
+  'isForeign' in redis ? 'Fix its address in the spec.' : (fixes[redis.state] ?? '');
 
-const cures: Readonly<Partial<Record<RedisView['state'], string>>> = {
+const fixes: Readonly<Partial<Record<RedisView['state'], string>>> = {
   refused: 'Start Redis there, or fix its address in the spec.',
   silent: 'Its Redis may be running: check its machine, the network, and its address and TLS in the spec.',
   unauthorised: 'Fix the password in the spec or on that node.',

@@ -4,7 +4,7 @@ import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
 import type { FenceAnswer } from '../facts/observation.ts';
-import { isInUse, isResponsive } from '../facts/power-fence.ts';
+import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, hasPowerOffActed, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
 import { withSpeed } from './fence-speed.ts';
@@ -32,16 +32,16 @@ export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemor
 }
 
 /** INFO counts whole seconds, and a replica may read its primary's last bytes a little late (ms). */
-const hearsayMs = 2_000;
+const lastIoSlackMs = 2_000;
 
-const listenersOf = ({ nodes }: GroupFacts, node: NodeFacts): NodeFacts[] =>
+const replicasHearing = ({ nodes }: GroupFacts, node: NodeFacts): NodeFacts[] =>
   othersThan(nodes, node).filter(({ follows, hearsPrimary }) => follows === node.name && hearsPrimary);
 
 /** The latest time (ms) at which this probe shows the node alive. */
 function aliveAt(group: GroupFacts, node: NodeFacts): number {
   if (isResponsive(node)) return group.begunAt;
-  const heard = listenersOf(group, node).map(({ replica }) => (replica?.lastIoSeconds ?? 0) * 1000);
-  return group.begunAt - Math.min(...heard) - hearsayMs;
+  const heard = replicasHearing(group, node).map(({ replica }) => (replica?.lastIoSeconds ?? 0) * 1000);
+  return group.begunAt - Math.min(...heard) - lastIoSlackMs;
 }
 
 /** Without a host, a new Redis process stands for a boot, unless the fence has reported the machine on throughout. */
@@ -59,17 +59,17 @@ const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
   const kept = isLost || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
-  const belied = offSince !== undefined && aliveAt(group, node) >= offSince;
-  const doubted = belied ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
+  const isDisproved = offSince !== undefined && aliveAt(group, node) >= offSince;
+  const doubted = isDisproved ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
   if (!isResponsive(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
-  const back = {
+  const cleared = {
     off: undefined,
     offByOrder: undefined,
     unreachableSince: undefined,
     isOnWhileUnreachable: undefined,
   };
-  return { ...doubted, ...back, failure: kept.order && kept.failure, powerOnFailure };
+  return { ...doubted, ...cleared, failure: kept.order && kept.failure, powerOnFailure };
 };
 
 /** Applies the result of a periodic power check. A single failed check does not mark the fence as failing. */
@@ -82,8 +82,8 @@ const withAnswer: Step = (fence, node, group) => {
   const onSince = answer === 'on' ? (fence.onSince ?? given.answeredAt) : undefined;
   const noted = { ...fence, answer, onSince, offSince: undefined, beliedAt: undefined };
   if (answer === 'on')
-    return isInUse(node) || (fence.state === 'Wrong' && isResponsive(node)) ? working(noted) : noted;
-  const isFailing = isInUse(node) && (fence.answer === 'none' || fence.state === 'Failing');
+    return isFenceInUse(node) || (fence.state === 'Wrong' && isResponsive(node)) ? asWorking(noted) : noted;
+  const isFailing = isFenceInUse(node) && (fence.answer === 'none' || fence.state === 'Failing');
   return isFailing && outcome.kind !== 'done'
     ? { ...noted, state: 'Failing', message: outcome.message }
     : noted;
@@ -98,11 +98,11 @@ const withPowerState: Step = (fence, node, { reports }) => {
   if (order !== undefined) return withPowerSeen(noted, node);
   // It has been powered on since. If it goes off again, that is no longer our doing.
   if (answer === 'on' && given.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
-  const isOff = answer === 'off' && node.off !== undefined && isInUse(node);
+  const isOff = answer === 'off' && node.off !== undefined && isFenceInUse(node);
   return isOff ? { ...noted, offByOrder: fence.offByOrder ?? false } : noted;
 };
 
-const working = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
+const asWorking = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
 
 /** A machine may boot right after a true "off". So the fence is wrong only if the node is alive between two such answers. */
 function withOffAnswer(
@@ -118,24 +118,25 @@ function withOffAnswer(
   const claimed: FenceMemory =
     (fence.order ?? fence.failure) === undefined ? noted : { ...noted, claim: claimOf(fence, answeredAt) };
   if (aliveAt(group, node) >= offSince) return { ...claimed, beliedAt: fence.beliedAt ?? group.begunAt };
-  return isInUse(node) ? working(claimed) : claimed;
+  return isFenceInUse(node) ? asWorking(claimed) : claimed;
 }
 
 /** How long (ms) a machine may take from its last answer until it is off. */
 const shutdownMs = 60_000;
 
 /** When (ms) an unreachable node last answered. undefined: it is reachable, or this process has never reached it. */
-function darkSince(node: NodeFacts): number | undefined {
+function lastReplyIfDown(node: NodeFacts): number | undefined {
   const { redisHeardAt, hostHeardAt = 0 } = node.memory;
   return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
 /** Marks the fence `Wrong`, or `Misdirected` if another node went down at its "off": that fence would later seem right. */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
-  if (!isInUse(node)) return fence;
+  if (!isFenceInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;
-  const meant = othersThan(nodes, node).find((other) => (darkSince(other) ?? since) > since);
-  if (meant !== undefined) return misdirected(fence, meant, fence.order?.up.includes(meant.name) === true);
+  const realTarget = othersThan(nodes, node).find((other) => (lastReplyIfDown(other) ?? since) > since);
+  if (realTarget !== undefined)
+    return misdirected(fence, realTarget, fence.order?.up.includes(realTarget.name) === true);
   const failure = fence.order && `It called ${node.name} off, which went on running.`;
   return { ...withoutPowerOff(fence), state: 'Wrong', message: undefined, off: undefined, failure };
 }
@@ -162,7 +163,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
   const isOffByItsOwn = (other: NodeFacts): boolean =>
     other.powerFence?.answer === 'off' &&
-    (darkSince(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
+    (lastReplyIfDown(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
   // Probes miss the downtime of a node that is back quickly, or that this controller runs on.
   const hasRestarted = ({ name, data }: NodeFacts): boolean =>
     data !== undefined && data.runId !== (order.runIds?.[name] ?? data.runId);
@@ -180,10 +181,10 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
 /** Turns an undisputed "off" into a proof. After our power-off, any state counts: a drill retries a misdirected fence. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
-  const isBelieved = isInUse({ powerFence: fence }) || fence.order !== undefined;
+  const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;
   // safeguard: off-but-alive
   if (!isBelieved || fence.beliedAt !== undefined || aliveAt(group, node) >= claim.at) return fence;
-  if (listenersOf(group, node).length > 0) return { ...fence, claim };
+  if (replicasHearing(group, node).length > 0) return { ...fence, claim };
   const proved = { ...fence, off: claim.proof, failure: undefined };
   // The proof holds at once, but only the command's outcome shows who powered the machine off.
   if (fence.isSending === true) return proved;

@@ -77,14 +77,14 @@ function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: S
 }
 
 /** The bounds (ms) of the backoff before a power-off is repeated. It grows with the age of the first command. */
-const [shortestPauseMs, longestPauseMs] = [2_000, 10_000];
+const [minBackoffMs, maxBackoffMs] = [2_000, 10_000];
 
 /** How long (ms) a planned action must wait because the same power-off command has just returned. */
 export function powerOffBackoffMs(memory: Memory, action: Effect, { now, wall }: Clocks): number {
   const { endedAt, order } = (isPowerOff(action) ? nodeMemory(memory, action.node).fence : undefined) ?? {};
   if (endedAt === undefined) return 0;
   const ageMs = order === undefined ? 0 : endedAt - instantOf(wall, order.time);
-  return endedAt + Math.min(longestPauseMs, Math.max(shortestPauseMs, ageMs / 8)) - now;
+  return endedAt + Math.min(maxBackoffMs, Math.max(minBackoffMs, ageMs / 8)) - now;
 }
 
 function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): Memory {

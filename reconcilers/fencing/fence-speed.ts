@@ -8,7 +8,7 @@ import { type Finding, Reason } from '../reasons.ts';
 /** A power-off reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
 const callsPerPowerOff = 3;
 /** The finding clears once the timeout covers this many checks. That is more than above, so the finding does not flap. */
-const ampleCalls = 4;
+const callsToClear = 4;
 
 const limitOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
 
@@ -18,7 +18,7 @@ export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts
   if (given === undefined || fence.answer === 'none') return fence;
   const [tookMs, limitMs] = [given.answeredAt - given.askedAt, limitOf(node)];
   if (callsPerPowerOff * tookMs <= limitMs) {
-    const slowSeconds = ampleCalls * tookMs <= limitMs ? undefined : fence.slowSeconds;
+    const slowSeconds = callsToClear * tookMs <= limitMs ? undefined : fence.slowSeconds;
     return { ...fence, wasSlow: undefined, slowSeconds };
   }
   if (fence.wasSlow !== true) return { ...fence, wasSlow: true };
@@ -34,6 +34,6 @@ export function slowFence(node: NodeFacts): Finding | undefined {
   const limitMs = limitOf(node);
   if (powerFence?.state !== 'Working' || !isSlow(powerFence, limitMs)) return undefined;
   const { slowSeconds = 0 } = powerFence;
-  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(ampleCalls * slowSeconds, longestFenceTimeoutSeconds)}.`;
+  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(callsToClear * slowSeconds, longestFenceTimeoutSeconds)}.`;
   return { reason: Reason.FenceSlow, message };
 }

@@ -4,7 +4,7 @@ import type { Status } from '../../crd/status.ts';
 import { hasWriteFence, maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
-import { isInUse } from '../facts/power-fence.ts';
+import { isFenceInUse } from '../facts/power-fence.ts';
 
 /** After a stall, a standby must acknowledge for this long (ms) before the primary depends on it again. */
 const steadyMs = 10_000;
@@ -14,16 +14,16 @@ const steadyMs = 10_000;
  * it refuses writes, a fence can switch it off, or the operator chose BestEffort. Otherwise a refusal saves nothing, and a
  * healthy primary would stop accepting writes when its standby and the controller die together.
  */
-export function canUseRefusal(
+export function isWriteFenceUseful(
   node: Pick<NodeFacts, 'spec' | 'powerFence'>,
   spec: FailoverGroupSpec,
 ): boolean {
   const hasWatchdog = node.spec?.ssh !== undefined && leaseSecondsOf(spec) > 0;
-  return hasWatchdog || isInUse(node) || spec.failover.fencing === 'BestEffort';
+  return hasWatchdog || isFenceInUse(node) || spec.failover.fencing === 'BestEffort';
 }
 
 /**
- * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (`canUseRefusal`). If
+ * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (`isWriteFenceUseful`). If
  * its standby stalls, this turns false before Redis would refuse writes, and true again only when the standby has been
  * steady for a while.
  */
@@ -38,9 +38,9 @@ export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Stat
   nodes.every((node) => (node.name === currentPrimary ? node.reachable : !(node.reachable && node.inSync)));
 
 function isAcknowledged(view: PrimaryView): boolean {
-  const patience = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
+  const allowedLag = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
   return view.replicas.some(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= patience,
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= allowedLag,
   );
 }
 
@@ -48,7 +48,7 @@ function isAcknowledged(view: PrimaryView): boolean {
  * When (ms) a primary that refuses writes alone last had no acknowledgement. undefined once a replica has been steady since.
  * Also undefined for a new primary, which depends on its first replica at once.
  */
-export function lastQuiet({ data, primary, memory }: NodeFacts, now: number): number | undefined {
+export function lastUnackedAt({ data, primary, memory }: NodeFacts, now: number): number | undefined {
   const { quietAt } = memory;
   if (data === undefined) return quietAt;
   if (primary === undefined) return undefined;

@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { closingOf } from '../facts/clients/turned-away.ts';
-import { hasNoHeir } from '../facts/drained-nodes.ts';
+import { areOthersDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
 import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
@@ -11,7 +11,7 @@ import { processEvidence } from '../facts/process-evidence.ts';
 import { epochOf } from '../facts/situation.ts';
 import { lastReception, lastReplicaContact } from './replica-contact.ts';
 import type { Watchdog } from './watchdog-times.ts';
-import { closingMs, endingMs, killAfterSecondsOf, leaseTimes, replicaPatienceMs } from './watchdog-times.ts';
+import { closingMs, endingMs, killAfterSecondsOf, leaseExtensionMs, leaseTimes } from './watchdog-times.ts';
 
 /** The options of a node's lease: how long it may accept writes and run programs without the controller. */
 export interface LeaseOptions {
@@ -36,16 +36,16 @@ export function renewals(
 ): ReadonlyMap<string, LeaseOptions> {
   const leaseSeconds = leaseSecondsOf(spec);
   const due = new Map<string, LeaseOptions>();
-  const wanted = leaseSeconds > 0;
-  const arms = mayArm(spec, memory);
+  const usesLeases = leaseSeconds > 0;
+  const canArm = mayArm(spec, memory);
   for (const { name } of spec.nodes) {
-    const isWanted = wanted && !hasNoHeir(spec.nodes, status.drainedNodes ?? [], name);
+    const isWanted = usesLeases && !areOthersDrained(spec.nodes, status.drainedNodes ?? [], name);
     const known = status.nodes?.find((node) => node.name === name)?.lease;
     const isArmed = known !== undefined && known.state !== 'absent';
-    const concerns = isArmed || (isWanted && arms);
+    const needsRenewal = isArmed || (isWanted && canArm);
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
-    if (!concerns || remembered.hostAnswers !== true) continue;
+    if (!needsRenewal || remembered.hostAnswers !== true) continue;
     // No promotion relies on the dormant fence of a Redis that turns connections away, and nobody could lift it once awake.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     due.set(name, {
@@ -76,9 +76,9 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   const isIdle =
     !isOrBecomesPrimary(status, name) && node.primary === undefined && node.activeUnits?.length === 0;
   const redis = processEvidence(host);
-  const goesDown =
+  const isStopping =
     node.isLeaving || (hasWatchdog(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
-  if (!isIdle || !goesDown) return host.lease;
+  if (!isIdle || !isStopping) return host.lease;
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
@@ -153,13 +153,13 @@ function watchdogOf(node: NodeFacts): Watchdog {
 }
 
 /** Until when (ms) the watchdog may extend the lease because of a replica that it last heard at `heardAt`. */
-function goesOnUntil(node: NodeFacts, heardAt: number): number {
+function extendedUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
   const { hostHeardAt, leaseSent } = node.memory;
   // The lease lasts at least from the last probe that renewed it. Nothing is known of one that another process renewed.
   const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
-  return heardAt + replicaPatienceMs({ ...watchdog, endsAt }, heardAt) + slackMs;
+  return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }
 
 /** The last time (ms) that a replica may have heard the node, by its own report or by its offset. */
@@ -204,9 +204,9 @@ export function refusesWritesAt(node: NodeFacts, now: number): number | undefine
   if (at === undefined || !isFencedInIsolation(node) || cannotBeClosed(node)) return undefined;
   // While the controller reaches the node's Redis, the watchdog allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
-  const asked = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
+  const probedUntil = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
   // safeguard: writes-end
-  return Math.max(at, asked, goesOnUntil(node, lastHeard(node, now))) + closingMs(watchdogOf(node));
+  return Math.max(at, probedUntil, extendedUntil(node, lastHeard(node, now))) + closingMs(watchdogOf(node));
 }
 
 /** Time (ms) until the node certainly refuses writes; 0 when it does already. */
@@ -230,5 +230,5 @@ export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined
   // safeguard: lease-extension
   const heardAt = watchdog.killAfterSeconds === undefined ? aloneSince : lastHeard(node, now);
   // safeguard: units-end
-  return Math.max(0, Math.max(at, goesOnUntil(node, heardAt)) + endingMs(watchdog) - now);
+  return Math.max(0, Math.max(at, extendedUntil(node, heardAt)) + endingMs(watchdog) - now);
 }

@@ -85,11 +85,11 @@ function receptionBy(other: NodeFacts, source: string, known: Known | undefined,
     data !== undefined && other.follows === source
       ? { replicationId: data.replicationId, offset: data.offset }
       : undefined;
-  const until = known !== undefined && hasStood(known.position, data, position) ? known.until : redisAt;
+  const until = known !== undefined && isUnmoved(known.position, data, position) ? known.until : redisAt;
   return position === undefined ? { until } : { until, position };
 }
 
-function hasStood(before: Known['position'], data: History | undefined, now: History | undefined): boolean {
+function isUnmoved(before: Known['position'], data: History | undefined, now: History | undefined): boolean {
   if (before === undefined) return now === undefined;
   if (before === 'unknown' || data === undefined) return false;
   if (data.replicationId === before.replicationId) return data.offset === before.offset;

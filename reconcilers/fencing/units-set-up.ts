@@ -28,7 +28,7 @@ export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['unit
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';
 
-function notSetUp(
+function unmanagedOn(
   { host, off, recorded }: NodeFacts,
   { units: wanted }: FailoverGroupSpec,
 ): readonly Unmanaged[] {
@@ -46,10 +46,10 @@ export function unitsOutOfReach(
   { spec, nodes }: Pick<GroupFacts, 'spec' | 'nodes'>,
   node: NodeFacts,
 ): readonly string[] {
-  const held = othersThan(nodes, node).flatMap((other) =>
-    notSetUp(other, spec).filter((unit) => unit.mayRun),
+  const running = othersThan(nodes, node).flatMap((other) =>
+    unmanagedOn(other, spec).filter((unit) => unit.mayRun),
   );
-  return [...notSetUp(node, spec), ...held].map(({ name }) => name);
+  return [...unmanagedOn(node, spec), ...running].map(({ name }) => name);
 }
 
 /** Why some units cannot be moved to a node, with the command that changes that. */
@@ -57,12 +57,12 @@ export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undef
   const { spec, nodes } = group;
   const [outdated] = nodes.flatMap((one) => scriptTooOld(group, one) ?? []);
   if (outdated !== undefined) return outdated;
-  const here = notSetUp(node, spec);
+  const here = unmanagedOn(node, spec);
   if (here.length > 0) return finding(group, here, { what: `not set up on ${node.name}`, node: node.name });
   for (const other of othersThan(nodes, node)) {
-    const held = notSetUp(other, spec).filter((unit) => unit.mayRun);
-    if (held.length > 0)
-      return finding(group, held, {
+    const running = unmanagedOn(other, spec).filter((unit) => unit.mayRun);
+    if (running.length > 0)
+      return finding(group, running, {
         what: `running on ${other.name} and not set up there`,
         node: other.name,
       });

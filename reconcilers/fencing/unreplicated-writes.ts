@@ -11,7 +11,7 @@ import { lastReplicaContact } from './replica-contact.ts';
 import { leaseTimes } from './watchdog-times.ts';
 
 /** redis.conf, repl-timeout: a replication link without traffic is closed after this long (s). */
-const defaultGivingUpSeconds = 60;
+const replTimeoutSeconds = 60;
 /** Tolerance (ms): INFO shows whole seconds, and systemd and Redis do not start counting at the same moment. */
 const roundingMs = 2_000;
 /** The time (ms) between two probes of an idle loop, plus the rounding in INFO. */
@@ -97,20 +97,20 @@ function heardUntil(
   // coincidence that the process exited at this moment.
   const stalledSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));
   const wasStalled = stalledSince !== undefined && stalledSince < lostAt - probeGapMs;
-  if (!wasStalled && endedWith(from, lostAt, now)) return lostAt;
+  if (!wasStalled && wasLostByExit(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
   const hung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
   if (hung) return heardAt ?? Number.NEGATIVE_INFINITY;
   // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
-  const givenUp = Number(view.config['repl-timeout'] ?? defaultGivingUpSeconds) * 1000;
-  return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - givenUp);
+  const timeoutMs = Number(view.config['repl-timeout'] ?? replTimeoutSeconds) * 1000;
+  return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - timeoutMs);
 }
 
 /**
  * Whether a link that was lost at this time (ms) was probably lost because the primary's process exited. A replica that hung
  * or was cut off then would notice the exit only much later.
  */
-function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
+function wasLostByExit(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
   if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + probeGapMs;
   const restarted = restartedAt(from, now);
@@ -121,8 +121,8 @@ function endedWith(from: NodeFacts, lostAt: number, now: number): boolean {
 
 /** A closed port shows that the process has exited, not when. */
 export function hasExited({ redis, host }: NodeFacts): boolean {
-  const isThere = host.state === 'answers' && host.redisUnit?.state === 'running';
-  return redis.state === 'refused' && !isThere;
+  const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
+  return redis.state === 'refused' && !isRunning;
 }
 
 /** Whether the node was last seen far behind. It may never have caught up, so what it received last may be old. */

@@ -45,12 +45,12 @@ const attachedMs = 3_000;
  * How long (ms) a watchdog extends the lease after a replica's last acknowledgement. A replica that was still connected when
  * the renewal ran out (`endsAt`) may be restarting while the controller is away, so it gets a whole lease to return.
  */
-export function replicaPatienceMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
+export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
   if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
-  const outlivedIt = heardAt + attachedMs >= lease.endsAt;
+  const outlivedLease = heardAt + attachedMs >= lease.endsAt;
   // safeguard: replica-patience
-  return outlivedIt ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
+  return outlivedLease ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
 }
 
 /** How long (ms) a unit can outlive the lease. */
@@ -109,5 +109,5 @@ function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
   const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
   if (watchdog.killAfterSeconds !== undefined) return promotionMs;
   // The wait for an older script begins again when its replica is promoted.
-  return promotionMs + replicaPatienceMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);
+  return promotionMs + leaseExtensionMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);
 }

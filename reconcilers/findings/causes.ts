@@ -85,7 +85,7 @@ export const withCauses = (found: readonly Found[]): Found[] =>
     return { ...one, cause: findingId(cause), message: rule.fact(subject), remedies: undefined };
   });
 
-const echoes: Partial<Record<Reason, Rule['follows']>> = {
+const redundantWith: Partial<Record<Reason, Rule['follows']>> = {
   FencingMissing: onSameNode(
     Reason.CandidateUnreachable,
     Reason.NodeSwitchedOff,
@@ -98,4 +98,4 @@ const echoes: Partial<Record<Reason, Rule['follows']>> = {
 
 /** Leaves out the obstacles to a failover that add nothing to their cause. */
 export const withoutEchoes = (all: readonly Finding[]): Finding[] =>
-  all.filter(({ reason, subject = '' }) => !all.some((cause) => echoes[reason]?.(cause, subject)));
+  all.filter(({ reason, subject = '' }) => !all.some((cause) => redundantWith[reason]?.(cause, subject)));

@@ -2,10 +2,10 @@ import { wholeSecond } from '../facts/iso-time.ts';
 import type { Validity } from '../facts/observation.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-const noticeMs = 14 * 86_400_000;
+const warnAheadMs = 14 * 86_400_000;
 
 /** Short-lived certificates are usually renewed with a third of their lifetime left, which must not warn. */
-const warnsAt = ({ from, to }: Validity): number => to - Math.min(noticeMs, (to - from) / 5);
+const warnsAt = ({ from, to }: Validity): number => to - Math.min(warnAheadMs, (to - from) / 5);
 
 /** Whether a warning is due. In this file, `now` is the wall clock. */
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);

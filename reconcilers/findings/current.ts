@@ -16,7 +16,7 @@ export const recordedFindings = ({ findings = [] }: Status, now: number, wall: W
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
   const findings = recordedFindings(recorded, now, agreedWall);
-  if (!isBehind(recorded, probed)) return { ...recorded, findings };
+  if (!isRecordStale(recorded, probed)) return { ...recorded, findings };
   const isWorse = (seen: Condition): boolean =>
     !isWell(seen) && (recorded.conditions ?? []).every((known) => known.type !== seen.type || isWell(known));
   const worse = (probed.conditions ?? []).filter(isWorse);
@@ -32,7 +32,7 @@ export function currentStatus(recorded: Status, probed: Status, now: number): St
 const isWell = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
 
 /** The controller has yet to record an edit, a request, or a change on a node that needs no memory to be seen. */
-function isBehind(recorded: Status, probed: Status): boolean {
+function isRecordStale(recorded: Status, probed: Status): boolean {
   const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
     [...heldUnits, ...drainedNodes].map(({ name }) => name);
   // The controller's open connection to such a node shows more than a new one can.

@@ -110,12 +110,12 @@ function isOverwritten(
   actions: readonly Effect[],
 ): boolean {
   const { name, data } = node;
-  const isLetIn = actions.some((action) =>
+  const startsResync = actions.some((action) =>
     action.kind === 'admitReplicas'
       ? action.replicas.includes(name) && !admittedBy(source).includes(name)
       : action.kind === 'repoint' && action.node === name,
   );
-  if (!isLetIn || node === source || data === undefined || source.data === undefined) return false;
+  if (!startsResync || node === source || data === undefined || source.data === undefined) return false;
   if (isExpendable(group.status, name, data)) return false;
   return mayLoseData(ledgerOf(group), data, source.data) && copyHolding(group, data) === undefined;
 }

@@ -20,10 +20,10 @@ export const pausedFinding = (group: GroupFacts): Finding => ({
   ...say`The group is paused: the controller watches it and changes nothing. To resume it, run: ${understudy(group, 'resume')}`,
 });
 
-const endOf = ({ wall }: GroupFacts, { until }: InForce): string =>
+const untilText = ({ wall }: GroupFacts, { until }: InForce): string =>
   until === undefined ? '' : ` until ${stampSecond(wall, until)}`;
 
-const because = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
+const idleText = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
 
 /** What the hosts report about a held unit. One that is unreachable may still run it. */
 function heldState(group: GroupFacts, unit: string): string {
@@ -31,14 +31,15 @@ function heldState(group: GroupFacts, unit: string): string {
     unitsOn(host).some((one) => one.name === unit && mayRun(one)),
   );
   if (running.length > 0)
-    return `, but still runs on ${running.map(({ name }) => name).join(', ')}${because(group)}`;
+    return `, but still runs on ${running.map(({ name }) => name).join(', ')}${idleText(group)}`;
   return group.nodes.every(({ host }) => host.state === 'answers') ? ' and runs nowhere' : '';
 }
 
 function drainedState(group: GroupFacts, drain: InForce): string {
   const hasLeft = isRemoved(nodeOf(group, drain.name).spec);
-  const fact = hasLeft ? 'has left spec.nodes' : `is drained${endOf(group, drain)}`;
-  if (drain.name === group.status.currentPrimary) return `${fact}, but is still the primary${because(group)}`;
+  const fact = hasLeft ? 'has left spec.nodes' : `is drained${untilText(group, drain)}`;
+  if (drain.name === group.status.currentPrimary)
+    return `${fact}, but is still the primary${idleText(group)}`;
   return hasLeft
     ? `${fact}, and stays in the group until the change of primary is complete`
     : `${fact}, so it does not take over`;
@@ -50,7 +51,7 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
     const release = hold.bySpec
       ? 'remove "hold: true" from it in spec.units.'
       : say`run: ${understudy(group, 'release', hold.name)}`;
-    const advice = say`${hold.name} is held${endOf(group, hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
+    const advice = say`${hold.name} is held${untilText(group, hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
     return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
   }),
   ...group.drained.map((drain) => ({
@@ -92,7 +93,7 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
   });
 }
 
-const steps: Readonly<Record<FailedProgram['next'], string>> = {
+const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
   move: 'The primary moves once, as soon as a standby is ready on which no program is known to fail.',
   stay: 'The primary stays, because nothing shows that another node would do better.',
   moved: 'A switchover did not help, so the primary stays.',
@@ -105,7 +106,7 @@ const steps: Readonly<Record<FailedProgram['next'], string>> = {
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
   return failedPrograms(group, primary).map(({ name, next }) => {
-    const step = group.whyIdle === undefined ? steps[next] : `Nobody moves it: ${group.whyIdle}.`;
+    const step = group.whyIdle === undefined ? nextStepTexts[next] : `Nobody moves it: ${group.whyIdle}.`;
     const advice = say`${name} cannot run on ${primary.name}. ${step} ${unitLog(primary, name)}`;
     return { reason: Reason.ProgramFailed, subject: name, severity: 'info', ...advice };
   });

@@ -13,9 +13,9 @@ import { hasRegained, keyCountsAfter, keysBeforeCollapse } from '../lineage/key-
 import { Reason } from '../reasons.ts';
 import { type Found, isAcknowledged } from './reported.ts';
 
-const longestMs = 86_400_000;
+const maxListedMs = 86_400_000;
 /** Clients may write new keys at once, so the finding stays this long (ms) beyond the delay of the slowest sink. */
-const shortestMs = 120_000;
+const minListedMs = 120_000;
 
 /** Notes key counts, and a collapse until status has it: only one probe shows it, and that pass may write nothing. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
@@ -57,9 +57,9 @@ function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
   const restore = status.restores?.last;
   const isRestored =
     restore !== undefined && !restore.failure && instantOf(wall, restore.completionTime) >= at;
-  if (isRestored || now - at >= longestMs) return true;
+  if (isRestored || now - at >= maxListedMs) return true;
   const delaySeconds = Math.max(0, ...(spec.notify ?? []).map(({ afterSeconds = 0 }) => afterSeconds));
-  return now - at >= shortestMs + delaySeconds * 1000 && areKeysBack(group, collapse);
+  return now - at >= minListedMs + delaySeconds * 1000 && areKeysBack(group, collapse);
 }
 
 /** Reports the recorded key collapse: the primary suddenly lost most of its keys. */
@@ -67,7 +67,7 @@ export function keysCollapsed(group: GroupFacts): Found | undefined {
   if (group.status.keyCollapse === undefined) return undefined;
   const { time, keys, backup } = group.status.keyCollapse;
   const reason = Reason.KeysCollapsed;
-  const until = stampSecond(group.wall, instantOf(group.wall, time) + longestMs);
+  const until = stampSecond(group.wall, instantOf(group.wall, time) + maxListedMs);
   const fact = `By ${time} the primary had lost most of its ${plural(keys, 'key')}`;
   // Still a warning, so that it is notified: clients may have written other keys.
   if (areKeysBack(group, group.status.keyCollapse)) {

@@ -27,9 +27,9 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   if (activeRestore(status) !== undefined) return undefined;
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
-  const isRaised = temporaryValues(status).some((one) => one.node === node.name);
+  const hasTemporary = temporaryValues(status).some((one) => one.node === node.name);
   // A brief probe reuses the object.
-  if (before.config !== data.config && !isRaised)
+  if (before.config !== data.config && !hasTemporary)
     for (const name in data.config)
       if (
         name !== fenceSetting &&
@@ -63,7 +63,7 @@ function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
 }
 
 /** What the operator should do instead, if this pass undoes the manual change. */
-function advice(
+function adviceIfUndone(
   group: GroupFacts,
   node: string,
   { kind, name }: ManualChange,
@@ -97,7 +97,7 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
   const found: Found[] = [];
   for (const { name, memory } of nodes)
     for (const change of memory.manualChanges ?? []) {
-      const instead = advice(group, name, change, actions);
+      const instead = adviceIfUndone(group, name, change, actions);
       if (instead !== undefined)
         found.push({
           reason,

@@ -4,7 +4,7 @@ import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
-import { chartPodOf, domainIn, isDataCarriedOn, podNamedBy } from '../facts/pods.ts';
+import { chartPodOf, domainIn, isDataOnPrimary, podNamedBy } from '../facts/pods.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
@@ -85,14 +85,14 @@ function lostPod({ group, verdict, primary }: Pass, node: NodeFacts): Finding | 
   const pod = loss && chartPodOf(node);
   if (loss === undefined || pod === undefined) return undefined;
   const isSteady = verdict.settled && group.status.transition === undefined;
-  const isSpare = isSteady && primary !== undefined && isDataCarriedOn(group, node, primary);
-  const volume = isSpare
+  const isRedundant = isSteady && primary !== undefined && isDataOnPrimary(group, node, primary);
+  const volume = isRedundant
     ? say`Only if its volume was on a lost machine's own disk, give that volume up, with any unreplicated writes and preserved snapshots on it: ${kubectl('-n', pod.namespace, 'delete', 'pvc', pod.claim)}\nThen delete the pending pod, so that it gets a new volume and resyncs: ${kubectl('-n', pod.namespace, 'delete', 'pod', pod.name)}`
     : say`Keep the claim ${pod.claim}: it may hold the only or the newest copy of the data.`;
   const fact =
     loss.machine === undefined
       ? `The pod ${pod.name} has no address: it is pending, or does not exist. Its events give the reason.`
-      : machineSteps(pod.name, loss.machine);
+      : lostNodeAdvice(pod.name, loss.machine);
   return { reason: Reason.PodLost, subject: node.name, ...joined([fact, volume], '\n') };
 }
 
@@ -105,7 +105,7 @@ const outOfService = (machine: string): Remedy =>
     '--overwrite',
   );
 
-const machineSteps = (pod: string, machine: string): Advice =>
+const lostNodeAdvice = (pod: string, machine: string): Advice =>
   say`The pod ${pod} on the Kubernetes node ${machine} stays unreachable. If that node is lost, Kubernetes does not replace the pod by itself.\nOnly if the machine is powered off, release its pods and volumes: ${outOfService(machine)}\nA network volume then follows the new pod. Remove the taint before the machine returns.`;
 
 function sharedMachines(group: GroupFacts): Finding | undefined {

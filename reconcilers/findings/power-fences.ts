@@ -2,7 +2,7 @@ import { canPowerOn } from '../../crd/spec/fence-spec.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { isInUse, isResponsive, twinsOf } from '../facts/power-fence.ts';
+import { isFenceInUse, isResponsive, nodesSharingFence } from '../facts/power-fence.ts';
 import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -34,7 +34,7 @@ export function fenceFault(group: GroupFacts, { name, powerFence }: NodeFacts): 
     case 'Identical':
       return {
         reason: Reason.FencesIdentical,
-        message: `The fence of ${name} points at the same machine as that of ${twinsOf(name, group.spec).join(' and ')}, ${unused}. Give each node's fence its own ID or address in spec.nodes.`,
+        message: `The fence of ${name} points at the same machine as that of ${nodesSharingFence(name, group.spec).join(' and ')}, ${unused}. Give each node's fence its own ID or address in spec.nodes.`,
       };
     case 'Misdirected': {
       const other = group.nodes.find((node) => node.powerFence?.hit?.node === name)?.name;
@@ -54,11 +54,11 @@ export function fenceFault(group: GroupFacts, { name, powerFence }: NodeFacts): 
 
 function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const hit = node.powerFence?.hit;
-  const by = switchedOffBy(group, node);
-  const fence = by?.spec?.fence;
-  if (hit === undefined || by === undefined || fence === undefined) return undefined;
+  const fenceOwner = switchedOffBy(group, node);
+  const fence = fenceOwner?.spec?.fence;
+  if (hit === undefined || fenceOwner === undefined || fence === undefined) return undefined;
   const how = canPowerOn(fence)
-    ? (powerOnText(by) ?? 'The controller switches it on again.')
+    ? (powerOnText(fenceOwner) ?? 'The controller switches it on again.')
     : powerOnAdvice(fence);
   const advice = say`${hit.node} went off when the controller ordered the fence of ${node.name} to power ${node.name} off. ${node.name} may still be running. ${how}`;
   return { reason: Reason.WrongNodeSwitchedOff, subject: hit.node, ...advice };
@@ -67,7 +67,7 @@ function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
 function failedPowerOff(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
   const isBack = isResponsive(node) && powerFence?.isInDoubt === true;
-  if (powerFence?.failure === undefined || !isInUse(node) || isBack) return undefined;
+  if (powerFence?.failure === undefined || !isFenceInUse(node) || isBack) return undefined;
   const late = powerFence.isInDoubt === true ? ' The order may still act.' : '';
   const message = `The fence has failed to power ${name} off.${late} If that machine is only frozen, power it off before it resumes. The reason: ${powerFence.failure}`;
   return { reason: Reason.FenceFailed, message };

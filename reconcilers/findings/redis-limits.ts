@@ -141,7 +141,7 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   );
   if (unknown.length === 0) return undefined;
   const reason = Reason.ReplicaNotInSpec;
-  const disguised = others.filter((other) => {
+  const maybeAliased = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
     // The connection of a node that has just left lingers, but an outage of a standby must not resolve the finding.
@@ -149,8 +149,8 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
       ? mayFollow && other.replica?.link === 'up'
       : mayFollow || primary !== undefined;
   });
-  if (unknown.length <= disguised.length) return undefined;
-  const which = `${disguised.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
+  if (unknown.length <= maybeAliased.length) return undefined;
+  const which = `${maybeAliased.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
   return {
     reason,
     subject: name,

@@ -36,10 +36,10 @@ export const wholeGroup = 'group';
 /** How long (ms) a critical finding or an outage lasts before it raises an alert. */
 export const criticalGraceMs = 30_000;
 
-const vital: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];
+const vitalConditions: readonly (string | undefined)[] = ['PrimaryAvailable', 'UnitsPlaced', 'ProgramsAlive'];
 
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
-  severity ?? traitsOf(reason).severity ?? (vital.includes(condition) ? 'critical' : 'warning');
+  severity ?? traitsOf(reason).severity ?? (vitalConditions.includes(condition) ? 'critical' : 'warning');
 
 /** Critical, though the group may work: open connections outlive a certificate, and a fence matters only in a failure. */
 export const isLatent = ({ reason }: Identity): boolean =>

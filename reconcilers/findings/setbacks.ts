@@ -3,7 +3,7 @@ import { redisLog } from '../facts/causes/redis-log.ts';
 import { isRepeated } from '../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Episode } from '../facts/memory.ts';
-import { dualChannel, failsOverDualChannel } from '../facts/replication/server-bugs.ts';
+import { dualChannel, hasDualChannelBug } from '../facts/replication/server-bugs.ts';
 import { stampSecond, type Wall } from '../facts/time/wall-clock.ts';
 import { bufferLimit } from '../plan/settings/override-record.ts';
 import { Reason } from '../reasons.ts';
@@ -31,7 +31,7 @@ function failingResync(
   const source = nodes.find((node) => node.name === follows);
   if (!isRepeated(resyncs) || source?.primary === undefined) return [];
   const found = { reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs, wall) };
-  if (failsOverDualChannel(data, source.primary)) {
+  if (hasDualChannelBug(data, source.primary)) {
     const bug = say`The full resync of ${name} has failed repeatedly. ${source.name} has hashes with a TTL on a field, which a bug keeps Valkey up to 9.1.0 from sending over its dual channel. If the log of ${source.name} says "Can't store key", set ${dualChannel} to "no" in spec.redis.config. ${redisLog(spec, source)}`;
     return [{ ...found, ...bug }];
   }

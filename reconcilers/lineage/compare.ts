@@ -34,7 +34,7 @@ export const isShortOf = (holder: Position, position: Position): boolean =>
 
 /** Whether the data set has come through that very position. A shared ancestor is not enough. */
 export const hasPassed = (ledger: Ledger, holder: History, { replicationId, offset }: Prefix): boolean =>
-  (everythingIn(ledger, holder).get(replicationId) ?? -1) >= offset;
+  (offsetsById(ledger, holder).get(replicationId) ?? -1) >= offset;
 
 /** The bytes that only the node is known to have. */
 export const extraBytesOf = (relation: Relation): number =>
@@ -43,9 +43,9 @@ export const extraBytesOf = (relation: Relation): number =>
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
   const inFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
   if (inFiles === 0 || (inFiles !== undefined && node.loaded?.offset !== endOfHistory)) return inFiles;
-  const held = everythingIn(ledger, reference);
+  const offsets = offsetsById(ledger, reference);
   for (const { replicationId, offset } of ancestry(ledger, node)) {
-    const end = held.get(replicationId);
+    const end = offsets.get(replicationId);
     if (end !== undefined) return node.offset - Math.min(offset, end);
   }
   return undefined;
@@ -74,14 +74,14 @@ function firstParent(ledger: Ledger, history: History): Prefix | undefined {
 }
 
 /** By replication ID, the offset up to which the data set has its writes. */
-export function everythingIn(ledger: Ledger, history: History): ReadonlyMap<string, number> {
-  const held = new Map<string, number>();
-  const open = ancestry(ledger, history);
-  for (const { replicationId, offset } of open) {
-    if (offset <= (held.get(replicationId) ?? -1)) continue;
-    held.set(replicationId, offset);
+export function offsetsById(ledger: Ledger, history: History): ReadonlyMap<string, number> {
+  const offsets = new Map<string, number>();
+  const pending = ancestry(ledger, history);
+  for (const { replicationId, offset } of pending) {
+    if (offset <= (offsets.get(replicationId) ?? -1)) continue;
+    offsets.set(replicationId, offset);
     for (const included of entryOf(ledger, replicationId)?.includes ?? [])
-      if (included.since <= offset) open.push(...ancestry(ledger, included));
+      if (included.since <= offset) pending.push(...ancestry(ledger, included));
   }
-  return held;
+  return offsets;
 }

@@ -1,6 +1,6 @@
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
-import { compare, everythingIn, extraBytesOf } from './compare.ts';
+import { compare, extraBytesOf, offsetsById } from './compare.ts';
 import {
   entryOf,
   type History,
@@ -43,7 +43,7 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
 
 /** The restarts that began this replication ID, or one that it includes. */
 export function restartsBehind(ledger: Ledger, history: History): Restart[] {
-  const held = everythingIn(ledger, history);
+  const held = offsetsById(ledger, history);
   return ledger.flatMap(({ replicationId, restart }) =>
     restart !== undefined && held.has(replicationId) ? [restart] : [],
   );
@@ -55,7 +55,7 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   for (const one of behind) for (const restart of restartsBehind(ledger, one)) behind.add(restart);
   return (
     replicationId !== history.replicationId &&
-    [...behind].some((one) => everythingIn(ledger, one).has(replicationId))
+    [...behind].some((one) => offsetsById(ledger, one).has(replicationId))
   );
 }
 
@@ -67,7 +67,7 @@ function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   return written <= 0 || written === pingBytes ? 0 : bytes;
 }
 
-interface Known {
+interface AofContext {
   readonly ledger: Ledger;
   /** The probe of the primary in status. */
   readonly recorded?: LastSeen | undefined;
@@ -81,7 +81,7 @@ interface Known {
  * file of the expected size may lack data.
  */
 export function appendOnlySurplus(
-  { ledger, recorded, now, instantOf = Date.parse }: Known,
+  { ledger, recorded, now, instantOf = Date.parse }: AofContext,
   primary: History,
   replica: Server,
 ): number | undefined {
@@ -97,7 +97,7 @@ function restartFrom(ledger: Ledger, primary: History, replica: Server): Lineage
   let history = primary;
   for (const _ of ledger) {
     const [restart] = restartsBehind(ledger, history);
-    if (restart === undefined || heldOf(replica, restart.replicationId) !== undefined) return restart;
+    if (restart === undefined || offsetUnder(replica, restart.replicationId) !== undefined) return restart;
     if (restart.lostBytes > 0) break;
     history = restart;
   }
@@ -105,7 +105,7 @@ function restartFrom(ledger: Ledger, primary: History, replica: Server): Lineage
 }
 
 /** The offset up to which the server has that replication ID. Writes accepted after a manual promotion do not count. */
-function heldOf(
+function offsetUnder(
   { replicationId, offset, previousReplicationId, previousEndOffset = 1 }: Server,
   history: string,
 ): number | undefined {
@@ -114,10 +114,10 @@ function heldOf(
 }
 
 /** By how much more the file has grown since `before` than the writes that the replica received. */
-function surplus(before: LastSeen, returned: number, replica: Server, ageMs: number): number | undefined {
-  const held = heldOf(replica, before.replicationId);
+function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: number): number | undefined {
+  const held = offsetUnder(replica, before.replicationId);
   if (before.aofBytes === undefined || held === undefined) return undefined;
-  const grown = returned - before.aofBytes;
+  const grown = loadedBytes - before.aofBytes;
   if (grown < 0) return grown;
   const written = writtenSince(before, replica);
   if (written !== undefined) return grown - written;

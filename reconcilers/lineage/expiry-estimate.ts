@@ -30,7 +30,7 @@ const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: Loa
  * The keys without a TTL that are left after a restart, and the nearest count that expiry could have left. The counters of
  * the new process are no limit here, because the old one may have deleted keys after its last probe.
  */
-export function lastingKeys(before: Counts, after: Loaded): { expected: number; left: number } {
+export function nonTtlKeys(before: Counts, after: Loaded): { expected: number; left: number } {
   const most = withoutTtl(before);
   // The probe of an earlier release does not count them apart.
   const left = before.persistentKeys === undefined ? (after.keys ?? most) : withoutTtl(after);
@@ -51,7 +51,7 @@ export function unexpiredKeys(other: Counts, server: Counted): number {
 }
 
 /** Whether `other` has non-TTL keys that the server lacks. A replica keeps expired keys until its primary deletes them. */
-export function lacksLastingKeys(server: Counted, other: Counts, content: ContentResult): boolean {
+export function lacksNonTtlKeys(server: Counted, other: Counts, content: ContentResult): boolean {
   // The server counts fields, so one expired hash may seem to explain several.
   const isRefuted = content.state === 'different' && content.lacksKey === true;
   return withoutTtl(other) - (isRefuted ? 0 : expiredHashes(other, server)) > withoutTtl(server);

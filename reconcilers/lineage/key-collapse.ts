@@ -3,7 +3,7 @@ import { type Counted, expiredHashes } from './expiry-estimate.ts';
 import type { Server } from './history.ts';
 
 /** Fewer keys than this come and go in normal use. */
-const fewestKeys = 100;
+const minKeys = 100;
 /** Deleting or expiring a key puts at least its name into the replication stream: `$1\r\nk\r\n`. */
 const bytesPerDeletion = 7;
 const sampleMs = 60_000;
@@ -43,7 +43,7 @@ export function keysBeforeCollapse(
 /** The stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them. */
 function wasFlushed(seen: LastSeen, primary: Server): boolean {
   const { keys = 0, offset } = seen;
-  if (keys < fewestKeys || primary.hasNoBacklog === true || 2 * primary.keys >= keys) return false;
+  if (keys < minKeys || primary.hasNoBacklog === true || 2 * primary.keys >= keys) return false;
   return primary.offset - offset < (keys - primary.keys) * bytesPerDeletion;
 }
 
@@ -52,7 +52,7 @@ function steadyCountLost({ counts, newest }: KeyCounts, seen: LastSeen, primary:
   const least = Math.min(...counts);
   const expiredFields = Math.max(0, (primary.expiredFields ?? 0) - newest.expiredFields);
   const expected = least - expiredHashes(newest, { ...primary, expiredFields });
-  const wasSteady = counts.length === samples && expected >= fewestKeys && Math.max(...counts) <= 2 * least;
+  const wasSteady = counts.length === samples && expected >= minKeys && Math.max(...counts) <= 2 * least;
   const hasJustHalved = 2 * primary.keys < expected && 2 * (seen.keys ?? 0) >= expected;
   return wasSteady && hasJustHalved ? counts[0] : undefined;
 }

@@ -9,7 +9,7 @@ import { appendOnlySurplus, missingBytes } from './estimate.ts';
 import {
   type Counted,
   type Counts,
-  lacksLastingKeys,
+  lacksNonTtlKeys,
   unexpiredKeys,
   withoutExpiry,
   writtenSinceStart,
@@ -52,7 +52,7 @@ export interface Standby {
 export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
   recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
-const namesRecorded = (
+const hasRecordedId = (
   { recordedId, ledger }: Past,
   { replicationId, previousReplicationId }: Server,
 ): boolean =>
@@ -83,11 +83,11 @@ export function holdsMore(past: Past, one: Server, other: Server): boolean {
   // Offsets continue through promotions, so the greater one has more writes since they parted.
   if (kind === 'diverged') return asWritten(past, one).offset > asWritten(past, other).offset;
   if (kind !== 'unknown') return kind === 'contains';
-  const lead = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(past, one, other) : 0;
-  if (lead !== 0) return lead > 0;
+  const leadBytes = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(past, one, other) : 0;
+  if (leadBytes !== 0) return leadBytes > 0;
   if (one.keys === 0) return holdsDeletions(past.ledger, one, other);
   if (other.keys === 0) return !holdsDeletions(past.ledger, other, one);
-  return namesRecorded(past, one) && !namesRecorded(past, other);
+  return hasRecordedId(past, one) && !hasRecordedId(past, other);
 }
 
 /** Whether the standby has data that the primary had before its restart. */
@@ -99,7 +99,7 @@ export function holdsLostData(past: Past, standby: Standby, primary: Server): bo
   const ledger = past.ledger;
   const { kind } = compare(ledger, data, primary);
   if (kind === 'unknown') return seemsNewer(past, { ...standby, data }, primary);
-  if (!namesRecorded(past, data)) return false;
+  if (!hasRecordedId(past, data)) return false;
   // Deletions are writes too.
   if (data.keys === 0) return kind === 'contains' && primary.keys > 0 && !mayBeFlushed(data);
   return mayLoseData(ledger, data, primary) && !hasLeftEarlier(past, data, primary);
@@ -112,8 +112,8 @@ export const canRescue = (past: Past, standby: Standby, primary: Server): boolea
 
 /** Whether the recorded primary, which has restarted as a replica, has better data than its replication source. */
 export function outranksSource(past: Past, replica: Server, source: Server): boolean {
-  const lead = leadInBytes(past, replica, source);
-  return lead > 0 || (lead === 0 && mayLoseData(past.ledger, replica, source));
+  const leadBytes = leadInBytes(past, replica, source);
+  return leadBytes > 0 || (leadBytes === 0 && mayLoseData(past.ledger, replica, source));
 }
 
 /** The primary never had what the server accepted after leaving the recorded replication ID, so it has not lost that. */
@@ -131,12 +131,12 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
     wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
   const isFuller =
     wasInSync &&
-    (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksLastingKeys(primary, data, content)));
-  const isNameless = !namesRecorded(past, data);
+    (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksNonTtlKeys(primary, data, content)));
+  const isUnrelated = !hasRecordedId(past, data);
   // It has restarted too, so either may have lost the last writes.
-  const lead = isNameless || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
-  if (lead !== 0) return lead > 0;
-  if (isNameless) return isFuller;
+  const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
+  if (leadBytes !== 0) return leadBytes > 0;
+  if (isUnrelated) return isFuller;
   // The primary has restarted more than once from an RDB, and offsets continue through those.
   // safeguard: further-offset
   if (branchOf(primary).offset >= data.offset) return false;
@@ -149,27 +149,27 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   return true;
 }
 
-type Held = History & Counted & Pick<LastSeen, 'aofBytes'>;
+type DataSet = History & Counted & Pick<LastSeen, 'aofBytes'>;
 
 const lastProbe = ({ ledger, recordedId = '', recorded }: Past): LastSeen | undefined =>
   entryOf(ledger, recordedId)?.last ?? recorded;
 
 /** An estimate of how much the data lacks of what the recorded primary last had. */
-function lackOf(past: Past, data: Held): number | undefined {
+function bytesBehind(past: Past, data: DataSet): number | undefined {
   const seen = lastProbe(past);
   return seen && missingBytes(past.ledger, seen, data);
 }
 
 /** Whether its few keys come from a loss. Data that is not behind the last probe may hold later deletions. */
-function isDepleted(past: Past, data: Held): boolean {
+function isDepleted(past: Past, data: DataSet): boolean {
   const seen = lastProbe(past);
   if (data.keys === 0 && data.aofBytes === 0) return true;
-  return seen !== undefined && lackOf(past, data) !== 0 && hasLostMostKeys(seen, data);
+  return seen !== undefined && bytesBehind(past, data) !== 0 && hasLostMostKeys(seen, data);
 }
 
 /** How much less `one` lacks than `other`; 0 if that is unknown. */
-export function leadInBytes(past: Past, one: Held, other: Held): number {
-  const [own, others] = [lackOf(past, one), lackOf(past, other)];
+export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
+  const [own, others] = [bytesBehind(past, one), bytesBehind(past, other)];
   if (own === undefined || others === undefined || own === others) return 0;
   const [ahead, behind] = own < others ? [one, other] : [other, one];
   // One estimate may count bytes of a stream and the other those of a file. Keys are the same measure on both.
@@ -179,7 +179,7 @@ export function leadInBytes(past: Past, one: Held, other: Held): number {
 /** Whether every node has restarted as a replica, as with old config files, and this one seems to have lost the least. */
 export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): boolean {
   const isRanked = (data: Server | undefined): data is Server =>
-    data !== undefined && hasOnlyItsDisk(data) && lackOf(past, data) !== undefined;
+    data !== undefined && hasOnlyItsDisk(data) && bytesBehind(past, data) !== undefined;
   return isRanked(own) && all.every(({ data }) => isRanked(data) && leadInBytes(past, own, data) >= 0);
 }
 

@@ -1,5 +1,5 @@
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
-import { type Counts, lastingKeys } from './expiry-estimate.ts';
+import { type Counts, nonTtlKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
 
 /** The data of a node at the last probe before a restart. */
@@ -14,7 +14,7 @@ export interface BeforeRestart extends History, Counts {
 type Sized = Counts & Pick<BeforeRestart, 'offset' | 'aofBytes'>;
 
 export function hasLostMostKeys(before: Counts, after: Sized): boolean {
-  const { expected, left } = lastingKeys(before, after);
+  const { expected, left } = nonTtlKeys(before, after);
   return 2 * left < expected;
 }
 
@@ -58,7 +58,7 @@ function lostFromFile(before: BeforeRestart, server: Server): number | undefined
 }
 
 function lostByKeys(before: BeforeRestart, server: Server): number {
-  const { expected: keys, left } = lastingKeys(before, server);
+  const { expected: keys, left } = nonTtlKeys(before, server);
   if (before.isOld === true || keys === left) return 0;
   return Math.ceil((allBytesOf(before) * Math.abs(keys - left)) / Math.max(keys, left));
 }

@@ -31,16 +31,16 @@ export function processAfter(
 ): Run | undefined {
   if (server === undefined) return before;
   const { runId, replicationId, offset, keys, aofBytes, hasNoBacklog } = server;
-  const same = before?.runId === runId ? before : undefined;
-  const differs = same !== undefined && (same.keys !== keys || same.position?.offset !== offset);
-  const hasChanged = same?.hasChanged === true || (differs && !hasOnlyExpired(server, same));
+  const sameRun = before?.runId === runId ? before : undefined;
+  const differs = sameRun !== undefined && (sameRun.keys !== keys || sameRun.position?.offset !== offset);
+  const hasChanged = sameRun?.hasChanged === true || (differs && !hasOnlyExpired(server, sameRun));
   const position = mayBeFlushed(server) ? undefined : { replicationId, offset };
-  const written = unwrittenSince(same, server, now) ?? { offset, at: now };
-  const startOffset = same === undefined && hasNoBacklog === true ? offset : same?.startOffset;
+  const written = unwrittenSince(sameRun, server, now) ?? { offset, at: now };
+  const startOffset = sameRun === undefined && hasNoBacklog === true ? offset : sameRun?.startOffset;
   return {
     runId,
     startOffset,
-    since: same?.since ?? now,
+    since: sameRun?.since ?? now,
     replicationId,
     loaded: server.loaded,
     keys,

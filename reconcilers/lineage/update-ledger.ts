@@ -7,8 +7,8 @@ import { filesAt, type Journal } from './journal.ts';
 import { type BeforeRestart, restartOf } from './restart.ts';
 import type { Run } from './run.ts';
 
-const mostEntries = 16;
-const mostIncluded = 4;
+const maxEntries = 16;
+const maxIncluded = 4;
 
 export interface ProbedNode {
   readonly name: string;
@@ -24,23 +24,23 @@ export interface ProbedNode {
   readonly onReplica?: LineageEntry['lastOnReplica'];
 }
 
-function updated(
+function withEntry(
   ledger: Ledger,
   id: string,
   node: string,
   change: (entry: LineageEntry) => LineageEntry,
 ): Ledger {
   const known = entryOf(ledger, id);
-  const blank = known ?? { replicationId: id, node };
-  const entry = change(blank);
-  return entry === blank
+  const current = known ?? { replicationId: id, node };
+  const entry = change(current);
+  return entry === current
     ? ledger
-    : [entry, ...ledger.filter((other) => other !== known)].slice(0, mostEntries);
+    : [entry, ...ledger.filter((other) => other !== known)].slice(0, maxEntries);
 }
 
 /** Records a promotion at once: the new primary may exit before a probe sees it, and its files name only its own ID. */
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
-  updated(ledger, history.replicationId, node, (entry) => withParent(entry, history));
+  withEntry(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
 /** Follows the journal back from this ID. Entries that do not lead to it would only push newer ones out of the ledger. */
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
@@ -55,7 +55,7 @@ function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replica
     }
     const least = filesAt(journal, noted)?.least;
     if (least !== undefined && least.replicationId !== id)
-      ledger = updated(ledger, id, name, (entry) => withIncluded(entry, least, 0));
+      ledger = withEntry(ledger, id, name, (entry) => withIncluded(entry, least, 0));
     id = least?.replicationId;
   }
   return ledger;
@@ -73,7 +73,7 @@ export function ledgerAfter(
     node: string,
     change: (entry: LineageEntry) => LineageEntry,
   ): void => {
-    ledger = updated(ledger, replicationId, node, change);
+    ledger = withEntry(ledger, replicationId, node, change);
   };
   for (const node of nodes) {
     const { name, data, run, lastSeen, onReplica } = node;
@@ -101,8 +101,8 @@ export function ledgerAfter(
 
 /** Marks the replication ID that the node last had as a primary as ended, unless it continues or was only `renamed`. */
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
-  const goesOn = server.role === 'primary' && server.replicationId === entry.replicationId;
-  if (goesOn || entry.endedBy !== undefined) return entry;
+  const continues = server.role === 'primary' && server.replicationId === entry.replicationId;
+  if (continues || entry.endedBy !== undefined) return entry;
   if (renamed(run, server).some(({ replicationId }) => replicationId === entry.replicationId)) return entry;
   const endedBy = run?.runId === server.runId ? 'Demotion' : 'Restart';
   return { ...entry, node: name, endedBy, last: lastSeen };
@@ -144,14 +144,14 @@ function withParent(entry: LineageEntry, server: History): LineageEntry {
   const { previousReplicationId: replicationId, previousEndOffset: end } = server;
   if (replicationId === undefined || end === undefined) return entry;
   const { parent } = entry;
-  const isNews = parent === undefined || (parent.replicationId === replicationId && parent.offset < end - 1);
-  return isNews ? { ...entry, parent: { replicationId, offset: Math.max(0, end - 1) } } : entry;
+  const isNew = parent === undefined || (parent.replicationId === replicationId && parent.offset < end - 1);
+  return isNew ? { ...entry, parent: { replicationId, offset: Math.max(0, end - 1) } } : entry;
 }
 
 function withIncluded(entry: LineageEntry, { replicationId, offset }: History, since: number): LineageEntry {
   const { includes = [] } = entry;
   if (includes.some((known) => known.replicationId === replicationId && known.offset >= offset)) return entry;
-  return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, mostIncluded) };
+  return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, maxIncluded) };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { isAnswer } from '../facts/operator-command.ts';
+import { isOperatorAnswer } from '../facts/operator-command.ts';
 import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';
 import { criticalGraceMs, findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
@@ -28,7 +28,7 @@ const rememberedMs = 300_000;
 /** One that lasted less than this (ms) is not remembered. */
 const shortestMs = 3_000;
 /** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
-const heldMs = 180_000;
+const maxDelayMs = 180_000;
 
 export interface Context extends Clocks {
   readonly status: Status;
@@ -53,18 +53,18 @@ interface Step {
 /** The alerts after this pass, and the notifications that are due. */
 export function alertsAfter(
   context: Context,
-  grouped: (findings: readonly ReportedFinding[]) => Standing = alertsIn,
+  grouped: (findings: readonly ReportedFinding[]) => ActiveAlerts = alertsIn,
 ): { troubles: AlertRecord[]; drafts: Draft[] } {
   const { findings = [], notices: { troubles: before = [] } = {} } = context.status;
   if (findings.length === 0 && before.length === 0) return { troubles: [], drafts: [] };
-  const standing = grouped(findings);
-  const steps = [...new Set([...before.map(({ subject }) => subject), ...standing.keys()])].map((subject) => {
+  const active = grouped(findings);
+  const steps = [...new Set([...before.map(({ subject }) => subject), ...active.keys()])].map((subject) => {
     const known = before.find((entry) => entry.subject === subject);
-    const [cause, ...others] = standing.get(subject) ?? [];
+    const [cause, ...others] = active.get(subject) ?? [];
     if (cause !== undefined)
-      return lasting(resumed(known, subject, cause, context), [cause, ...others], context);
-    if (known?.as === undefined) return unnotified(known, context);
-    return ending({ ...differing(known, context), reason: '' }, known.as, standing, context);
+      return firingStep(activeRecord(known, subject, cause, context), [cause, ...others], context);
+    if (known?.as === undefined) return unsentStep(known, context);
+    return resolvingStep({ ...withChangeTime(known, context), reason: '' }, known.as, active, context);
   });
   return {
     troubles: steps.flatMap(({ alert }) => alert ?? []),
@@ -73,7 +73,7 @@ export function alertsAfter(
 }
 
 /** Resolved before any sink was notified. It is remembered, so that an alert that flaps for hours is eventually sent. */
-function unnotified(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
+function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
   const lasted = instantOf(wall, wellSince) - instantOf(wall, known.since);
@@ -83,7 +83,7 @@ function unnotified(known: AlertRecord | undefined, { now, wall }: Clocks): Step
 }
 
 /** Opens or resumes an alert. A gap before it is sent adds nothing to the grace period, and to its length only if brief. */
-function resumed(
+function activeRecord(
   known: AlertRecord | undefined,
   subject: string,
   { reason }: ReportedFinding,
@@ -100,7 +100,7 @@ function resumed(
 }
 
 /** Notes when a sent alert began to differ from its notification. Until then, reasonSince equals since. */
-const differing = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
+const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
 /** Whether the alert's last notification included this finding. Earlier releases recorded only the reason. */
@@ -112,7 +112,7 @@ const notifiedCause = ({ subject, toldReason = '' }: AlertRecord): string[] =>
   (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
 
 /** Fires at each sink after its grace period. A new cause, severity or finding updates all that were notified. */
-function lasting(
+function firingStep(
   known: AlertRecord,
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
   context: Context,
@@ -127,13 +127,13 @@ function lasting(
     notifiedCause(known)[0] !== cause.reason ||
     findings.some((one) => !wasNotified(known, one));
   const unchanged = { ...known, reasonSince: known.since };
-  const entry = sent === undefined ? known : isChanged ? differing(known, context) : unchanged;
+  const entry = sent === undefined ? known : isChanged ? withChangeTime(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isNotified = told.includes(name);
     const since = isNotified || sent === undefined ? entry.reasonSince : entry.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
-    const waitMs = Math.max(usualMs, isHeld(known, findings, name, context) ? heldMs : 0);
+    const waitMs = Math.max(usualMs, isDeferred(known, findings, name, context) ? maxDelayMs : 0);
     const isWanted = isNotified ? isChanged : kinds.includes(kind) && !known.summarised?.includes(name);
     const from = Math.min(
       instantOf(wall, since),
@@ -177,10 +177,10 @@ const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLea
 const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.RedisCrashLooping ||
   reason === Reason.ResyncFailing ||
-  (!waits.includes(reason) && remedies.some(isAnswer));
+  (!waits.includes(reason) && remedies.some(isOperatorAnswer));
 
 /** Whether the sink knows of the incident, and these findings are only its next stage. */
-function isHeld(
+function isDeferred(
   known: AlertRecord,
   findings: readonly ReportedFinding[],
   name: string,
@@ -216,7 +216,7 @@ export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding
   return `${traitsOf(cause.reason).title ?? title}${place}`;
 }
 
-type Standing = ReturnType<typeof alertsIn>;
+type ActiveAlerts = ReturnType<typeof alertsIn>;
 
 /** A node with one of these is not fully checked, so its other findings disappear without being fixed. */
 const hidesOthers: readonly string[] = [
@@ -232,7 +232,7 @@ const hidesOthers: readonly string[] = [
 function continues(
   finding: ReportedFinding,
   entry: AlertRecord,
-  standing: Standing,
+  active: ActiveAlerts,
   { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
@@ -251,17 +251,17 @@ function continues(
   if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
   if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
-  const [subject] = [...standing].find(([, findings]) => findings.includes(finding)) ?? [];
+  const [subject] = [...active].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
   const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, entry.reasonSince) - calmMs;
   return isRelated && subject !== undefined && isNew;
 }
 
 /** Resolves a sent alert once its findings, and any that continue it, have been gone for a while. */
-function ending(
+function resolvingStep(
   known: AlertRecord,
   sent: NonNullable<AlertRecord['as']>,
-  standing: Standing,
+  active: ActiveAlerts,
   context: Context,
 ): Step {
   const { status, recipients, now, wall, incident } = context;
@@ -271,12 +271,11 @@ function ending(
   const [topic] = topicsWith(subject);
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
-  if (isSuspended || findings.some((one) => continues(one, entry, standing, context)))
-    return { alert: entry };
+  if (isSuspended || findings.some((one) => continues(one, entry, active, context))) return { alert: entry };
   const isOver = (one: AlertRecord): boolean =>
     one.wellSince !== undefined &&
     now - instantOf(wall, one.wellSince) >=
-      (incident !== undefined && one.ofIncident === true ? heldMs : calmMs);
+      (incident !== undefined && one.ofIncident === true ? maxDelayMs : calmMs);
   if (!isOver({ ...entry, wellSince })) return { alert: { ...entry, wellSince } };
   const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
   const isPartly = accepted.some((one) => topicOf(one).subject === subject);

@@ -236,10 +236,10 @@ export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFin
 function grouped(findings: readonly ReportedFinding[], placeOf?: typeof alertOfCause): AlertFindings {
   const alerts: AlertFindings = new Map();
   // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
-  const closing = findings.find(
+  const restore = findings.find(
     (one) => one.reason === Reason.RestoreInProgress && one.condition === 'PrimaryAvailable',
   );
-  if (closing !== undefined && !isAlarming(closing)) return alerts;
+  if (restore !== undefined && !isAlarming(restore)) return alerts;
   const alarming = findings
     .filter(isAlarming)
     .sort((one, other) => Number(provesOutage(other)) - Number(provesOutage(one)));

@@ -12,7 +12,7 @@ export interface Alerts {
  * The context as if the group had only webhooks, or none. `told` (the notified sinks) shows an entry's audience: before the
  * first notification it is empty for webhooks, and absent for people. An earlier release's entry may belong to both.
  */
-function narrowed(context: Context, isWebhook: boolean): Context {
+function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isOwn = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
@@ -29,12 +29,12 @@ function narrowed(context: Context, isWebhook: boolean): Context {
   };
 }
 
-export const forPeople = (context: Context): Context => narrowed(context, false);
+export const forPeople = (context: Context): Context => forAudience(context, false);
 
 /** The alerts of webhook sinks. No incident delays them, and no summary replaces them. */
 export function webhookAlerts(context: Context): Alerts {
   if (!context.recipients.some(({ isWebhook }) => isWebhook)) return { troubles: [], drafts: [] };
-  const { troubles, drafts } = alertsAfter(narrowed(context, true), separateAlertsIn);
+  const { troubles, drafts } = alertsAfter(forAudience(context, true), separateAlertsIn);
   return { troubles: troubles.map(({ summarised: _none, ...one }) => ({ told: [], ...one })), drafts };
 }
 

@@ -26,28 +26,28 @@ export function summaryOf(
       (one) =>
         one.node === name && !hasNothingToRestore(one) && isDuring(one.comparison?.time ?? incident.since),
     );
-  const left = findings
+  const followUps = findings
     .filter((one) => one.acknowledged !== true || (isLost && isAftermath(one)))
     .filter((one) =>
       isAftermath(one) ? isAlarming(one) || hasNewSnapshot(one.subject) : one.reason === Reason.FailedOver,
     );
   const others = otherProblems(
-    findings.filter((one) => !left.includes(one)),
+    findings.filter((one) => !followUps.includes(one)),
     context,
   );
   const steps = [
-    ...(isLost && !left.some((one) => isAftermath(one) && !isOverlap(one))
+    ...(isLost && !followUps.some((one) => isAftermath(one) && !isOverlap(one))
       ? ['No snapshot has the lost writes. Check whether your programs must repeat them.']
       : []),
     // These come early, because a long text is truncated.
     ...(others === undefined ? [] : [others]),
-    ...left.map(({ message }) => message),
+    ...followUps.map(({ message }) => message),
   ];
   const harms = [
     ...(isLost ? ['writes were lost'] : []),
-    ...(left.some(isOverlap) ? ['a program may have run twice'] : []),
+    ...(followUps.some(isOverlap) ? ['a program may have run twice'] : []),
   ];
-  const harm = harms.join(' and ') || (left.some(isAlarming) && 'some data needs your attention');
+  const harm = harms.join(' and ') || (followUps.some(isAlarming) && 'some data needs your attention');
   const caveat = harm ? `, but ${harm}` : '';
   const isProtectedAgain =
     isTrue(status, 'FailoverReady') && incident.sinks.some(({ kind }) => kind !== 'ProgramTrouble');
@@ -59,7 +59,7 @@ export function summaryOf(
     events.length > 1
       ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, incident, context)]
       : [
-          storyOf(incident, context, changes),
+          overviewOf(incident, context, changes),
           only?.downtime || 'No downtime was seen.',
           only?.loss || 'Nothing known to be lost.',
           ...next,
@@ -81,7 +81,7 @@ function lengthOf({ since, wellSince = since, atLeast }: Incident, { wall }: Con
   return `The incident lasted ${length}. It began ${atLeast ? 'no later than' : 'at'} ${formatTime(restamp(wall, since))}`;
 }
 
-function storyOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
+function overviewOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
   const { since, happened } = incident;
   const { outage } = context.status;
   // The title of a change names its cause.

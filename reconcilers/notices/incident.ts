@@ -15,14 +15,14 @@ interface Notified extends Alerts {
   readonly incident: Incident | undefined;
 }
 
-interface Happening {
+interface IncidentEvent {
   /** Repetitions of an event have the same ID. */
   readonly id: string;
   readonly title: string;
   readonly isChange: boolean;
 }
 
-const mostListed = 5;
+const maxListed = 5;
 
 /** The notifications of one pass, and the records that they leave. */
 export function notificationsOf(news: readonly News[], context: Context): Notified {
@@ -38,8 +38,8 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
   for (const { part, variant = '', ...one } of news) {
     const id = `${one.subject}/${variant}`;
-    const wanting = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
-    const draft: Draft = { ...one, state: 'news', to: wanting };
+    const subscribed = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
+    const draft: Draft = { ...one, state: 'news', to: subscribed };
     // A drill has a summary of its own.
     const standsAlone =
       incident === undefined &&
@@ -48,10 +48,10 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
       drafts.push(draft);
       continue;
     }
-    const { wellSince: _disturbed, ...open } = incident ?? begun(context, since);
-    const to = wanting.filter((name) => !isPerson(name) || isSent({ part, id }, name, open, context));
+    const { wellSince: _disturbed, ...open } = incident ?? newIncident(context, since);
+    const to = subscribed.filter((name) => !isPerson(name) || isSentNow({ part, id }, name, open, context));
     const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
-    incident = noted(
+    incident = withDraft(
       open,
       draft,
       to.filter(isPerson),
@@ -60,8 +60,8 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     );
     drafts.push({ ...draft, to });
   }
-  incident &&= followed(incident, context);
-  if (incident !== undefined && isOver(incident, context)) return closed(incident, drafts, context);
+  incident &&= withOutages(incident, context);
+  if (incident !== undefined && isOver(incident, context)) return closeIncident(incident, drafts, context);
   const { troubles, drafts: alerts } = joined(
     alertsAfter({ ...people, incident }),
     webhookAlerts(context),
@@ -72,11 +72,11 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     const [cause] = (alertsIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
     if (entry === undefined || cause === undefined) continue;
     // An outage names its own cause.
-    const isStory = incident === undefined && !hasOutage(status);
+    const namesCause = incident === undefined && !hasOutage(status);
     const title = `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})`;
-    const event = isStory ? { id: alert.subject, title, isChange: false } : undefined;
-    incident = noted(
-      incident ?? begun(context, entry.since),
+    const event = namesCause ? { id: alert.subject, title, isChange: false } : undefined;
+    incident = withDraft(
+      incident ?? newIncident(context, entry.since),
       alert,
       alert.to.filter(isPerson),
       event,
@@ -107,7 +107,7 @@ function isOver({ wellSince }: Incident, { status, now, wall }: Context): boolea
 }
 
 /** Opens an incident, dated from the outage or change that led to its first notification. */
-function begun(
+function newIncident(
   { status: { outage, lastTransition: last }, now, wall }: Context,
   since = stamp(wall, now),
 ): Incident {
@@ -126,8 +126,8 @@ function begun(
 }
 
 /** Whether this sink gets the event now. Otherwise it is left to the summary. */
-function isSent(
-  { part, id }: Pick<News, 'part'> & Pick<Happening, 'id'>,
+function isSentNow(
+  { part, id }: Pick<News, 'part'> & Pick<IncidentEvent, 'id'>,
   name: string,
   incident: Incident,
   { status, wall }: Context,
@@ -145,11 +145,11 @@ function isSent(
 }
 
 /** Records a notification in the incident. All its recipients get the summary; `sentTo` are the people who get it too. */
-function noted(
+function withDraft(
   incident: Incident,
   { kind, to }: Draft,
   sentTo: readonly string[],
-  event: Happening | undefined,
+  event: IncidentEvent | undefined,
   { now, wall }: Clocks,
 ): Incident {
   const added = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
@@ -157,10 +157,10 @@ function noted(
     ...sink,
     sent: sink.sent + Number(sentTo.includes(sink.name)),
   }));
-  const happened = [...new Set([...incident.happened, event?.title ?? []].flat())].slice(0, mostListed);
+  const happened = [...new Set([...incident.happened, event?.title ?? []].flat())].slice(0, maxListed);
   const { faults: known = [] } = incident;
   const isNew = event?.isChange === false && !known.some(({ id }) => id === event.id);
-  const faults = isNew && { faults: [...known, { id: event.id, title: event.title }].slice(0, mostListed) };
+  const faults = isNew && { faults: [...known, { id: event.id, title: event.title }].slice(0, maxListed) };
   return {
     ...incident,
     sinks,
@@ -171,7 +171,7 @@ function noted(
 }
 
 /** Status keeps only the last outage, so the incident notes each one's downtime. */
-function followed({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
+function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
   const { startTime = '', endTime, cause = '', node, atLeast } = status.outage ?? {};
   // A host that answers late can move the start of an outage back.
   const earlier = incident.outages.filter(
@@ -181,7 +181,7 @@ function followed({ wellSince, ...incident }: Incident, { status, now, wall }: C
     orderOf(wall, endTime) >= orderOf(wall, incident.since)
       ? [{ startTime, cause: causeText(cause, node), downtime: sentences(outageDowntime(status)) }]
       : [];
-  const outages = [...earlier, ...ended].slice(-mostListed);
+  const outages = [...earlier, ...ended].slice(-maxListed);
   return {
     ...incident,
     ...(atLeast &&
@@ -195,19 +195,19 @@ function followed({ wellSince, ...incident }: Incident, { status, now, wall }: C
 }
 
 /** For people, the summary resolves the sink's alert, if it has one. For a webhook it is an event of its own. */
-function closed(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
+function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
   const people = forPeople(context);
   const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
   const webhooks = webhookAlerts(context);
   const { title, text, severity } = summaryOf(incident, context, [...troubles, ...webhooks.troubles]);
-  const isLast = ({ state, subject }: Draft): boolean =>
+  const isClosing = ({ state, subject }: Draft): boolean =>
     state === 'resolved' &&
     people.status.notices?.troubles?.some((one) => one.subject === subject && one.ofIncident) === true;
   const sinks = incident.sinks.flatMap(({ name, kind }) =>
     context.recipients.filter((one) => one.name === name).map((one) => ({ ...one, kind })),
   );
   const unalerted = sinks.filter(
-    ({ name }) => !drafts.some((draft) => isLast(draft) && draft.to.includes(name)),
+    ({ name }) => !drafts.some((draft) => isClosing(draft) && draft.to.includes(name)),
   );
   const subject = `outage-${incident.outages.at(-1)?.startTime ?? incident.since}`;
   const news = [...Map.groupBy(unalerted, ({ kind }) => kind)].map(
@@ -224,9 +224,9 @@ function closed(incident: Incident, earlier: readonly Draft[], context: Context)
   // One summary ends all of a sink's problems, unless it keeps an alert open for each.
   const needs = (name: string, at: number): boolean =>
     people.recipients.some((one) => one.name === name && one.keepsAlerts) ||
-    drafts.findIndex((draft) => isLast(draft) && draft.to.includes(name)) === at;
+    drafts.findIndex((draft) => isClosing(draft) && draft.to.includes(name)) === at;
   const summarised = drafts.map((draft, at) =>
-    isLast(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needs(name, at)) } : draft,
+    isClosing(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needs(name, at)) } : draft,
   );
   const alerts = joined({ troubles, drafts: summarised }, webhooks, context);
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };

@@ -16,15 +16,15 @@ const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHu
 function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   const { transition, lastTransition, drills, rollouts, notices } = status;
   const switchover = lastTransition && isPlanned(lastTransition) ? lastTransition : undefined;
-  const isOfWork = [switchover, drills?.last, rollouts?.last].some(
+  const wasPlanned = [switchover, drills?.last, rollouts?.last].some(
     (work) => orderOf(wall, work?.completionTime) >= orderOf(wall, outage.startTime),
   );
   const hasAlert = notices?.troubles?.some(
     ({ subject, as }) => (subject === 'primary' || subject === 'programs') && as?.severity === 'critical',
   );
-  const isAtWork =
+  const isPlannedNow =
     (transition !== undefined && isPlanned(transition)) || (drills?.open ?? rollouts?.open) !== undefined;
-  return isAtWork || isOfWork || hasAlert || announced.includes(outage.cause);
+  return isPlannedNow || wasPlanned || hasAlert || announced.includes(outage.cause);
 }
 
 /** Adds the outage's start, and a finding for programs that still start or load. That is no fault, so status has none. */

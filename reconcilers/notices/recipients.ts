@@ -1,5 +1,11 @@
 import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
-import { kindOf, type NoticeKind, sinkNames, wantedKinds, wordless } from '../../crd/spec/notify-spec.ts';
+import {
+  kindOf,
+  messagelessSinks,
+  type NoticeKind,
+  sinkNames,
+  wantedKinds,
+} from '../../crd/spec/notify-spec.ts';
 
 /** The options of a sink that decide which notifications it gets, and when. */
 export interface Recipient {
@@ -20,7 +26,7 @@ export function recipientsOf(sinks: readonly SinkSpec[]): readonly Recipient[] {
   const names = sinkNames(sinks);
   return sinks.flatMap((sink, at) => {
     const kind = kindOf(sink);
-    if (wordless.includes(kind)) return [];
+    if (messagelessSinks.includes(kind)) return [];
     const afterMs = (sink.afterSeconds ?? defaultAfterSeconds) * 1000;
     return [
       {

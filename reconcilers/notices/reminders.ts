@@ -19,7 +19,7 @@ const dayMs = 86_400_000;
 export const reminderPeriodMs = { critical: dayMs, warning: 7 * dayMs } as const;
 
 /** Problems beyond this many characters are only counted, so that no command is truncated. */
-const longestList = 1_500;
+const maxListChars = 1_500;
 
 interface Problem {
   readonly kind: NoticeKind;
@@ -77,9 +77,9 @@ function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks
 /** The problems behind open alerts, except an alert that stays open only because its node cannot be checked. */
 function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Status): Problem[] {
   if (entries.length === 0) return [];
-  const standing = alertsIn(findings);
+  const active = alertsIn(findings);
   return entries.flatMap((entry): Problem[] => {
-    const [cause, ...others] = standing.get(entry.subject) ?? [];
+    const [cause, ...others] = active.get(entry.subject) ?? [];
     if (cause === undefined) return [];
     const severity = [cause, ...others].some((one) => one.severity === 'critical') ? 'critical' : 'warning';
     const { since, as: { kind } = topicOf(cause) } = entry;
@@ -121,7 +121,7 @@ function draftsFor(
   const alerts = problems.flatMap((problem): Draft[] => {
     const { as: sent, subject = '' } = problem.alert ?? {};
     if (!keepsAlerts || sent === undefined) return [];
-    return [{ ...sent, state: 'firing', subject, text: described(problem, context), to: [name] }];
+    return [{ ...sent, state: 'firing', subject, text: problemText(problem, context), to: [name] }];
   });
   const [first, ...others] = problems
     .filter(({ alert }) => !alerts.some(({ subject }) => subject === alert?.subject))
@@ -131,9 +131,9 @@ function draftsFor(
 
 function digest(first: Problem, others: readonly Problem[], context: Context): Omit<Draft, 'to'> {
   const { kind, severity } = first;
-  const lines = [described(first, context)];
-  for (const line of others.map((problem) => described(problem, context)))
-    if ([...lines, line].join('\n').length <= longestList) lines.push(line);
+  const lines = [problemText(first, context)];
+  for (const line of others.map((problem) => problemText(problem, context)))
+    if ([...lines, line].join('\n').length <= maxListChars) lines.push(line);
   const unlisted = others.length + 1 - lines.length;
   if (unlisted > 0) lines.push(`And ${unlisted} more. To list them, run: ${context.statusCommand}`);
   if ([first, ...others].some((problem) => problem.severity !== 'critical'))
@@ -142,7 +142,7 @@ function digest(first: Problem, others: readonly Problem[], context: Context): O
   return { kind, state: 'news', subject: 'reminder', severity, title, text: lines.join('\n') };
 }
 
-function described({ findings, since }: Problem, clocks: Clocks): string {
+function problemText({ findings, since }: Problem, clocks: Clocks): string {
   const [{ reason, subject }] = findings;
   const messages = new Set(underCauses(findings).map(({ message }) => message));
   const age = formatSeconds(secondsSince(clocks, since));

@@ -97,8 +97,8 @@ export function afterDeliveries(
   // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
     sinks[name]?.failing !== undefined && now - instantOf(wall, time) > longestTryMs;
-  const { outbox: sent = [], failing: failed = [] } = record;
-  const due = sent.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
+  const { outbox: queued = [], failing: failed = [] } = record;
+  const due = queued.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
   const outbox = due.flatMap((notice) => {
     const to = notice.to.filter(
       (name) => sinks[name]?.delivered?.includes(notice.id) !== true && !isGivenUp(name, notice),
@@ -109,13 +109,13 @@ export function afterDeliveries(
     const known = failed.find((sink) => sink.name === name);
     const lost = due.filter((notice) => notice.to.includes(name) && isGivenUp(name, notice)).length;
     const dropped = (known?.dropped ?? 0) + lost;
-    const given = dropped === 0 ? {} : { dropped };
+    const dropCount = dropped === 0 ? {} : { dropped };
     const report = sinks[name];
     // Without a report, this process has not tried it yet: what is on record still holds.
-    if (report === undefined) return known === undefined ? [] : [{ ...known, ...given }];
+    if (report === undefined) return known === undefined ? [] : [{ ...known, ...dropCount }];
     if (report.failing === undefined) return [];
     const { since, problem } = report.failing;
-    return [{ name, since: known?.since ?? stamp(wall, since), problem, ...given }];
+    return [{ name, since: known?.since ?? stamp(wall, since), problem, ...dropCount }];
   });
   return { ...status, notices: withFields(record, { outbox, failing }) };
 }

@@ -20,10 +20,10 @@ interface Rule {
 }
 
 /** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record a wrong one. */
-const role: readonly Kind[] = ['preserve', 'repoint'];
+const roleSteps: readonly Kind[] = ['preserve', 'repoint'];
 
 /** A drill injects its fault, and a working link is closed, only if all of these actions succeeded. */
-const intact: readonly Kind[] = [...role, 'admitReplicas', 'setGuard', 'applyConfig'];
+const upkeepSteps: readonly Kind[] = [...roleSteps, 'admitReplicas', 'setGuard', 'applyConfig'];
 
 /**
  * What each kind of action depends on, apart from the barriers. Upkeep of one node or of the units goes on when another
@@ -44,31 +44,31 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   },
   // applyConfig comes first only after a restore, where it opens the primary to the programs' writes.
   startUnits: {
-    onNode: [...role, 'applyConfig'],
+    onNode: [...roleSteps, 'applyConfig'],
     anywhere: ['stopUnits' /* safeguard: stop-before-start */],
     is: [],
   },
   // A node passes the primary's data on as soon as it has its new role, so its admissions must be right by then.
-  promote: { onNode: [...role, 'admitReplicas'], is: ['barrier'] },
+  promote: { onNode: [...roleSteps, 'admitReplicas'], is: ['barrier'] },
   // Without its guard, a node that is demoted while the primary is down would copy an unchecked primary.
   repoint: ({ whileDown }) => ({
-    onNode: [...role, 'admitReplicas', ...(whileDown === true ? (['setGuard'] as const) : [])],
+    onNode: [...roleSteps, 'admitReplicas', ...(whileDown === true ? (['setGuard'] as const) : [])],
     is: ['urgent'],
   }),
-  setGuard: { onNode: role, anywhere: ['admitReplicas'], is: ['setsConfig'] },
-  admitReplicas: { onNode: role, is: ['urgent'] },
-  applyConfig: { onNode: role, is: ['urgent', 'setsConfig'] },
-  persistRole: { onNode: role, is: [] },
-  preserve: { onNode: role, is: [] },
-  readdress: { onNode: [], anywhere: intact, is: [] },
-  reconnectReplica: { onNode: role, is: [] },
-  resyncReplica: { onNode: [], anywhere: intact, is: [] },
-  resumeWrites: { onNode: role, is: [] },
-  saveSnapshot: { onNode: role, is: [] },
-  expectAddress: { onNode: role, is: [] },
-  moveAddress: { onNode: role, is: [] },
-  warmUp: { onNode: role, is: [] },
-  rehearse: { onNode: role, is: [] },
+  setGuard: { onNode: roleSteps, anywhere: ['admitReplicas'], is: ['setsConfig'] },
+  admitReplicas: { onNode: roleSteps, is: ['urgent'] },
+  applyConfig: { onNode: roleSteps, is: ['urgent', 'setsConfig'] },
+  persistRole: { onNode: roleSteps, is: [] },
+  preserve: { onNode: roleSteps, is: [] },
+  readdress: { onNode: [], anywhere: upkeepSteps, is: [] },
+  reconnectReplica: { onNode: roleSteps, is: [] },
+  resyncReplica: { onNode: [], anywhere: upkeepSteps, is: [] },
+  resumeWrites: { onNode: roleSteps, is: [] },
+  saveSnapshot: { onNode: roleSteps, is: [] },
+  expectAddress: { onNode: roleSteps, is: [] },
+  moveAddress: { onNode: roleSteps, is: [] },
+  warmUp: { onNode: roleSteps, is: [] },
+  rehearse: { onNode: roleSteps, is: [] },
   // A program that must not run is stopped whatever the state of its Redis.
   stopUnits: { onNode: [], is: ['urgent', 'disruptive'] },
   stopReplaced: { onNode: [], is: ['urgent', 'disruptive'] },
@@ -81,19 +81,19 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   makeRoom: { onNode: [], is: [] },
   switchOn: { onNode: [], is: ['background'] },
   allowStop: { onNode: [], is: [] },
-  kill: { onNode: [], anywhere: intact, is: ['disruptive'] },
-  cutPower: { onNode: [], anywhere: intact, is: ['background', 'disruptive'] },
+  kill: { onNode: [], anywhere: upkeepSteps, is: ['disruptive'] },
+  cutPower: { onNode: [], anywhere: upkeepSteps, is: ['background', 'disruptive'] },
   // The node must be closed to writes before its data is replaced.
   loadBackup: { onNode: ['applyConfig'], is: [] },
   promoteRestored: { onNode: [], is: [] },
-  setPasswordHash: { onNode: role, is: ['setsConfig'] },
+  setPasswordHash: { onNode: roleSteps, is: ['setsConfig'] },
   // A waiting program that was not restarted would keep a password that no longer works.
   rotatePassword: ({ stage }) => ({
-    onNode: role,
+    onNode: roleSteps,
     anywhere: stage === 'retire' ? ['beginStop'] : [],
     is: ['setsConfig'],
   }),
-  disconnectClients: { onNode: role, is: [] },
+  disconnectClients: { onNode: roleSteps, is: [] },
 };
 
 function ruleOf(action: Action): Rule {
@@ -117,9 +117,9 @@ export function withoutDependents<One extends Action>(
 ): One[] {
   const dropped = [...failed];
   return rest.filter((action) => {
-    const broken = dropped.some((earlier) => dependsOn(action, earlier));
+    const isSkipped = dropped.some((earlier) => dependsOn(action, earlier));
     // A skipped action counts as failed too.
-    if (broken) dropped.push(action);
-    return !broken;
+    if (isSkipped) dropped.push(action);
+    return !isSkipped;
   });
 }

@@ -4,10 +4,10 @@ import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { isStill, type Keeping, whatKeeps } from './preserve.ts';
+import { isUnlinked, type Preservation, preserveStep } from './preserve.ts';
 
 /** What must be preserved before `node` may resync from `source`. undefined: a resync would lose nothing. */
-function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
+function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preservation | undefined {
   const { data } = node;
   if (data === undefined || source.data === undefined) return undefined;
   // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
@@ -17,7 +17,7 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping 
     return { finding: comparing(node, source) };
   if (!mayLoseData(ledgerOf(group), data, source.data)) return undefined;
   // safeguard: preserve-before-resync
-  return whatKeeps(group, node, source.name);
+  return preserveStep(group, node, source.name);
 }
 
 export const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
@@ -30,13 +30,13 @@ export const canRestoreGuard = ({ nodes, status }: GroupFacts): boolean =>
   status.internal?.resyncGuard !== undefined && !nodes.some(cannotAdmit);
 
 /** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
-export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Keeping | undefined {
+export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preservation | undefined {
   if (node.replica === undefined || node.follows !== source.name) return undefined;
   // One that has started from an old config file gets its guard in this pass, which ends its wait for a resync.
   if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
-  const keep = atRisk(group, node, source);
+  const pending = atRisk(group, node, source);
   // After a power loss the link to the previous process still shows as up for a moment.
-  return keep === undefined || isStill(node.replica) ? keep : { finding: keep.finding };
+  return pending === undefined || isUnlinked(node.replica) ? pending : { finding: pending.finding };
 }
 
 /** Makes `replicas` the only nodes that `source` admits. Empty if they are already. */

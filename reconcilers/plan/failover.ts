@@ -34,30 +34,30 @@ interface FailoverOptions {
  */
 export function failover(group: GroupFacts, { from, to, analysis }: FailoverOptions): Plan | Finding {
   const fence = fenceOldPrimary(group, from, analysis);
-  if (fence.waitsFor !== undefined) return waiting(group, from, fence.power, fence.waitsFor);
+  if (fence.waitsFor !== undefined) return awaitFence(group, from, fence.power, fence.waitsFor);
   const [address, programs] = addressAndPrograms(group);
-  const start = placed(programs, to);
-  const lead = address === undefined ? undefined : addressMove(address, { from, to });
-  const found = start.blocked ?? lead?.blocked;
+  const start = moveUnits(programs, to);
+  const ipMove = address === undefined ? undefined : addressMove(address, { from, to });
+  const found = start.blocked ?? ipMove?.blocked;
   // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
   const blocked = found?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : found;
-  const moved = moveFollowers(group, { from, to, how: 'promote' });
+  const repoints = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.
-  const isBefore = fence.byRefusal;
+  const repointsFirst = fence.byRefusal;
   return {
     actions: [
       ...fence.power,
-      ...(lead?.first ?? []),
+      ...(ipMove?.first ?? []),
       ...fence.actions,
       ...admitForFailover(group, to),
-      ...(isBefore ? moved.map((action) => ({ ...action, beforePromotion: true })) : []),
+      ...(repointsFirst ? repoints.map((action) => ({ ...action, beforePromotion: true })) : []),
       promotion(group, from, to),
       // The virtual IP moves without waiting for the programs to stop on the old primary.
-      ...(lead?.actions ?? []),
+      ...(ipMove?.actions ?? []),
       ...start.actions,
       ...revokeForFailover(group, to),
-      ...(isBefore ? [] : moved),
+      ...(repointsFirst ? [] : repoints),
       { kind: 'persistRole', node: to.name },
     ],
     ...(blocked === undefined ? {} : { unitsBlocked: blocked }),
@@ -65,7 +65,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
 }
 
 /** The plan until fencing is proved. A power-off needs the change on record, and needs no person unless it has failed. */
-function waiting(
+function awaitFence(
   group: GroupFacts,
   from: NodeFacts,
   power: readonly Effect[],
@@ -85,9 +85,9 @@ interface AddressMove extends UnitStart {
 
 function addressMove(address: GroupFacts, { from, to }: Pick<FailoverOptions, 'from' | 'to'>): AddressMove {
   const units = expectingAddress(address, { from, to });
-  if (units.length === 0) return { first: [], ...placed(address, to) };
+  if (units.length === 0) return { first: [], ...moveUnits(address, to) };
   const stop: Effect = { kind: 'stopUnits', node: to.name, units };
-  return { first: [stop], ...placed(withoutActive(address, to.name), to) };
+  return { first: [stop], ...moveUnits(withoutActive(address, to.name), to) };
 }
 
 /**
@@ -105,7 +105,7 @@ function expectingAddress(
 }
 
 /** Stops units elsewhere and starts them beside the new primary. */
-function placed(group: GroupFacts, { name }: NodeFacts): UnitStart {
+function moveUnits(group: GroupFacts, { name }: NodeFacts): UnitStart {
   const to = nodeOf(group, name);
   const stops = stopElsewhere(group, to);
   const { actions, ...blocked } = startBeside(group, to, stops);

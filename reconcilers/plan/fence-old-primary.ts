@@ -42,8 +42,8 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   // safeguard: fence
   const need = mayBeBack ? 'stopRedis' : (analysis?.fence ?? 'none');
   const byRefusal = need === 'everything' && from.off === undefined;
-  const nothing = { actions: [], power: [], byRefusal };
-  if (need === 'none') return nothing;
+  const noActions = { actions: [], power: [], byRefusal };
+  if (need === 'none') return noActions;
   const byLease = refusalByLease(group, from);
   const power = powerSteps(group, from, byLease !== undefined);
   if (need === 'stopRedis') {
@@ -51,7 +51,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
     const stop: Effect = { kind: 'fence', node: from.name, method: 'stopRedis' };
     return { actions: [stop], power: isStuck ? power : [], byRefusal };
   }
-  if (isFenced(group, from, need)) return nothing;
+  if (isFenced(group, from, need)) return noActions;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
   // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once.
@@ -61,10 +61,10 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   const isTrusted =
     group.spec.failover.fencing === 'BestEffort' &&
     (need === 'units' || unreachedNode(othersThan(group.nodes, from)) === undefined);
-  const mayGoOn = isTrusted || isOnlyUnits || hasExpired || byLease === 0;
-  if (mayGoOn) return { ...nothing, power };
-  const waitsFor = byLease === undefined ? unproved(group, from) : waitsForLease(group, from, byLease);
-  return { ...nothing, power, waitsFor };
+  const mayPromote = isTrusted || isOnlyUnits || hasExpired || byLease === 0;
+  if (mayPromote) return { ...noActions, power };
+  const waitsFor = byLease === undefined ? noProof(group, from) : waitsForLease(group, from, byLease);
+  return { ...noActions, power, waitsFor };
 }
 
 /** If this many commands to stop Redis have failed, its machine is switched off, if there is a fence. */
@@ -76,7 +76,7 @@ function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everyt
   return from.off !== undefined;
 }
 
-function unproved(group: GroupFacts, from: NodeFacts): Finding {
+function noProof(group: GroupFacts, from: NodeFacts): Finding {
   const why = whyUnproved(group, from);
   const advice = say`${from.name} may still be running, and ${why}. Power it off, then run: ${confirmOff(group, from.name)}`;
   return { reason: Reason.FencingMissing, ...advice };

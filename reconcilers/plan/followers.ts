@@ -10,7 +10,7 @@ import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { canRestoreGuard, comparing, heldBack } from './admission.ts';
-import { type Keeping, mayBePaused, whatKeeps } from './preserve.ts';
+import { mayBePaused, type Preservation, preserveStep } from './preserve.ts';
 
 interface Takeover {
   readonly from: NodeFacts;
@@ -51,7 +51,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
   const actions: Effect[] = [];
   const notFollowing: Record<string, Finding> = {};
   const waits: number[] = [];
-  const preserveFirst = (name: string, { finding, action, retryInMs }: Keeping): void => {
+  const preserveFirst = (name: string, { finding, action, retryInMs }: Preservation): void => {
     notFollowing[name] = finding;
     if (action !== undefined) actions.push(action);
     if (retryInMs !== undefined) waits.push(retryInMs);
@@ -82,10 +82,10 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     }
     const hasOwnData = mayLoseData(ledgerOf(group), data, primary.primary);
     // safeguard: preserve-diverged
-    const keep = hasOwnData ? whatKeeps(group, node, primary.name) : undefined;
+    const pending = hasOwnData ? preserveStep(group, node, primary.name) : undefined;
     // The snapshot's location is recorded first: once the node is a replica, nothing else shows it.
-    if (keep !== undefined) {
-      preserveFirst(name, keep);
+    if (pending !== undefined) {
+      preserveFirst(name, pending);
       continue;
     }
     const refused = refusedRole(node);

@@ -1,4 +1,4 @@
-import type { Repairing } from '../action.ts';
+import type { RepairPlan } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { awaitingResync } from '../facts/replication/full-resync.ts';
@@ -6,12 +6,12 @@ import { needsEveryReplica } from '../facts/replication/replication-link.ts';
 import { isStale, whyUnverified } from '../primary/stale-primary.ts';
 import { couldReconnect } from './stalled-links.ts';
 
-const none: Repairing = { actions: [], repairs: [] };
+const none: RepairPlan = { actions: [], repairs: [] };
 
 const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', node: name });
 
 /** Resyncs a replica that lacks data, or may. One at a time: meanwhile it has no usable copy at all. */
-export function forcedResync(group: GroupFacts, source: NodeFacts): Repairing {
+export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   const { primary } = source;
   const node = awaitingResync(group, source).find(
     (one) => couldReconnect(one, source) && mayRepair(group, repairOf(one)),

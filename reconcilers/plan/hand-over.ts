@@ -197,8 +197,8 @@ function hasDroppedWrites(state: HandOverState, position: Position): boolean {
 
 /** Takes the next step only if the pause certainly lasts until its end. Otherwise new writes could slip in. */
 function withinPause(state: HandOverState, stage: Stage, now: number): HandOverStep {
-  const left = state.pausedAt + state.budgetMs - now;
-  if (left > state.reserveMs) return go(state, stage);
+  const leftMs = state.pausedAt + state.budgetMs - now;
+  if (leftMs > state.reserveMs) return go(state, stage);
   return rollBack(
     state,
     refused(

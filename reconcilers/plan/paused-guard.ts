@@ -20,7 +20,7 @@ export function guardWhilePaused(group: GroupFacts): Plan {
   // safeguard: guard-while-paused
   const actions = nodes.some(cannotAdmit)
     ? releaseGuard(group, 'paused')
-    : [...admissions(group), ...nodes.flatMap((node) => login(group, node))];
+    : [...admissions(group), ...nodes.flatMap((node) => guardSwitch(group, node))];
   return held[0] === undefined ? { actions } : { actions, notFollowing, blocked: held[0] };
 }
 
@@ -38,7 +38,7 @@ function admissions(group: GroupFacts): Effect[] {
 }
 
 /** Turns a node's guard on or off. A replica is guarded even while its primary is down, which may come back empty. */
-function login(group: GroupFacts, node: NodeFacts): Effect[] {
+function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   const { name, data, replica, follows } = node;
   if (data === undefined) return [];
   const set = (on: boolean): Effect[] => [{ kind: 'setGuard', node: name, on }];

@@ -20,7 +20,7 @@ import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
 import type { Plan } from './plan.ts';
-import { whatKeeps, wouldBeWiped } from './preserve.ts';
+import { preserveStep, wouldBeWiped } from './preserve.ts';
 import { stopDuplicates } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { crashedRedisStarts } from './redis-starts.ts';
@@ -43,10 +43,10 @@ import { switchover } from './switchover.ts';
 /** The actions of one pass, in order: the lift of a write fence, the plan for the verdict, then those due in any state. */
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
-  const plan = withSafeResyncs(group, planned(group, verdict, lift));
+  const plan = withSafeResyncs(group, mainPlan(group, verdict, lift));
   const last = [
     ...(isContested(group, verdict, plan) ? closeRivals(group, verdict.change?.to ?? verdict.current) : []),
-    ...strike(group),
+    ...drillFault(group),
     ...switchOnWrongNodes(group),
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
@@ -82,7 +82,7 @@ function startedAlone({ nodes }: GroupFacts): string | undefined {
   return only.host.state === 'answers' && only.host.assignment?.role === 'primary' ? only.name : undefined;
 }
 
-function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {
+function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | undefined): Plan {
   const { spec, nodes } = group;
   const { current, change, settled, remedy, analysis, blocked } = verdict;
   if (verdict.blocked?.reason === Reason.OtherFailoverAgent) return { actions: [] };
@@ -114,7 +114,7 @@ function planned(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | unde
 
 function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect | undefined): Plan {
   const guard = guardWhilePaused(group);
-  const opening = lift === undefined ? whilePaused(group, current) : [];
+  const opening = lift === undefined ? openWhilePaused(group, current) : [];
   return { ...guard, actions: [...guard.actions, ...opening, ...temporaryChanges(group).actions] };
 }
 
@@ -122,7 +122,7 @@ function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect
  * The primary of a paused group accepts writes without a replica, also after a restart: no failover can lose them.
  * Roles that a person changes meanwhile are left alone.
  */
-function whilePaused(group: GroupFacts, current: string | undefined): Effect[] {
+function openWhilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
   if (primary?.primary === undefined) return [];
   // The controller or the watchdog has closed it. Unlike the lift of a write fence, this waits for the record.
@@ -152,7 +152,7 @@ function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding):
 }
 
 /** Injects a drill's fault. This happens once, in the pass that records the step: the next pass records another step. */
-function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[] {
+function drillFault({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[] {
   const drill = status.drills?.open;
   if (drill?.step !== 'Strike') return [];
   const { kind, from: node } = drill;
@@ -164,7 +164,7 @@ function strike({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effect[]
 }
 
 /** How long (ms) a stopping primary's host waits for an absent standby: longer than a reboot takes. */
-const mayComeBackMs = 60_000;
+const standbyWaitMs = 60_000;
 
 /** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
 function allowStop(
@@ -193,7 +193,7 @@ function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
     const awayMs = observedMs(group, node.memory.outOfSyncSince ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
-    return node.isDrained || (isAway && isDown) || awayMs >= mayComeBackMs;
+    return node.isDrained || (isAway && isDown) || awayMs >= standbyWaitMs;
   });
 }
 
@@ -202,8 +202,8 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
   const { spec, nodes } = group;
   const from = nodeOf(group, change.from);
   const to = nodeOf(group, change.to);
-  const kept = change.how === 'promote' ? keptBefore(group, from, to) : undefined;
-  if (kept !== undefined) return kept;
+  const preservation = change.how === 'promote' ? preserveBeforePromotion(group, from, to) : undefined;
+  if (preservation !== undefined) return preservation;
   const opensSwitchover = change.how === 'handOver' && !isUnderWay(group, change);
   const status = opensSwitchover ? withBacklogFor(group, to) : group.status;
   const steps =
@@ -221,7 +221,7 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
     epoch: transition.epoch,
     transition,
     // What the controller does by itself overrides the last request. The primary moves again only after a new request.
-    ...(isUnasked(change) ? { lastRequestedPrimary: spec.primary } : {}),
+    ...(isAutomatic(change) ? { lastRequestedPrimary: spec.primary } : {}),
     // A demoted primary that becomes primary again continues from its present replication ID. If that were not
     // recorded, its next ID would look as if it had come back without its data.
     ...(from.name === to.name && to.data !== undefined
@@ -231,16 +231,16 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
   return { ...steps, opened };
 }
 
-const isUnasked = ({ kind, cause }: Change): boolean =>
+const isAutomatic = ({ kind, cause }: Change): boolean =>
   kind === 'Failover' || switchoverCause(cause).request === 'overrides';
 
 /** Preserves data that only a replica of the new primary has. The replica would lose it right after the promotion. */
-function keptBefore(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | undefined {
-  const [keep] = othersThan(group.nodes, to)
+function preserveBeforePromotion(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | undefined {
+  const [pending] = othersThan(group.nodes, to)
     .filter((node) => wouldBeWiped(group, node, to))
-    .flatMap((node) => whatKeeps(group, node, to.name) ?? []);
-  if (keep === undefined) return undefined;
-  const { finding: blocked, action, retryInMs } = keep;
+    .flatMap((node) => preserveStep(group, node, to.name) ?? []);
+  if (pending === undefined) return undefined;
+  const { finding: blocked, action, retryInMs } = pending;
   const actions = [...stopDuplicates(group.nodes, from.name), ...(action === undefined ? [] : [action])];
   return withFields<Plan>({ actions, blocked }, { retryInMs });
 }

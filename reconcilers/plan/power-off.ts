@@ -1,10 +1,10 @@
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { isInUse, isResponsive } from '../facts/power-fence.ts';
+import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { isUnreachable } from './switched-off.ts';
 
-const restartMs = 120_000;
+const maxRebootMs = 120_000;
 
 /** How often (ms) a fence is asked for the proof that an unreachable node is off. */
 const askAgainMs = 10_000;
@@ -18,26 +18,26 @@ function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
   const { says } = redisProcess ?? {};
   const shutDownAt = says === 'stoppedCleanly' || says === 'stopping' ? hostUnreachableSince : undefined;
   const wentDownAt = restartingAt ?? shutDownAt;
-  return wentDownAt !== undefined && now - wentDownAt < restartMs;
+  return wentDownAt !== undefined && now - wentDownAt < maxRebootMs;
 }
 
 const powerOff = ({ name }: NodeFacts): Effect[] => [{ kind: 'fence', node: name, method: 'outOfBand' }];
 
 /** Queries the power state. That proves at once that a machine is off, and does not harm one that is booting. */
-const question = ({ name, memory }: NodeFacts, now: number): Effect[] =>
+const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
   now - (memory.askedIfOffAt ?? Number.NEGATIVE_INFINITY) >= askAgainMs
     ? [{ kind: 'askWhetherOff', node: name }]
     : [];
 
 /** What the fence of a failed primary is to do. A booting machine is spared only if its lease will prove the same. */
 export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: boolean): Effect[] {
-  if (!isInUse(from)) return [];
+  if (!isFenceInUse(from)) return [];
   const isSpared = hasWatchdog(from) && willLeaseProve && mayBeBooting(from, group.now);
-  return isSpared ? question(from, group.now) : powerOff(from);
+  return isSpared ? powerQuery(from, group.now) : powerOff(from);
 }
 
 const isUnproved = (node: NodeFacts): boolean =>
-  isUnreachable(node) && node.off === undefined && isInUse(node);
+  isUnreachable(node) && node.off === undefined && isFenceInUse(node);
 
 /** For programs that await proof that they run nowhere else: repeats a failover's power-off, or else queries the fence. */
 export function proofsByFence(
@@ -48,7 +48,7 @@ export function proofsByFence(
     .filter(isUnproved)
     .flatMap((node) => {
       const command = node.powerFence?.order;
-      return command !== undefined && command.until === undefined ? powerOff(node) : question(node, now);
+      return command !== undefined && command.until === undefined ? powerOff(node) : powerQuery(node, now);
     });
 }
 

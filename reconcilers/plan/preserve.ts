@@ -6,7 +6,7 @@ import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import type { ServerView, SnapshotDisk } from '../facts/observation.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
-import { copyHolding, isWithin } from '../facts/replication/kept-copies.ts';
+import { copyHolding, hasNoDataBeyond } from '../facts/replication/kept-copies.ts';
 import { isStartPending } from '../facts/replication/node-journal.ts';
 import { type Preserving, retryAt } from '../facts/replication/preserving.ts';
 import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
@@ -18,12 +18,12 @@ import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isGivenUp, nodesInQuestion } from './snapshot-question.ts';
-import { mostCompressed, pruningFor } from './snapshot-retention.ts';
+import { maxCompression, pruningFor } from './snapshot-retention.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
 /** Why a node cannot become a replica yet: it has data that no other node has, and that was not preserved. */
-export interface Keeping {
+export interface Preservation {
   readonly finding: Finding;
   /** The next step towards a snapshot. Absent while Redis or the host works on one, and in backoff after a failure. */
   readonly action?: Preserve;
@@ -35,27 +35,27 @@ export interface Keeping {
  * The next step for data that only `node` has, before `node` becomes a replica of `primary`: the data is preserved, or
  * an operator gives it up. undefined: one of the two is done, or there is no such data.
  */
-export function whatKeeps(group: GroupFacts, node: NodeFacts, primary: string): Keeping | undefined {
+export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string): Preservation | undefined {
   const { name, data: view } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
   if (isExpendable(group.status, name, view)) return undefined;
   // Its journal may yet prove that it has nothing to lose.
-  if ((isStill(view) || isClosedSinceStart(view)) && isStartPending(group, node))
+  if ((isUnlinked(view) || isClosedSinceStart(view)) && isStartPending(group, node))
     return { finding: copying(group, node, primary), retryInMs: 200 };
   if (discardsData(group)) return undefined;
-  const under = underWay(group, node, view);
+  const progress = progressOf(group, node, view);
   const disk = diskFor(node);
-  const why = whyNoCopy(node, view, under);
+  const why = whyNoCopy(node, view, progress);
   if (why !== undefined && isGivenUp(group, name, primary)) return undefined;
   const finding = why === undefined ? copying(group, node, primary) : notCopied(group, node, primary, why);
   if (disk === undefined || lacksRoom(disk, view)) return { finding };
-  const pauseMs = under?.step === 'failed' ? retryAt(under) - group.now : 0;
-  if (pauseMs > 0) return { finding, retryInMs: pauseMs };
-  const heldMs = (under?.heldUntil ?? pauseEnd(node, view)) - group.now;
-  const step = nextStep(node, view, under, heldMs);
-  if (step === undefined) return { finding, retryInMs: probeAgainInMs(group.now, under) };
+  const backoffMs = progress?.step === 'failed' ? retryAt(progress) - group.now : 0;
+  if (backoffMs > 0) return { finding, retryInMs: backoffMs };
+  const pauseLeftMs = (progress?.heldUntil ?? pauseEnd(node, view)) - group.now;
+  const step = nextStep(node, view, progress, pauseLeftMs);
+  if (step === undefined) return { finding, retryInMs: probeAgainInMs(group.now, progress) };
   // Extending the pause of writes does not change which data is being copied.
-  const { runId, replicationId, offset } = step === 'hold' ? (under ?? view) : view;
+  const { runId, replicationId, offset } = step === 'hold' ? (progress ?? view) : view;
   const action: Preserve = { kind: 'preserve', node: name, step, data: { runId, replicationId, offset } };
   const prune =
     step === 'copy' || step === 'pull' ? pruningFor({ name, disk, view }, group.status) : undefined;
@@ -73,11 +73,11 @@ function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
 }
 
 /** The copy in progress, if it is of the data that the node has now. */
-function underWay(group: GroupFacts, { memory }: NodeFacts, view: ServerView): Preserving | undefined {
+function progressOf(group: GroupFacts, { memory }: NodeFacts, view: ServerView): Preserving | undefined {
   const known = memory.preserving;
   if (known?.runId !== view.runId) return undefined;
   if (known.step === 'held' || known.step === 'failed') return known;
-  return isWithin(group, view, known) ? known : undefined;
+  return hasNoDataBeyond(group, view, known) ? known : undefined;
 }
 
 /** Until when (ms) this controller has paused the node's writes. The pause holds even if the copy has to begin again. */
@@ -92,28 +92,28 @@ const pauseEnd = (
 /** The pause of writes is extended when less than this (ms) is left of it. */
 const renewMs = 20_000;
 
-/** The next step towards the snapshot; undefined: wait. `heldMs`: what is left of the pause of writes. */
+/** The next step towards the snapshot; undefined: wait. `pauseLeftMs`: what is left of the pause of writes. */
 function nextStep(
   node: NodeFacts,
   view: ServerView,
-  under: Preserving | undefined,
-  heldMs: number,
+  progress: Preserving | undefined,
+  pauseLeftMs: number,
 ): Preserve['step'] | undefined {
   if (view.isSaving === true || diskFor(node)?.copying?.state === 'running')
-    return heldMs > renewMs || isStill(view) ? undefined : 'hold';
+    return pauseLeftMs > renewMs || isUnlinked(view) ? undefined : 'hold';
   if (node.host.state === 'none') return 'pull';
-  return under?.step === 'saving' ? 'copy' : 'save';
+  return progress?.step === 'saving' ? 'copy' : 'save';
 }
 
 /** Whether the node's data cannot change, so that no writes need to be paused: a replica without a link receives nothing. */
-export const isStill = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
+export const isUnlinked = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
 /** The delay until the next probe grows, because a small data set is saved at once and a large one takes minutes. */
-function probeAgainInMs(now: number, under: Preserving | undefined): number {
-  return under === undefined ? 1000 : Math.min(1000, Math.max(50, (now - under.at) / 4));
+function probeAgainInMs(now: number, progress: Preserving | undefined): number {
+  return progress === undefined ? 1000 : Math.min(1000, Math.max(50, (now - progress.at) / 4));
 }
 
-function whyNoCopy(node: NodeFacts, view: ServerView, under: Preserving | undefined): string | undefined {
+function whyNoCopy(node: NodeFacts, view: ServerView, progress: Preserving | undefined): string | undefined {
   const { name, host } = node;
   const disk = diskFor(node);
   if (disk === undefined)
@@ -122,13 +122,13 @@ function whyNoCopy(node: NodeFacts, view: ServerView, under: Preserving | undefi
       : `${hostProblem(name, host)}, so its data cannot be copied there. Bring that host back.`;
   if (lacksRoom(disk, view))
     return `${host.state === 'none' ? 'the disk with its snapshots' : "its host's disk"} has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
-  return under === undefined || under.failures === 0
+  return progress === undefined || progress.failures === 0
     ? undefined
-    : `copying it aside failed: ${under.message}`;
+    : `copying it aside failed: ${progress.message}`;
 }
 
 function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerView): boolean {
-  return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / mostCompressed;
+  return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / maxCompression;
 }
 
 /**
@@ -166,10 +166,10 @@ function notCopied(group: GroupFacts, node: NodeFacts, primary: string, why: str
   const offer = dataOffer(group, node, primary);
   const others = nodesInQuestion(group, primary).filter((other) => other !== name);
   const also = others.map((other) => ` and that of ${other}`).join('');
-  const ways =
+  const choices =
     offer === undefined
       ? say`${also === '' ? 'To give that data up' : `To give up that data${also}`} instead, run: ${acceptDataOf(group, primary)}`
       : say`There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${also}, run: ${acceptDataOf(group, primary)}`;
-  const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${ways}`;
+  const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${choices}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true, uncopied: name };
 }

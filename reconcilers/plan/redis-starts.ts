@@ -1,8 +1,8 @@
-import type { Effect, Repairing } from '../action.ts';
+import type { Effect, RepairPlan } from '../action.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
-import { isOursToStart, isRestarted } from '../primary/remedy.ts';
+import { isOursToStart, willRestart } from '../primary/remedy.ts';
 
 const start = (node: string): Effect => ({ kind: 'startRedis', node });
 
@@ -21,16 +21,16 @@ export function assignments(nodes: readonly NodeFacts[], primary?: string): Effe
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }
 
-export function crashedRedisStarts(group: GroupFacts): Repairing {
+export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   const repairs = group.nodes
-    .filter((node) => isRestarted(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
+    .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
     .map(({ name }): Repair => ({ kind: 'crashedRedis', node: name }))
     .filter((repair) => mayRepair(group, repair, group.memory.nodes[repair.node]?.redisHeardAt));
   return { actions: repairs.map(({ node }) => start(node)), repairs };
 }
 
 /** The Redis servers to start beside a living primary. One that a person stopped is left alone. */
-export function redisStarts(group: GroupFacts): Repairing {
+export function redisStarts(group: GroupFacts): RepairPlan {
   const ours = group.nodes.filter((node) => isOursToStart(group, node) && !isFollowed(group, node));
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...ours.map(({ name }) => start(name)), ...actions], repairs };

@@ -12,20 +12,20 @@ import { hasTrait, withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
 
 /** An action that succeeds this often in a row, and is still needed, has no effect. */
-const mostRepetitions = 10;
+const maxRepetitions = 10;
 /** An action that is not needed for this long (ms) has had its effect. */
-const lastingMs = 5_000;
+const forgetAfterMs = 5_000;
 const firstBackoffMs = 1_000;
 const longestBackoffMs = 30_000;
 
 /** Offsets and replication IDs may move while the action stays the same. */
-const moving: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
+const volatileFields: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
 
 /** Equal for actions that do the same. */
 export const identityOf = (action: Action): string =>
   action.kind === 'record'
     ? action.kind
-    : JSON.stringify(action, (key, value: unknown) => (moving.includes(key) ? undefined : value));
+    : JSON.stringify(action, (key, value: unknown) => (volatileFields.includes(key) ? undefined : value));
 
 /** The plan without the actions that have to wait. What depends on them waits too, as if they had failed. */
 export function withoutWaiting<One extends Action>(
@@ -90,7 +90,7 @@ export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan,
     if (one.epoch !== epoch || runId !== (one.runId ?? runId)) return [];
     const isNeeded = planned.includes(one.id) || isStillSaving(one, plan);
     const neededAt = isNeeded ? now : one.neededAt;
-    return now - neededAt < lastingMs ? [{ ...one, runId, neededAt }] : [];
+    return now - neededAt < forgetAfterMs ? [{ ...one, runId, neededAt }] : [];
   });
   return withFields(memory, { repetitions: current });
 }
@@ -100,11 +100,11 @@ const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): bool
   step === 'save' && notFollowing?.[node]?.reason === Reason.PreservingData;
 
 const ineffective = ({ repetitions = [] }: Memory): Repetition[] =>
-  repetitions.filter(({ count }) => count >= mostRepetitions);
+  repetitions.filter(({ count }) => count >= maxRepetitions);
 
 function retryAt({ count, doneAt }: Repetition, action: Effect): number {
   const longestMs = hasTrait(action, 'urgent') ? firstBackoffMs : longestBackoffMs;
-  return doneAt + backoffMs(count - mostRepetitions + 1, firstBackoffMs, longestMs);
+  return doneAt + backoffMs(count - maxRepetitions + 1, firstBackoffMs, longestMs);
 }
 
 /** The plan without the actions that are in backoff. */
@@ -125,7 +125,7 @@ export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
 
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>
   ineffective(group.memory)
-    .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > mostRepetitions)
+    .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > maxRepetitions)
     // stopUnits and shutOut have one purpose.
     .filter(
       (one, at, all) =>

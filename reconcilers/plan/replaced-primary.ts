@@ -56,13 +56,13 @@ const stopWaitsMs = 15_000;
 
 /** Kills a replaced primary whose stop was aborted by a failed save. The sign is a reply: Redis gives none while saving. */
 export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
-  const hasGivenUp = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
+  const hasAborted = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&
     processEvidence(host) === 'stopping' &&
     group.now - (redisProcess?.since ?? group.now) >= stopWaitsMs;
   return othersThan(group.nodes, primary)
     .filter(
-      (node) => hasGivenUp(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),
+      (node) => hasAborted(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),
     )
     .map(({ name }) => ({ kind: 'fence', node: name, method: 'stopRedis' }));
 }

@@ -6,7 +6,7 @@ import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
-import { whatKeeps } from './preserve.ts';
+import { preserveStep } from './preserve.ts';
 
 /**
  * Every admission and REPLICAOF of a plan passes here. One that lets a node copy other data stays only with proof that the
@@ -17,10 +17,10 @@ export function withSafeResyncs(group: GroupFacts, plan: Plan): Plan {
   const at = actions.findIndex((action, index) => !isSafe(group, action, actions, index));
   const unsafe = actions[at];
   // safeguard: resync-gate
-  return unsafe !== undefined ? withSafeResyncs(group, without(plan, unsafe, at)) : plan;
+  return unsafe !== undefined ? withSafeResyncs(group, withoutAction(plan, unsafe, at)) : plan;
 }
 
-function without(plan: Plan, unsafe: Effect, at: number): Plan {
+function withoutAction(plan: Plan, unsafe: Effect, at: number): Plan {
   const later = withoutDependents(plan.actions.slice(at + 1), [unsafe]);
   return { ...plan, actions: [...plan.actions.slice(0, at), ...later] };
 }
@@ -62,6 +62,7 @@ function hasAccess(node: NodeFacts, origin: NodeFacts): boolean {
 function mayCopy(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   if (node.data === undefined || source.data === undefined) return false;
   return (
-    !mayLoseData(ledgerOf(group), node.data, source.data) || whatKeeps(group, node, source.name) === undefined
+    !mayLoseData(ledgerOf(group), node.data, source.data) ||
+    preserveStep(group, node, source.name) === undefined
   );
 }

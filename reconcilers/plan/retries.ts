@@ -1,5 +1,5 @@
 import type { Status } from '../../crd/status.ts';
-import type { Repairing } from '../action.ts';
+import type { RepairPlan } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
@@ -7,7 +7,7 @@ import { type Clocks, instantOf, offWall, pastInstantOf } from '../facts/time/wa
 
 const shortestWaitMs = 60_000;
 /** A run that fails this long (ms) after the first one is the last retry. */
-const retryingMs = 450_000;
+const retryWindowMs = 450_000;
 
 /**
  * Whether a scheduled job that has failed since `firstAt`, last at `lastAt`, runs again before its next turn. The wait
@@ -15,7 +15,7 @@ const retryingMs = 450_000;
  */
 export function isRetryDue(firstAt: number, lastAt: number, now: number): boolean {
   const failingMs = lastAt - firstAt;
-  return failingMs < retryingMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
+  return failingMs < retryWindowMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
 }
 
 /** Whether status records a retry that is newer than the backup of this time. The backup poller carries it out. */
@@ -42,7 +42,7 @@ export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
 const switchoverFirstMs = 30_000;
 
 /** Retries failed snapshots. Redis reports the failure until one succeeds, and itself retries only at a save point. */
-export function saveRetries(group: GroupFacts, primary: NodeFacts): Repairing {
+export function saveRetries(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const repairs = group.nodes
     .filter((node) => couldSaveNow(node) && !node.isDrained && isSafeToSave(group, node, primary))
     .map(({ name }): Repair => ({ kind: 'failedSaves', node: name }))

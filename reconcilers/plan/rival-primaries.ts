@@ -12,7 +12,7 @@ export function closeRivals(group: GroupFacts, expected: string | undefined): Ef
   const { nodes, spec, status } = group;
   const open = nodes.filter(({ primary }) => primary !== undefined && !isClosedToWrites(primary));
   if (open.length < 2 || (highestEpoch(group) === 0 && !open.some(isManaged))) return [];
-  const claims: readonly ((node: NodeFacts) => boolean)[] = [
+  const criteria: readonly ((node: NodeFacts) => boolean)[] = [
     ({ name }) => name === expected,
     (node) => status.currentPrimary === undefined && node === assignedPrimary(group),
     ({ activeUnits = [] }) => activeUnits.length > 0,
@@ -21,7 +21,7 @@ export function closeRivals(group: GroupFacts, expected: string | undefined): Ef
     ({ name }) => status.currentPrimary !== undefined && name !== status.currentPrimary,
     ({ name }) => name === spec.primary,
   ];
-  const [kept = open[0]] = claims.flatMap((claim) => open.filter(claim));
+  const [kept = open[0]] = criteria.flatMap((criterion) => open.filter(criterion));
   const closing = {
     kind: 'applyConfig',
     settings: closedToWrites,

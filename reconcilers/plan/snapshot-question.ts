@@ -12,7 +12,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Plan } from './plan.ts';
 
 /** The recorded question, if still open. A primary that has restarted may lack the data that the operator preferred. */
-function standingQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
+function openQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
   const question = group.status.internal?.snapshotQuestion;
   if (question?.primary !== primary) return undefined;
   const { runId = question.runId } = nodeOf(group, primary).data ?? {};
@@ -24,11 +24,11 @@ function standingQuestion(group: GroupFacts, primary: string): SnapshotQuestion 
 
 /** The nodes whose data an answer for `primary` gives up. */
 export const nodesInQuestion = (group: GroupFacts, primary: string): readonly string[] =>
-  standingQuestion(group, primary)?.nodes ?? [];
+  openQuestion(group, primary)?.nodes ?? [];
 
 /** Whether the operator was asked about the data of `node`, and has answered since. */
 export function isGivenUp(group: GroupFacts, node: string, primary: string): boolean {
-  const question = standingQuestion(group, primary);
+  const question = openQuestion(group, primary);
   if (question?.nodes.includes(node) !== true || !isDataAccepted(group, primary)) return false;
   return (group.overrides.acceptDataOf?.epoch ?? 0) >= question.epoch;
 }
@@ -44,21 +44,21 @@ export interface Decided {
 export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
   const { status, overrides } = group;
   const primary = verdict.change?.to ?? verdict.current ?? '';
-  const standing = standingQuestion(group, primary);
+  const open = openQuestion(group, primary);
   const uncopied = [plan.blocked, ...Object.values(plan.notFollowing ?? {})].flatMap(
     (finding) => finding?.uncopied ?? [],
   );
-  const nodes = [...new Set([...(standing?.nodes ?? []), ...uncopied])];
-  const hasGrown = nodes.length > (standing?.nodes.length ?? 0);
+  const nodes = [...new Set([...(open?.nodes ?? []), ...uncopied])];
+  const hasGrown = nodes.length > (open?.nodes.length ?? 0);
   const isAnswered = asked.acceptDataOf?.epoch === epochOf(status);
   const hasExpired = uncopied.length > 0 && isAnswered && overrides.acceptDataOf === undefined;
   const runId = nodeOf(group, primary).data?.runId;
   if (runId === undefined || !(hasGrown || hasExpired))
     return status.internal?.snapshotQuestion === undefined
       ? status
-      : withInternal(status, { snapshotQuestion: standing });
+      : withInternal(status, { snapshotQuestion: open });
   // An answer to the narrower question may still be on its way, as through Git.
-  const isEpochSpent = isAnswered || standing !== undefined;
+  const isEpochSpent = isAnswered || open !== undefined;
   const epoch = isEpochSpent ? highestEpoch(group) + 1 : epochOf(status);
   const fromEpoch = epochBeforeQuestion(status, primary);
   return withInternal(

@@ -6,7 +6,7 @@ import { withFields } from '../fields.ts';
 import { hasReached } from '../lineage/compare.ts';
 
 /** A snapshot may be much smaller than the data is in memory, but hardly ever by more than this. */
-export const mostCompressed = 10;
+export const maxCompression = 10;
 
 /** Redis lets an AOF grow to this size before it rewrites it, however small the data set is. */
 const smallAofBytes = 64 * 1024 * 1024;
@@ -42,7 +42,7 @@ export function pruningFor(
 
 /** Room for the new snapshot, and twice that for Redis: an AOF doubles before it is rewritten beside itself. */
 function neededBytes(snapshots: readonly Snapshot[], { usedMemoryBytes }: ServerView): number {
-  const largest = Math.max(usedMemoryBytes / mostCompressed, ...snapshots.map(({ bytes }) => bytes));
+  const largest = Math.max(usedMemoryBytes / maxCompression, ...snapshots.map(({ bytes }) => bytes));
   // Deleting a few small snapshots would not help a disk that something else has filled.
   return 3 * Math.min(largest, usedMemoryBytes) + Math.min(smallAofBytes, bytesOf(snapshots));
 }

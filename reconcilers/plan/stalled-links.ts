@@ -1,5 +1,5 @@
 import type { EffectOf } from '../action.ts';
-import { isFull } from '../facts/clients/turned-away.ts';
+import { isAtMaxClients } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { fastestPace } from '../facts/last-seen.ts';
@@ -58,4 +58,4 @@ export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
 }
 
 /** A primary that cannot save answers a replica's handshake with MISCONF. */
-const acceptsReplica = (primary: PrimaryView): boolean => !primary.diskFailing && !isFull(primary);
+const acceptsReplica = (primary: PrimaryView): boolean => !primary.diskFailing && !isAtMaxClients(primary);

@@ -30,7 +30,7 @@ import { reconnectStalled } from './stalled-links.ts';
 import { switchOn } from './switched-off.ts';
 
 /** Why programs wait for an unreachable node. */
-const unproved: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
+const proofWaits: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
 
 /**
  * The plan while the right node is primary: replicas, units and settings are arranged around it. `lift` is the lift of its
@@ -41,7 +41,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const start = startBeside(group, primary, stops);
   const replicas = makeReplicas(group, primary);
   const stalled = reconnectStalled(group, primary);
-  const revived = redisStarts(group);
+  const restarts = redisStarts(group);
   const resumed = resumedWrites(group, primary);
   const unfinished = unfinishedSteps(group, primary);
   const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
@@ -49,26 +49,26 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   );
   // Programs must be able to write when they start.
   const isClosed = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
-  const arranged: readonly Effect[] = [
+  const mainActions: readonly Effect[] = [
     ...(isClosed ? settings : []),
-    ...reopened(primary, group.now),
+    ...endCopyPause(primary, group.now),
     ...resumed.actions,
     ...unfinished.release,
     ...stops,
     ...start.actions,
-    ...endUnits(primary, toEnd(group, primary), group.now),
+    ...endUnits(primary, unitsToStop(group, primary), group.now),
     ...assignments(group.nodes, primary.name),
     ...replacedPrimaryStops(group, primary),
     ...guardActions(group, primary),
     ...replicas.actions /* safeguard: repoint-replicas */,
     ...unfinished.persist,
-    ...revived.actions,
+    ...restarts.actions,
     ...withWaitingRestarted(group, primary, rotationActions(group)),
     ...newPasswordActions(group),
     ...(isClosed ? [] : settings),
   ];
-  const waitsForProof = start.blocked !== undefined && unproved.includes(start.blocked.reason);
-  const others = waitsForProof
+  const waitsForProof = start.blocked !== undefined && proofWaits.includes(start.blocked.reason);
+  const powerActions = waitsForProof
     ? proofsByFence(group, primary)
     : [...overduePowerOffs(group, primary), ...switchOn(group, primary)];
   const uncopied = Object.values(replicas.notFollowing).find(
@@ -88,17 +88,17 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...checks.repairs,
     ...backupRetries(group, primary),
     ...resumed.repairs,
-    ...revived.repairs,
+    ...restarts.repairs,
     ...outdated.repairs,
   ];
   const waits = [units?.retryInMs, replicas.retryInMs, stalled.retryInMs].filter((ms) => ms !== undefined);
   return {
     actions: [
-      ...arranged,
-      ...unsavedWrites(group, arranged),
+      ...mainActions,
+      ...unsavedWrites(group, mainActions),
       ...stalled.actions,
       ...pinLinks(group, primary),
-      ...others,
+      ...powerActions,
       ...outdated.actions,
       ...warmStandbys(group, primary),
       ...checks.actions,
@@ -117,7 +117,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
 }
 
 /** The units to stop: those that an operator holds, and hung ones, which start again once they have exited. */
-function toEnd(group: GroupFacts, primary: NodeFacts): string[] {
+function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
   // Units that we have asked to stop, and that are still stopping.
@@ -128,7 +128,7 @@ function toEnd(group: GroupFacts, primary: NodeFacts): string[] {
 }
 
 /** Resumes the primary's writes, if they were paused to copy its data before it turned out to be the recorded primary. */
-function reopened({ name, primary, memory }: NodeFacts, now: number): Effect[] {
-  const isHeld = primary !== undefined && (memory.preserving?.heldUntil ?? 0) > now;
-  return isHeld ? [{ kind: 'promote', node: name, evenWhileSyncing: false }] : [];
+function endCopyPause({ name, primary, memory }: NodeFacts, now: number): Effect[] {
+  const isPaused = primary !== undefined && (memory.preserving?.heldUntil ?? 0) > now;
+  return isPaused ? [{ kind: 'promote', node: name, evenWhileSyncing: false }] : [];
 }

@@ -31,7 +31,7 @@ export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice
   return say`To switch it on${powerOn === undefined ? '' : ' now'}, run: ${runOn(theController, ...login, ...start.map(shellWord))}`;
 }
 
-const hasFailedOn = ({ powerFence }: NodeFacts): boolean => powerFence?.powerOnFailure !== undefined;
+const powerOnFailed = ({ powerFence }: NodeFacts): boolean => powerFence?.powerOnFailure !== undefined;
 
 /** Reports the controller's attempt to power a fenced machine on again. undefined if it has made none. */
 export function powerOnText({ memory, powerFence }: NodeFacts): string | undefined {
@@ -53,7 +53,7 @@ const isBooting = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' &&
   node.powerFence?.answer === 'on' &&
   node.memory.switchedOnAt !== undefined &&
-  !hasFailedOn(node);
+  !powerOnFailed(node);
 
 function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
   const advice = say`${name} was found off. It stays off, since nothing shows that the controller powered it off. If it is a saved (hibernated) VM, discard the saved state first, or what ran there resumes. ${powerOnAdvice(fence)}`;
@@ -68,7 +68,7 @@ export function switchedOff(node: NodeFacts): Finding | undefined {
     return node.isDrained ? undefined : foundOff(node, fence);
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
-    node.memory.switchedOnAt === undefined || hasFailedOn(node) ? 'is off' : 'does not answer yet';
+    node.memory.switchedOnAt === undefined || powerOnFailed(node) ? 'is off' : 'does not answer yet';
   const advice = say`${node.name} ${state}: the controller switched it off to make sure that nothing runs there. ${whatNext(node, fence)}`;
   return { reason: Reason.NodeSwitchedOff, ...advice };
 }
@@ -79,7 +79,7 @@ const retryMs = 20_000;
 const maySwitchOn = (node: NodeFacts, now: number): boolean =>
   node.spec?.fence !== undefined &&
   canPowerOn(node.spec.fence) &&
-  now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (hasFailedOn(node) ? retryMs : bootMs);
+  now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (powerOnFailed(node) ? retryMs : bootMs);
 
 /** Switches a fenced node on again, once another node is primary and its programs run. */
 export function switchOn(
@@ -134,13 +134,13 @@ export function switchOnAfterDrill(
   const node = nodes.find(({ name }) => name === drill?.from);
   if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
   const { redisHeardAt, hostHeardAt } = node.memory;
-  const isForgotten = redisHeardAt === undefined && hostHeardAt === undefined;
+  const wasNeverSeen = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =
     open === undefined
       ? last !== undefined &&
         last.outcome !== 'Passed' &&
         now - pastInstantOf({ now, wall }, last.completionTime) < afterDrillMs
-      : isForgotten && open.step !== 'Watch' && open.step !== 'Strike';
+      : wasNeverSeen && open.step !== 'Watch' && open.step !== 'Strike';
   const isPlanned = planned.some((action) => action.kind === 'switchOn' && action.node === node.name);
   return isWanted && !isPlanned && maySwitchOn(node, now) ? [{ kind: 'switchOn', node: node.name }] : [];
 }

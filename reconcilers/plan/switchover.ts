@@ -22,7 +22,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
   const target = nodeOf(programs, to.name);
   const stops = stopElsewhere(programs, target);
   const start = startBeside(programs, target, stops);
-  const oldRole = { kind: 'persistRole', node: from.name } as const;
+  const saveOldRole = { kind: 'persistRole', node: from.name } as const;
   const isSlow = haveSlowStart(to);
   return {
     actions: [
@@ -41,18 +41,18 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         ...(to.data?.maxMemoryBytes === undefined ? {} : { knownMaxMemoryBytes: to.data.maxMemoryBytes }),
         ...streamOptions(group, to),
       },
-      ...(address === undefined ? [] : [moveOf(address, from, to)]),
-      ...(isSlow ? [oldRole] : []),
+      ...(address === undefined ? [] : [addressMove(address, from, to)]),
+      ...(isSlow ? [saveOldRole] : []),
       ...start.actions,
       ...moveFollowers(group, { from, to, how: 'handOver' }),
-      ...(isSlow ? [] : [oldRole]),
+      ...(isSlow ? [] : [saveOldRole]),
       { kind: 'persistRole', node: to.name },
     ],
     ...(start.blocked === undefined ? {} : { unitsBlocked: start.blocked }),
   };
 }
 
-const moveOf = ({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Effect => ({
+const addressMove = ({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Effect => ({
   kind: 'moveAddress',
   node: to.name,
   from: from.name,

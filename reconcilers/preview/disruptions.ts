@@ -51,9 +51,9 @@ export function movesAndStops(situation: Situation): Disruption[] {
   const decision = situation.observation.nodes.length > 0 ? reconcile(situation) : undefined;
   const move = moveOf(group, decision) ?? automaticFailback(group);
   const stops = group.nodes.flatMap((node): Disruption[] => {
-    const isLeft = move?.when === 'now' && node.name === primaryIn(group);
+    const losesPrimary = move?.when === 'now' && node.name === primaryIn(group);
     const programs = runningOn(group, node).filter(
-      (unit) => isLeft || isHeld(group, unit) || isStopPlanned(decision, node.name, unit),
+      (unit) => losesPrimary || isHeld(group, unit) || isStopPlanned(decision, node.name, unit),
     );
     const names = programs.map((unit) => (isHeld(group, unit) ? `${unit} (held)` : unit)).join(', ');
     const message = `${names} would stop on ${node.name}.`;
@@ -73,8 +73,8 @@ const isStopPlanned = (decision: Decision | undefined, node: string, unit: strin
 
 function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption | undefined {
   const { change, blocked, current: from = primaryIn(group) } = decision?.verdict ?? {};
-  const away = nodeOf(group, from).isDrained ? 'a node that is not drained' : undefined;
-  const to = change?.to ?? requestOf(group, from)?.to ?? away;
+  const drainTarget = nodeOf(group, from).isDrained ? 'a node that is not drained' : undefined;
+  const to = change?.to ?? requestOf(group, from)?.to ?? drainTarget;
   if (to === undefined || to === from) return undefined;
   if (decision === undefined || change !== undefined)
     return { kind: 'move', when: 'now', message: `The primary would move from ${from} to ${to}.` };

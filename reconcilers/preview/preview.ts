@@ -3,7 +3,7 @@ import { derive } from '../facts/derive.ts';
 import { isSame } from '../facts/is-same.ts';
 import { isRemoved, isSameMachine, withMembers } from '../facts/members.ts';
 import type { NodeObservation, UnitView } from '../facts/observation.ts';
-import { twinsOf } from '../facts/power-fence.ts';
+import { nodesSharingFence } from '../facts/power-fence.ts';
 import type { Situation } from '../facts/situation.ts';
 import { canonical } from '../plan/settings/redis-config.ts';
 import { costOf, loadOf } from '../plan/settings/setting-costs.ts';
@@ -36,12 +36,12 @@ export function preview(live: Situation, proposal: Proposal): Preview {
     observation: { ...live.observation, nodes },
   };
   const waiting = movesAndStops(live).filter(({ when }) => when === 'later');
-  const isOld = (one: Disruption): boolean => waiting.some((other) => isSame(one, other));
+  const wasPending = (one: Disruption): boolean => waiting.some((other) => isSame(one, other));
   const found = movesAndStops(next);
   return {
     ...(nodes.length > 0 && { decision: reconcile(next) }),
     disruptions: [
-      ...found.filter((one) => !isOld(one)),
+      ...found.filter((one) => !wasPending(one)),
       ...lostNodes(live, spec),
       ...unmanagedPrograms(live, spec),
       ...lostAddress(live.spec, spec),
@@ -49,7 +49,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
       ...newRequests(live, proposal),
     ],
     notes: [
-      ...found.filter(isOld).map(({ message }) => `Pending even without this change. ${message}`),
+      ...found.filter(wasPending).map(({ message }) => `Pending even without this change. ${message}`),
       ...unprobed.map(
         ({ name }) => `${name} was not probed, because only the proposed file has its address.`,
       ),
@@ -189,7 +189,7 @@ function cautions(live: FailoverGroupSpec, next: FailoverGroupSpec): string[] {
     ...next.nodes.map(({ name, fence }) => {
       if (fence === undefined || live.nodes.some((node) => node.name === name && isSame(node.fence, fence)))
         return false;
-      const twins = twinsOf(name, next);
+      const twins = nodesSharingFence(name, next);
       return twins.length > 0
         ? `The fence of ${name} would not be used, because it points at the same machine as that of ${twins.join(' and ')}.`
         : `The changed fence of ${name} was not tried. Only a power-off drill shows that it switches the right machine.`;

@@ -49,7 +49,7 @@ export interface Row {
   readonly message: string;
 }
 
-const gone = ['refused'] as const;
+const closedPort = ['refused'] as const;
 const unreachable = ['silent'] as const;
 const noHost = ['silent', 'none'] as const;
 
@@ -163,7 +163,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryNotAnswering,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: 'any',
     links: ['up'],
     until: 'unreachableAfterSeconds' /* safeguard: heard-limit */,
@@ -173,7 +173,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryIsolatedFromController,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: 'any',
     links: ['up'],
     verdict: 'wait',
@@ -182,7 +182,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryProcessDead,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: ['crashed'],
     links: ['down'],
     verdict: 'dead',
@@ -191,7 +191,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryStopped,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: ['stoppedCleanly'],
     links: ['down'],
     verdict: 'dead',
@@ -201,7 +201,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryStopped,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: ['stopping'],
     links: ['down'],
     verdict: 'dead',
@@ -212,7 +212,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryProcessDead,
-    port: gone,
+    port: closedPort,
     host: noHost,
     links: ['down'],
     verdict: 'dead',
@@ -223,7 +223,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryPortClosed,
-    port: gone,
+    port: closedPort,
     host: ['processThere', 'processWorks'],
     links: ['down'],
     verdict: 'dead',
@@ -263,7 +263,7 @@ export const analysisTable: readonly Row[] = [
   },
   {
     reason: Reason.PrimaryUnreachable,
-    port: [...gone, ...unreachable],
+    port: [...closedPort, ...unreachable],
     host: 'any',
     links: ['unknown'],
     verdict: 'wait',
@@ -277,7 +277,7 @@ export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
   readonly decidesInMs?: number;
 }
 
-/** Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would promote. */
+/** Decides if the primary is alive or dead. `isStopRequested`: an operator asks for the node that a failover would promote. */
 export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis {
   const row = analysisTable.find((candidate) => fits(candidate, evidence, policy));
   if (row === undefined) throw new Error(`no row of the analysis table fits ${JSON.stringify(evidence)}`);

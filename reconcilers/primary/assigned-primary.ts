@@ -31,14 +31,14 @@ function areOfOneGroup(nodes: readonly NodeFacts[]): boolean {
 function mayBeLater(node: NodeFacts, latest: NodeFacts): boolean {
   const { primary, replica, follows, host } = node;
   if (follows === latest.name) return false;
-  const lead = assignedEpoch(node) - assignedEpoch(latest);
-  if (lead > 0) return true;
+  const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);
+  if (epochsAhead > 0) return true;
   if (replica !== undefined) return false;
   // Both are left by `take-over`, which promotes nothing on a node that is a primary already.
   if (showsPromotion(host)) return true;
   if (runsPrograms(node) && !runsPrograms(latest)) return true;
   const role = assignmentOf(node)?.role;
-  if (role === 'primary') return lead === 0;
+  if (role === 'primary') return epochsAhead === 0;
   // A replaced primary starts closed. Any other has a promotion that was never saved, or no start hook.
   return primary !== undefined && (role === undefined || !isClosedSinceStart(primary));
 }

@@ -1,4 +1,4 @@
-import type { Repairing } from '../action.ts';
+import type { RepairPlan } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { NodeMemory } from '../facts/memory.ts';
 import type { WriteBlock } from '../facts/observation.ts';
@@ -43,7 +43,7 @@ export function whyPauseStays(group: GroupFacts, primary: NodeFacts): string | u
 }
 
 /** Ends a stuck CLIENT PAUSE or FAILOVER on the primary. */
-export function resumedWrites(group: GroupFacts, primary: NodeFacts): Repairing {
+export function resumedWrites(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const heldBy = lastingBlock(primary, group, stuckAfterSeconds(group));
   const repair: Repair = { kind: 'pausedWrites', node: primary.name };
   const isStuck = heldBy === 'pause' || heldBy === 'failover';
@@ -55,11 +55,11 @@ export function resumedWrites(group: GroupFacts, primary: NodeFacts): Repairing 
 const cause = Reason.PrimaryRefusesWrites;
 
 /** A restart hides a failing disk until the next save, so two broken nodes could take turns for ever. */
-const mostMoves = 2;
-const withinMs = 3_600_000;
+const maxMoves = 2;
+const moveWindowMs = 3_600_000;
 
 /** A standby must stay below this part of its maxmemory, or it would soon refuse writes too. */
-const roomyShare = 0.9;
+const maxMemoryShare = 0.9;
 
 /**
  * The primary refuses writes for a cause of its own node: a switchover to a standby that would accept them. `asked` goes
@@ -75,12 +75,12 @@ export function requestForRefusing(
   const block = lastingBlock(from, group, spec.failover.unreachableAfterSeconds);
   if ((block !== 'disk' && block !== 'memory') || !mayMove(group)) return undefined;
   const attempt = status.failedAttempt;
-  const able = successorsOf(group, from).filter(
+  const eligible = successorsOf(group, from).filter(
     (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
   );
-  if (able.some(({ name }) => name === asked?.to)) return undefined;
+  if (eligible.some(({ name }) => name === asked?.to)) return undefined;
   // The guards have checked the standby's disk.
-  const to = able.find(
+  const to = eligible.find(
     (node) =>
       !(attempt?.to === node.name && waitsForPerson(attempt)) &&
       (block === 'disk' || hasMoreMemory(group, node, from)),
@@ -92,9 +92,9 @@ function mayMove({ spec, status, now, wall }: GroupFacts): boolean {
   if (spec.paused || spec.failover.mode !== 'Automatic' || !isRepairOn(spec, 'refusedWrites')) return false;
   const moves = (status.history ?? []).filter((record) => {
     const ageMs = now - pastInstantOf({ now, wall }, record.completionTime);
-    return record.cause === cause && ageMs < withinMs;
+    return record.cause === cause && ageMs < moveWindowMs;
   });
-  return moves.length < mostMoves;
+  return moves.length < maxMoves;
 }
 
 /** Whether the standby has a higher maxmemory, with room. False if the spec sets one: both nodes are about to get that. */
@@ -102,5 +102,5 @@ function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFact
   if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;
   const limit = data.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
   const present = from.data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
-  return limit > present && data.usedMemoryBytes < limit * roomyShare;
+  return limit > present && data.usedMemoryBytes < limit * maxMemoryShare;
 }

@@ -23,8 +23,14 @@ import { type Finding, Reason } from '../reasons.ts';
 import { handedTo, promotionOf } from '../transition/progress.ts';
 import { hasSavedWrites } from './clean-stop.ts';
 import type { Candidacy, Succession } from './enough-data.ts';
-import { appliedEveryWrite, heardEnough, isCloseBehind, orGiveUp, wasNotEmptied } from './enough-data.ts';
-import { howToStart, howToWake, standbyWayBack } from './remedy.ts';
+import {
+  appliedEveryWrite,
+  hadRecentContact,
+  isCloseBehind,
+  wasNotEmptied,
+  withGiveUpAdvice,
+} from './enough-data.ts';
+import { howToReach, howToStart, standbyAdvice } from './remedy.ts';
 import { branchedOff, followsOlderData, isStale } from './stale-primary.ts';
 
 const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
@@ -53,7 +59,7 @@ const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
 const staysOn: Check<Candidacy> = ({ group, node, planned }) =>
   planned ? pendingPowerOff(group, node) : undefined;
 
-const isReplicaOfIt: Check<Candidacy> = (candidacy) => {
+const followsPrimary: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data } = candidacy;
   // A switchover needs a replica, even if an operator has accepted the node's data.
   if ((accepted && !planned) || node.name === from.name || node.follows === from.name) return undefined;
@@ -63,7 +69,7 @@ const isReplicaOfIt: Check<Candidacy> = (candidacy) => {
     message: `${node.name} is not a replica of ${from.name}.`,
   };
   // The old primary is off for good, as an operator says: whether to go on with other data is the next question.
-  return !planned && from.off !== undefined && data.keys > 0 ? orGiveUp(candidacy, finding) : finding;
+  return !planned && from.off !== undefined && data.keys > 0 ? withGiveUpAdvice(candidacy, finding) : finding;
 };
 
 /**
@@ -107,7 +113,7 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
     reason: Reason.CandidateNeverInSync,
     message: `${node.name} has not been in sync with ${from.name} yet.`,
   };
-  return planned || data.keys === 0 ? finding : orGiveUp(candidacy, finding);
+  return planned || data.keys === 0 ? finding : withGiveUpAdvice(candidacy, finding);
 };
 
 const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
@@ -132,7 +138,7 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
 
 /** In this order: the first reason is the one that is reported. */
 const checks: readonly Check<Candidacy>[] = [
-  isReplicaOfIt,
+  followsPrimary,
   holdsWhatWasLost,
   isNotSyncing /* safeguard: not-syncing */,
   wasNotEmptied /* safeguard: not-emptied */,
@@ -141,7 +147,7 @@ const checks: readonly Check<Candidacy>[] = [
   wasInSync,
   hasSavedWrites,
   isCloseBehind,
-  heardEnough /* safeguard: heard-enough */,
+  hadRecentContact /* safeguard: heard-enough */,
   staysOn,
   diskWorks,
   aofWorks,
@@ -154,8 +160,8 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { group, node, from, planned } = succession;
   const { name, data } = node;
   // If programs do not stay up on the new primary, the previous one is better than none.
-  const isWayBack = name === from.name || group.status.failedAttempt?.back === name;
-  if (node.isDrained && !isWayBack && succession.despiteDrain !== true)
+  const isFallback = name === from.name || group.status.failedAttempt?.back === name;
+  if (node.isDrained && !isFallback && succession.despiteDrain !== true)
     return {
       reason: Reason.NodeDrained,
       ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,
@@ -169,7 +175,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   if (data === undefined) {
     const problem = `${name} ${redisProblem(node.redis)}.`;
     const remedy =
-      from.primary === undefined ? howToStart(node) : (standbyWayBack(group, node) ?? howToWake(node, from));
+      from.primary === undefined ? howToStart(node) : (standbyAdvice(group, node) ?? howToReach(node, from));
     const advice = remedy === undefined ? { message: problem } : say`${problem} ${remedy}`;
     return { reason: Reason.CandidateUnreachable, ...advice };
   }
@@ -214,7 +220,7 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
 }
 
 /** A node that was found too small counts as large enough again only below this part of its limit: memory use varies. */
-const roomAgain = 0.95;
+const recoveryShare = 0.95;
 
 /**
  * Why `node` would drop keys, or refuse writes, as the primary in place of `from`. A replica ignores maxmemory (redis.conf:
@@ -231,7 +237,7 @@ export function tooSmallFor(
   if (limit === undefined || present === undefined) return undefined;
   if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
   const wasTooSmall = faultOn(status, name, Reason.CandidateTooSmall) !== undefined;
-  if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? roomAgain : 1)) return undefined;
+  if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? recoveryShare : 1)) return undefined;
   const wanted = present.maxMemoryBytes ?? 0;
   const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);
   const advice = say`${name}'s data takes more memory than its maxmemory allows (${plural(limit, 'byte')}; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;

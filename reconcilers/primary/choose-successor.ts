@@ -16,10 +16,10 @@ export function chooseSuccessor(
   from: NodeFacts,
   asked?: string,
 ): { readonly name: string } | { readonly refusals: readonly Finding[] } {
-  const selfToo = from.replica !== undefined && from.spec !== undefined;
+  const isDemoted = from.replica !== undefined && from.spec !== undefined;
   const refused: { readonly node: NodeFacts; readonly finding: Finding }[] = [];
   const allowed: NodeFacts[] = [];
-  for (const node of [...othersThan(group.nodes, from), ...(selfToo ? [from] : [])]) {
+  for (const node of [...othersThan(group.nodes, from), ...(isDemoted ? [from] : [])]) {
     const finding = whyNotTakeOver({ group, node, from, planned: false });
     if (finding === undefined) allowed.push(node);
     else refused.push({ node, finding });

@@ -55,8 +55,8 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
 
 /** In a shutdown, sshd may exit before Redis does. */
 function isAboutToStop({ isLeaving, host, data }: NodeFacts, known: CleanStop | undefined): boolean {
-  const says = processEvidence(host);
-  return isLeaving || says === 'stopping' || (says === undefined && known?.runId === data?.runId);
+  const evidence = processEvidence(host);
+  return isLeaving || evidence === 'stopping' || (evidence === undefined && known?.runId === data?.runId);
 }
 
 /** The offset of a clean stop in the node's journal, which outlasts a reboot and a failed start. */
@@ -74,12 +74,12 @@ function seemsStopped(
   if (known !== undefined) return processEvidence(host) !== 'crashed';
   // A host that shuts down may report the stop only once.
   const { hostHeardAt = 0, redisHeardAt = 0 } = memory;
-  const says = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
+  const evidence = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
   // After a power loss the unit is inactive too, but has not run since the boot.
   const hasRun = host.state !== 'answers' || host.redisUnit?.endedSeconds !== undefined;
   // A controller that has never seen the primary goes by the settings of the standbys.
   const saves = memory.isPersistent ?? nodes.every(({ data }) => data === undefined || isPersistent(data));
-  return saves && (says === 'stopping' || (says === 'stoppedCleanly' && hasRun));
+  return saves && (evidence === 'stopping' || (evidence === 'stoppedCleanly' && hasRun));
 }
 
 /** The candidate has every write that the old primary saved at its clean stop. */

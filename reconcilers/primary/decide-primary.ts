@@ -22,9 +22,16 @@ import { chooseSuccessor, successorsOf } from './choose-successor.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
 import { whyNotFailOver, whyNotSwitchOver } from './guards.ts';
-import { heldClients } from './held-clients.ts';
+import { waitForSnapshot } from './held-clients.ts';
 import { requestForPrograms } from './hung-programs.ts';
-import { firstStart, type Remedy, redisToStart, roomToMake, scriptToEnd, wayBack } from './remedy.ts';
+import {
+  firstStart,
+  maxclientsRemedy,
+  type Remedy,
+  redisToStart,
+  scriptToEnd,
+  startAdvice,
+} from './remedy.ts';
 import type { Request } from './request.ts';
 import { askedInstead, begunRequest, requestForDrill, requestForRollout, requestOf } from './request.ts';
 import { whyUnverified } from './stale-primary.ts';
@@ -63,7 +70,7 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
     );
   const current = nodeOf(group, expected.node);
   const isAsked = wouldMeetRequest(group, current);
-  const analysis = aboutNode(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
+  const analysis = withMessage(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
   const base = withFields<PrimaryVerdict>(
     { current: current.name, analysis, settled: false },
     { adopted: expected.adopted },
@@ -71,16 +78,16 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   if (analysis.verdict === 'alive') return { ...base, settled: true, ...whileAlive(group, current) };
   if (analysis.verdict === 'wait')
     return withFields(base, { ...whileWaiting(group, current, analysis), decidesInMs: analysis.decidesInMs });
-  return { ...base, ...(aliveThere(current, group.now) ?? onceDead(group, current, analysis)) };
+  return { ...base, ...(blockIfIsolated(current, group.now) ?? onceDead(group, current, analysis)) };
 }
 
 type Answer = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy'>;
 
-const blocking = ({ retryInMs, ...blocked }: Finding): Answer =>
+const blockedBy = ({ retryInMs, ...blocked }: Finding): Answer =>
   withFields<Answer>({ blocked }, { decidesInMs: retryInMs });
 
 /** The analysis with a message about this node. A refused login needs another remedy than an unreachable host. */
-function aboutNode({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
+function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const isUnreachable = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
   const why = isUnreachable ? whyNoHostEvidence(host) : undefined;
@@ -109,10 +116,10 @@ function whyNoHostEvidence(host: HostView): string | undefined {
 }
 
 /** How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again. */
-const aliveThereMs = 5_000;
+const localAnswerMs = 5_000;
 
-function aliveThere({ name, memory }: NodeFacts, now: number): Answer | undefined {
-  const left = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + aliveThereMs - now;
+function blockIfIsolated({ name, memory }: NodeFacts, now: number): Answer | undefined {
+  const left = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + localAnswerMs - now;
   if (left <= 0) return undefined;
   const message = `Redis on ${name} runs, but neither the controller nor a replica can reach it. Check the firewall and the network of ${name}.`;
   return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: left };
@@ -125,18 +132,19 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
   // A primary that has only fenced itself comes back with all its writes, so its start does not wait for the grace period.
   if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current))
     return withFields<Answer>(
-      { blocked: { reason, ...say`${analysis}${ifEnded(group, current, analysis)}` } },
-      { remedy: roomToMake(current) },
+      { blocked: { reason, ...say`${analysis}${adviceIfExited(group, current, analysis)}` } },
+      { remedy: maxclientsRemedy(current) },
     );
   const remedy = redisToStart(group, current);
   const back =
-    wayBack(group, current, remedy) ?? (isStoppedByWatchdog(current) ? '' : nextStep(group, current));
+    startAdvice(group, current, remedy) ??
+    (isStoppedByWatchdog(current) ? '' : unreachableAdvice(group, current));
   const blocked = { reason, ...say`${analysis}${back}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
 /** Advice for a primary that drops connections. No witness can tell it from a Redis at maxclients, so a person has to. */
-function ifEnded(
+function adviceIfExited(
   group: GroupFacts,
   { name, redis, host, memory }: NodeFacts,
   { reason }: Analysis,
@@ -151,7 +159,7 @@ function ifEnded(
  * Advice for an unreachable primary. Another node may have data without replicating from it, and so cannot confirm
  * whether it is alive. Example: the new primary dies right after a failover, and the old one is back.
  */
-function nextStep(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
+function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (heir === undefined || host.state !== 'silent')
     return ` Start ${name} or its replica, or repair the network.`;
@@ -163,7 +171,7 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   const asked = requestOf(group, current.name);
   const request =
     requestForRefusing(group, current, asked) ??
-    (asked !== undefined && wouldKeep(group, current, asked) ? undefined : asked) ??
+    (asked !== undefined && wouldDelayDrain(group, current, asked) ? undefined : asked) ??
     requestForDrained(group, current) ??
     requestForDrill(group, current) ??
     requestForRollout(group, current) ??
@@ -177,8 +185,8 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   const finding =
     running ??
     whyNotSwitchOver({ group, from: current, to: nodeOf(group, to), cause }) ??
-    heldClients(group, current, request);
-  if (finding !== undefined) return blocking(finding);
+    waitForSnapshot(group, current, request);
+  if (finding !== undefined) return blockedBy(finding);
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }
 
@@ -186,7 +194,7 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
  * Whether a request would keep the primary on a drained node, because its target is drained too. A node that has left the
  * spec may stop at any moment, so it waits for no target at all while another node can take over.
  */
-function wouldKeep(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
+function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
   if (from.isDrained && nodeOf(group, asked.to).isDrained) return true;
   if (!isRemoved(from.spec) || group.status.transition !== undefined) return false;
   const isReady = (to: NodeFacts): boolean => whyNotSwitchOver({ group, from, to }) === undefined;
@@ -196,7 +204,7 @@ function wouldKeep(group: GroupFacts, from: NodeFacts, asked: Request): boolean 
 /** The primary is dead, demoted or stale: which node takes over, and may it do so now? */
 function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answer {
   const script = scriptToEnd(from);
-  if (script !== undefined) return { blocked: endingScript(group, from.name), remedy: script };
+  if (script !== undefined) return { blocked: busyScriptFinding(group, from.name), remedy: script };
   const best = successor(group, from);
   if ('refusals' in best) return noCandidate(group, from, analysis, best.refusals);
   const open = group.status.transition;
@@ -215,7 +223,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   };
   if (kind !== 'Failover' || continues) return { change };
   const finding = whyNotFailOver({ group, from, to: nodeOf(group, best.name) });
-  return finding === undefined ? { change } : blocking(finding);
+  return finding === undefined ? { change } : blockedBy(finding);
 }
 
 /** Chooses the successor. While the primary is dead, a requested node that can take over is the operator's own choice. */
@@ -232,7 +240,7 @@ function wouldMeetRequest(group: GroupFacts, from: NodeFacts): boolean {
   return 'name' in best && best.name === asked;
 }
 
-const endingScript = ({ whyIdle }: GroupFacts, from: string): Finding => ({
+const busyScriptFinding = ({ whyIdle }: GroupFacts, from: string): Finding => ({
   reason: Reason.PrimaryBlocked,
   message: `A script has been running on ${from} for too long: Redis there answers every client with BUSY. ${whyIdle === undefined ? 'The controller ends the script (SCRIPT KILL).' : `Nobody ends the script: ${whyIdle}.`}`,
 });
@@ -245,7 +253,7 @@ function noCandidate(
 ): Answer {
   const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);
-  const advice = say`${analysis} No node can take over. ${why}${wayBack(group, from, remedy) ?? ''}`;
+  const advice = say`${analysis} No node can take over. ${why}${startAdvice(group, from, remedy) ?? ''}`;
   const blocked = { reason: Reason.NoEligibleCandidate, ...advice };
   return remedy === undefined ? { blocked } : { blocked, remedy };
 }
@@ -255,7 +263,7 @@ export function extraPrimaries(nodes: readonly NodeFacts[], current: string): No
   return nodes.filter(({ name, primary }) => name !== current && primary !== undefined);
 }
 
-function whyItGoes(group: GroupFacts, node: NodeFacts): Request['cause'] | undefined {
+function departureCause(group: GroupFacts, node: NodeFacts): Request['cause'] | undefined {
   if (node.isDrained) return Reason.NodeDrained;
   if (node.isLeaving) return Reason.NodeStopping;
   return awaitsPowerOff(group, node) ? Reason.PowerOffPending : undefined;
@@ -265,7 +273,7 @@ function whyItGoes(group: GroupFacts, node: NodeFacts): Request['cause'] | undef
 function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'departure');
   if (begun !== undefined) return begun;
-  const cause = whyItGoes(group, from);
+  const cause = departureCause(group, from);
   if (cause === undefined) return undefined;
   const attempt = group.status.failedAttempt;
   const successors = successorsOf(group, from);
@@ -275,7 +283,7 @@ function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefi
   const untried = successors.filter((_, at) =>
     cause === Reason.NodeDrained ? at > failedAt : at !== failedAt,
   );
-  const others = untried.filter((node) => whyItGoes(group, node) === undefined);
+  const others = untried.filter((node) => departureCause(group, node) === undefined);
   const to = others.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined) ?? others[0];
   return to === undefined ? undefined : { kind: 'Switchover', to: to.name, cause };
 }

@@ -51,10 +51,10 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const { maxLagBytes } = group.spec.failover;
   // A node that still has what the old primary lost takes over, whatever the old one has written since its return.
   if (accepted || rescues || candidacy.catchesUp === true) return undefined;
-  if (node.name === from.name) return hasItsOwn(group, node, data);
+  if (node.name === from.name) return whyLacksOwnData(group, node, data);
   // The recorded primary came back as a replica of a node that does not answer now.
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);
-  const finding = hasReturned ? hasItsOwn(group, node, data) : undefined;
+  const finding = hasReturned ? whyLacksOwnData(group, node, data) : undefined;
   if (finding !== undefined) return finding;
   const alive = dataIfContinuous(group, from);
   const reference =
@@ -66,14 +66,14 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   if (verdict.by !== 'history') {
     // The old primary was demoted by hand and replicates from a node whose replication ID is not recorded.
     if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
-    return orGiveUp(candidacy, {
+    return withGiveUpAdvice(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
       message: `Nothing shows that ${node.name} has the writes of ${from.name}: its data may be an older copy, or unrelated.`,
     });
   }
   // safeguard: max-lag
   if (verdict.bytes <= maxLagBytes) return undefined;
-  return orGiveUp(candidacy, {
+  return withGiveUpAdvice(candidacy, {
     reason: Reason.CandidateTooFarBehind,
     message: `${node.name} lacks more of ${from.name}'s writes than failover.maxLagBytes allows.`,
   });
@@ -90,7 +90,7 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
 }
 
 /** Rejects an old primary that restarted as a replica with too little data: its last snapshot may be old. */
-function hasItsOwn(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
+function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const own = lastSeenOf(group.status, node);
   const lastSeen = latestObservation(group, name, own);
@@ -127,7 +127,7 @@ const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (longestUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
 /** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */
-export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
+export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
   if (dataIfContinuous(group, from) !== undefined && !candidacy.isStale) return finding;
   const command = acceptDataOf(group, node.name);
@@ -139,7 +139,7 @@ export function orGiveUp(candidacy: Candidacy, finding: Finding): Finding {
 }
 
 /** The candidate lost contact only recently. However close it was then, the primary may have accepted many writes since. */
-export const heardEnough: Check<Candidacy> = ({ group, node, from, accepted }) => {
+export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
   // Otherwise a long wait for another replica would itself disqualify every candidate.
@@ -159,9 +159,9 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
   // A dead primary may have been filled since it was last seen empty.
   if (from.data !== undefined && !lacksMostOf(pastOf(group), data, from.data)) return undefined;
-  return orGiveUp(candidacy, {
+  return withGiveUpAdvice(candidacy, {
     reason: Reason.CandidateDataIncomplete,
-    message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${differences(candidacy)} Check the log of its Redis.`,
+    message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${likelyCauses(candidacy)} Check the log of its Redis.`,
   });
 };
 
@@ -172,8 +172,8 @@ export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
   // An incomplete replica is still better than a primary that came back with even less.
   if (rescues && hasMoreKeys(data, from.data)) return undefined;
-  const advice = say`${whatItLacks(node)}${differences(candidacy)}${howToResync(candidacy)}`;
-  return orGiveUp(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
+  const advice = say`${whatItLacks(node)}${likelyCauses(candidacy)}${howToResync(candidacy)}`;
+  return withGiveUpAdvice(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
 };
 
 function whatItLacks({ name, integrity }: NodeFacts): string {
@@ -187,7 +187,7 @@ function whatItLacks({ name, integrity }: NodeFacts): string {
 }
 
 /** Likely causes, as sentences with a leading space. */
-function differences({ node, data, from }: Candidacy): string {
+function likelyCauses({ node, data, from }: Candidacy): string {
   const modules = missingModules(data, from.data).map((name) => ` ${node.name} lacks the module ${name}.`);
   const version = from.data?.version ?? data.version;
   const versions =

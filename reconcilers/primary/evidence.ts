@@ -59,7 +59,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
 function linksDownMs(group: GroupFacts, node: NodeFacts): number {
   const { lostSince: lost } = node.memory;
   if (lost === undefined && isOff(node)) return Number.POSITIVE_INFINITY;
-  const downMs = observedMs(group, lost ?? group.now) - copyWaitMs(group.nodes, node.name);
+  const downMs = observedMs(group, lost ?? group.now) - resyncDelayMs(group.nodes, node.name);
   const mayBeCutOff = node.redis.state === 'silent' && !isOff(node);
   return mayBeCutOff ? Math.min(downMs, pastBlackoutMs(group)) : downMs;
 }
@@ -104,14 +104,14 @@ function hostSince({ memory }: NodeFacts, now: number): number {
 }
 
 function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
-  const lost = lostSinces(group, node);
+  const lost = lostContactTimes(group, node);
   if (lost.length === 0) return isOff(node) ? 'down' : 'unknown';
   // safeguard: replica-witness
   return lost.includes('heard') ? 'up' : 'down';
 }
 
 /** For each replica that is a witness: since when (ms) it has not heard from the node. */
-function lostSinces(
+function lostContactTimes(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
   node: NodeFacts,
 ): (number | 'heard')[] {
@@ -159,7 +159,7 @@ function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number):
  */
 export function lostSince(group: GroupFacts, node: NodeFacts): number | undefined {
   if (node.data !== undefined) return undefined;
-  const lost = lostSinces(group, node);
+  const lost = lostContactTimes(group, node);
   // safeguard: heard-is-not-lost
   if (lost.length === 0 || lost.includes('heard')) return undefined;
   if (node.memory.lostSince !== undefined) return node.memory.lostSince;
@@ -174,7 +174,7 @@ export function lostSince(group: GroupFacts, node: NodeFacts): number | undefine
  * and the replica's link counts as down until it begins: the delay, a second until the replica connects, and two until
  * the transfer begins.
  */
-export function copyWaitMs(nodes: readonly NodeFacts[], primary: string): number {
+export function resyncDelayMs(nodes: readonly NodeFacts[], primary: string): number {
   const waits = nodes.flatMap(({ replica, follows }) =>
     replica?.isInHandshake === true && follows === primary
       ? [Number(replica.config['repl-diskless-sync-delay'] ?? 5) * 1000 + 3000]

@@ -12,7 +12,7 @@ import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { redisCure, redisProblem } from '../facts/why-unusable.ts';
+import { redisFix, redisProblem } from '../facts/why-unusable.ts';
 import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import type { Finding } from '../reasons.ts';
@@ -32,19 +32,19 @@ export type Expected =
 
 export function expectedPrimary(group: GroupFacts): Expected {
   const { transition, currentPrimary } = group.status;
-  if (transition !== undefined && isFulfilled(group, transition))
+  if (transition !== undefined && isTargetPrimary(group, transition))
     return { kind: 'node', node: transition.to };
   const recorded = group.nodes.find(({ name }) => name === currentPrimary);
   if (recorded === undefined) return firstPrimary(group);
   const later = laterPrimary(group, recorded);
   if (later !== undefined) return { kind: 'node', node: later.name, adopted: 'first' };
   return recorded.replica === undefined
-    ? (takenOver(group, recorded) ?? { kind: 'node', node: recorded.name })
-    : followed(group, recorded, recorded.replica);
+    ? (afterTakeover(group, recorded) ?? { kind: 'node', node: recorded.name })
+    : afterDemotion(group, recorded, recorded.replica);
 }
 
 /** The recorded primary is back, and a standby was promoted in its absence and has accepted writes. */
-function takenOver(group: GroupFacts, recorded: NodeFacts): Expected | undefined {
+function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
@@ -62,10 +62,10 @@ function takenOver(group: GroupFacts, recorded: NodeFacts): Expected | undefined
   if (first === undefined) return undefined;
   const { node, writers } = first;
   if (writers === 'branch' && second === undefined)
-    return accepted(group) ?? { kind: 'node', node, adopted: 'byHand' };
+    return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
   const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
   const finding = writers === 'pending' ? { reason: Reason.PrimaryUnverified, message } : undecided(group);
-  return accepted(group) ?? { kind: 'none', finding };
+  return operatorChoice(group) ?? { kind: 'none', finding };
 }
 
 /** The primary that was assigned after the record was written, so the record is from an older backup. */
@@ -91,7 +91,7 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
  * Whether the target of the recorded transition is primary already. In a planned change, both nodes can be primary only
  * if the target restarted.
  */
-function isFulfilled(group: GroupFacts, transition: Transition): boolean {
+function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);
   const oldRemains = transition.from !== undefined && nodeOf(group, transition.from).primary !== undefined;
@@ -108,16 +108,18 @@ function isFulfilled(group: GroupFacts, transition: Transition): boolean {
  * The recorded primary answers as a replica. The node that it replicates from may be the primary, even if it is
  * unreachable. Only a node that answers as a replica too is certainly not.
  */
-function followed(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
+function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
   const leader = leaderOf(group.nodes, recorded, demoted);
   if (leader === undefined)
-    return accepted(group) ?? { kind: 'none', finding: followsUnknownServer(group, recorded.name, demoted) };
+    return (
+      operatorChoice(group) ?? { kind: 'none', finding: followsUnknownServer(group, recorded.name, demoted) }
+    );
   if (followsOlderData(group, recorded)) return { kind: 'node', node: recorded.name };
   if (leader.primary !== undefined) return { kind: 'node', node: leader.name, adopted: 'byHand' };
-  const mayLead = leader.data === undefined && !followsByOldConfig(leader, demoted);
-  if (mayLead) return { kind: 'node', node: leader.name };
+  const mayBePrimary = leader.data === undefined && !followsByOldConfig(leader, demoted);
+  if (mayBePrimary) return { kind: 'node', node: leader.name };
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
   // which predates that change (seed 400873).
   const hasPrimary = group.nodes.some(({ primary }) => primary !== undefined);
@@ -155,12 +157,12 @@ function leaderOf(nodes: readonly NodeFacts[], node: NodeFacts, replica: Replica
 function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaView): Finding {
   const { host, port } = replica.of;
   const fact = `${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted.`;
-  const advice = say`${fact} ${waysFrom(nodeOf(group, name), replica)}: ${acceptDataOf(group, name)}`;
+  const advice = say`${fact} ${detachAdvice(nodeOf(group, name), replica)}: ${acceptDataOf(group, name)}`;
   return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
 }
 
 /** The operator's choices. A copy of another group's disk replicates from that group's primary, which must be spared. */
-function waysFrom({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
+function detachAdvice({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
   const detach = `leave that server alone. To detach ${name} and continue with the data that it has, run`;
   const [own, other] = [podNamedBy(spec?.redis.host ?? ''), podNamedBy(of.host)];
   if (
@@ -177,7 +179,7 @@ function waysFrom({ name, spec }: NodeFacts, { of, link }: ReplicaView): string 
 }
 
 /** The node whose data the operator has accepted for the present epoch. */
-function accepted(group: GroupFacts): Expected | undefined {
+function operatorChoice(group: GroupFacts): Expected | undefined {
   const answer = group.overrides.acceptDataOf;
   const asked = { ...group.status, epoch: askedEpoch(group) };
   const valid = answer !== undefined && isDataAccepted({ ...group, status: asked }, answer.node);
@@ -198,7 +200,7 @@ function isAnswerNeedless(group: GroupFacts): boolean {
 
 function firstPrimary(group: GroupFacts): Expected {
   const { nodes } = group;
-  const answer = accepted(group);
+  const answer = operatorChoice(group);
   if (answer !== undefined && !isAnswerNeedless(group)) return answer;
   for (const node of nodes)
     if (
@@ -208,14 +210,15 @@ function firstPrimary(group: GroupFacts): Expected {
     )
       return { kind: 'none', finding: followsUnknownServer(group, node.name, node.replica) };
   const assigned = assignedPrimary(group);
-  const choice = (assigned && rememberedPrimary(group, assigned)) ?? fullest(group) ?? restartedPod(group);
+  const choice =
+    (assigned && rememberedPrimary(group, assigned)) ?? nodeWithAllData(group) ?? restartedPod(group);
   if (choice !== undefined) return { kind: 'node', node: choice.name, adopted: 'first' };
   const unreachable = nodes.filter(({ data }) => data === undefined);
   return { kind: 'none', finding: unreachable.length > 0 ? awaitsAll(group, unreachable) : undecided(group) };
 }
 
 /** The node whose data contains everybody else's. */
-function fullest(group: GroupFacts): NodeFacts | undefined {
+function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
   const whole = group.nodes.filter((node) => containsAllOthers(group, node));
   const primaries = whole.filter(({ primary }) => primary !== undefined);
   const choices = primaries.length > 0 ? primaries : whole;
@@ -240,7 +243,7 @@ function restartedPod(group: GroupFacts): NodeFacts | undefined {
 /** The assigned primary, or its replica if that has data which it has lost. undefined: the data speaks against both. */
 function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
   const side = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
-  const choice = fullest({ ...group, nodes: side });
+  const choice = nodeWithAllData({ ...group, nodes: side });
   const own = choice?.data;
   if (own === undefined) return undefined;
   const isUsed = isInUse(group, assigned);
@@ -270,7 +273,7 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
 function awaitsAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
   const mark = markOfMovedNodes(group);
   const problems = unreachable.map(({ name, redis }) =>
-    `${name} ${redisProblem(redis)}. ${redisCure(redis)}`.trim(),
+    `${name} ${redisProblem(redis)}. ${redisFix(redis)}`.trim(),
   );
   const advice =
     mark === undefined
@@ -300,12 +303,12 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
     const { data: held } = other;
     if (held === undefined) return false;
     if (held.keys === 0 || verdictOn(ledgerOf(group), data, held).kind === 'whole') return true;
-    return isCopying(other, node) && !hasWhatWasLost(group, other, node);
+    return replicatesFrom(other, node) && !hasWhatWasLost(group, other, node);
   });
 }
 
 /** False for a down link to a non-primary: old config files can point two nodes at each other, and either may have more. */
-const isCopying = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
+const replicatesFrom = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 
 /** The resync guard holds the replica back from a primary that has restarted with less. */

@@ -45,7 +45,7 @@ const modeAllows: Check<Failover> = (failover) => {
 };
 
 /** Applies the cooldown. Without `to` it finds nothing: the cooldown only prolongs the detection of a failure. */
-const hasWaitedLonger: Check<Failover> = (failover) => {
+const cooldownAllows: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
   if (from === undefined || to === undefined || to.primary !== undefined || isAsked(failover))
     return undefined;
@@ -66,7 +66,7 @@ const replicasAnswer: Check<Failover> = (failover) => {
 export const policyGuards: readonly Check<Failover>[] = [modeAllows];
 
 /** Guards that end by themselves. They say when, by retryInMs, if that is known. */
-export const passingGuards: readonly Check<Failover>[] = [hasWaitedLonger, replicasAnswer];
+export const temporaryGuards: readonly Check<Failover>[] = [cooldownAllows, replicasAnswer];
 
 /**
  * Why a failover that is due waits, with the command that does not wait. The guards do not apply when the primary restarted
@@ -77,7 +77,7 @@ export function whyNotFailOver(
 ): Finding | undefined {
   const { group, from, to } = failover;
   if (isStale(group, from)) return undefined;
-  const finding = firstFinding([...policyGuards, ...passingGuards], failover);
+  const finding = firstFinding([...policyGuards, ...temporaryGuards], failover);
   if (finding === undefined) return undefined;
   const command = understudy(group, 'switchover', to.name);
   return {
@@ -162,7 +162,7 @@ export const switchoverWaits: readonly (string | undefined)[] = [
 ];
 
 /** The guards that also stop a switchover in progress. */
-const lastingGuards = [targetCanTakeOver, unitsCanBeStopped, oldPrimaryWillRefuseWrites];
+const inProgressGuards = [targetCanTakeOver, unitsCanBeStopped, oldPrimaryWillRefuseWrites];
 
 const hostReasons: readonly (Reason | undefined)[] = [
   Reason.OldPrimaryHostSilent,
@@ -175,7 +175,7 @@ export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const open = group.status.transition;
   const started = open?.to === to.name && open.epoch === epochOf(group.status);
   if (!started) return firstFinding(switchoverGuards, switchover);
-  const finding = firstFinding(lastingGuards, switchover);
+  const finding = firstFinding(inProgressGuards, switchover);
   const isBrief = hostReasons.includes(finding?.reason) && briefHostTimeout(group) !== undefined;
   return isBrief ? undefined : finding;
 }

@@ -10,7 +10,7 @@ const maxChildSeconds = 300;
  * A switchover does not begin while the old primary's clients could not be disconnected. One that has begun goes on, since
  * its programs may have stopped (docs/design/switchover.md#during-a-snapshot).
  */
-export function heldClients(
+export function waitForSnapshot(
   { status }: Pick<GroupFacts, 'status'>,
   { name, data, isLeaving }: NodeFacts,
   { cause }: Request,

@@ -3,7 +3,7 @@ import type { HungUnit } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
-import { isLeftByRollout, programsOf } from '../facts/programs/rolling-out.ts';
+import { hasAbortedRollout, programsOf } from '../facts/programs/rolling-out.ts';
 import { processSince } from '../facts/programs/unit-exit.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
 import { endsAtOnce, type UnitFailure } from '../facts/programs/unit-run.ts';
@@ -29,7 +29,7 @@ export interface HungProgram {
 }
 
 /** Restarts in place before the primary moves. */
-const mostRestarts = 2;
+const maxRestarts = 2;
 
 interface Monitored {
   readonly name: string;
@@ -72,26 +72,26 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       const { name, known } = program;
       // Steps on another node say nothing of this one, unless the primary has moved because of them.
       const recorded = group.status.hungUnits?.find((unit) => unit.name === name);
-      const isOfHere = recorded?.moved === true || recorded?.node === primary.name;
-      const record = isOfHere ? recorded : undefined;
+      const appliesHere = recorded?.moved === true || recorded?.node === primary.name;
+      const record = appliesHere ? recorded : undefined;
       // A heartbeat since the recorded hang makes this a new hang.
       const isSame = record !== undefined && (known.beatenAt ?? 0) <= instantOf(group.wall, record.since);
       const since = isSame ? instantOf(group.wall, record.since) : known.movedAt;
       const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
       const stays =
-        hung.next === 'move' && betterNodes(group, primary, hang(group, primary, hung)).length === 0;
+        hung.next === 'move' && betterNodes(group, primary, asHang(group, primary, hung)).length === 0;
       return stays ? { ...hung, next: 'stay' } : hung;
     });
 }
 
-interface Around {
+interface HangContext {
   readonly group: GroupFacts;
   readonly primary: NodeFacts;
   readonly all: readonly Monitored[];
 }
 
 function nextStep(
-  { group, primary, all }: Around,
+  { group, primary, all }: HangContext,
   program: Monitored,
   record: HungUnit | undefined,
 ): HungProgram['next'] {
@@ -99,7 +99,7 @@ function nextStep(
   const { startupSeconds, staleAfterSeconds } = spec;
   const isProven = group.status.heartbeats?.some((one) => one.name === name && one.source === sourceOf(spec));
   if (isProven !== true) return 'doubt';
-  if (record?.moved === true && record.restarts >= mostRestarts) return 'report';
+  if (record?.moved === true && record.restarts >= maxRestarts) return 'report';
   // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
   const isDoubtful = shared.length > 1 && shared.every((one) => isOverdue(one));
@@ -108,7 +108,7 @@ function nextStep(
   // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
   const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;
   if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
-  if (restarts < mostRestarts)
+  if (restarts < maxRestarts)
     // The program could not start again until it is proved stopped on every other node.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
   return group.spec.failover.mode === 'Automatic' && !isDoubtful ? 'move' : 'report';
@@ -130,7 +130,7 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
     if (primary.memory.untriedUnits?.includes(name)) return 'untried';
     if (spec.failover.mode !== 'Automatic') return 'manual';
     if (!isRepairOn(spec, 'failedPrograms')) return 'turnedOff';
-    return betterNodes(group, primary, failure(group, primary, program)).length === 0 ? 'stay' : 'move';
+    return betterNodes(group, primary, asFailure(group, primary, program)).length === 0 ? 'stay' : 'move';
   };
   return failingPrograms(primary, now).map((program) => ({ ...program, next: nextFor(program) }));
 }
@@ -141,7 +141,7 @@ type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 const startMs = 3_000;
 
 /** Whether every other program fails on the node too, or is held. */
-const isAlone = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
+const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
   programsOf(group.spec).every(
     ({ name }) =>
       name === unit ||
@@ -149,17 +149,17 @@ const isAlone = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
       failingPrograms(node, group.now).some((one) => one.name === name),
   );
 
-function failure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): ProgramProblem {
+function asFailure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): ProgramProblem {
   const run = node.memory.unitRuns?.[name];
   const isRefused = node.memory.unitStarts?.refusal !== undefined;
   // A worker with an empty queue exits at once on any node.
   const cannotStart = (isRefused || (run?.lastedMs ?? 0) < startMs) && !endsAtOnce(run);
-  return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
+  return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
 }
 
-function hang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {
+function asHang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {
   const cannotStart = since < instantOf(group.wall, record?.lastStep ?? '');
-  return { name, since, isNothingWorking: cannotStart && isAlone(group, node, name) };
+  return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
 }
 
 const betterNodes = (group: GroupFacts, from: NodeFacts, problem: ProgramProblem): NodeFacts[] =>
@@ -183,7 +183,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   const hung = hungPrograms(group, from).filter(({ next }) => next === 'move');
   if (hung.length > 0)
     return moveTo(
-      hung.flatMap((program) => betterNodes(group, from, hang(group, from, program))),
+      hung.flatMap((program) => betterNodes(group, from, asHang(group, from, program))),
       Reason.ProgramHung,
     );
   // A rollout may be bringing the fix.
@@ -191,7 +191,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   const standbys = failedPrograms(group, from)
     // Only at a probe that finds the program failing, since its latest start may work.
     .filter(({ next, at }) => next === 'move' && at === group.now)
-    .flatMap((program) => betterNodes(group, from, failure(group, from, program)));
+    .flatMap((program) => betterNodes(group, from, asFailure(group, from, program)));
   return moveTo(
     standbys.filter((node) => !isKnownToFail(group, node)),
     Reason.ProgramFailed,
@@ -205,7 +205,7 @@ function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   return (
     spec.units.some(({ name }) => hasFailedLately(node, name)) ||
     (attempt?.to === node.name && attempt.reason === Reason.UnitsNotRunning) ||
-    (rollouts?.last?.outcome === 'Failed' && isLeftByRollout(group, node.name))
+    (rollouts?.last?.outcome === 'Failed' && hasAbortedRollout(group, node.name))
   );
 }
 

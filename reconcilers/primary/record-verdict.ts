@@ -24,14 +24,14 @@ export function recordVerdict(
   const judged = withStatus(group, { ...group.status, nodes: [...nodes] });
   const status =
     verdict.settled && verdict.current !== undefined
-      ? settle(group, judged, { verdict, current: nodeOf(judged, verdict.current) })
-      : unsettled(judged, verdict);
-  const recorded = withoutOldWrites(withStatus(judged, status), judged.status);
-  return isOvertaken(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
+      ? settledStatus(group, judged, { verdict, current: nodeOf(judged, verdict.current) })
+      : unsettledStatus(judged, verdict);
+  const recorded = withoutOldSaves(withStatus(judged, status), judged.status);
+  return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
 
 /** Forgets our earlier config file writes on nodes whose roles may have changed without us. */
-function withoutOldWrites(group: GroupFacts, before: Status): GroupFacts {
+function withoutOldSaves(group: GroupFacts, before: Status): GroupFacts {
   if (group.status.configNotSaved === before.configNotSaved) return group;
   const { memory, status } = group;
   return withMemory(
@@ -47,7 +47,7 @@ function withoutOldWrites(group: GroupFacts, before: Status): GroupFacts {
  * Whether the new primary of the open change is replaced before that ends: another node is requested, or the new
  * primary dies before the last step, or while its programs are on trial. The open change still belongs in the history.
  */
-function isOvertaken(
+function isSuperseded(
   { status, spec }: Pick<GroupFacts, 'status' | 'spec'>,
   { settled, current, change }: PrimaryVerdict,
 ): boolean {
@@ -58,7 +58,7 @@ function isOvertaken(
 }
 
 /** Catches up with the hosts' epoch, unless the group is paused or a change is due, which gets a new epoch anyway. */
-const unsettled = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
+const unsettledStatus = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
 /**
@@ -78,13 +78,13 @@ interface Settled {
 }
 
 /** The status for a primary that answers. `before`: the facts with the record as it was before this probe. */
-function settle(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
+function settledStatus(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
   const { spec } = before;
   const { name } = current;
   // The replication ID is recorded even while paused: after a second restart, nothing would link it to the old one.
   if (spec.paused)
     return judged.status.currentPrimary === name
-      ? withHistory(withRestart(judged, current), current)
+      ? withReplicationId(withRestartLoss(judged, current), current)
       : judged.status;
   const { transition } = judged.status;
   let status = recountLosses(judged);
@@ -93,10 +93,10 @@ function settle(before: GroupFacts, judged: GroupFacts, { verdict, current }: Se
   if (left !== undefined && change === undefined) status = withoutChange({ ...judged, status }, verdict);
   // Only a failover that goes on counts its loss itself. A planned change that takes its place does not.
   const goesOn = change !== undefined && !isPlanned(change);
-  status = withRestart({ ...judged, status }, current, goesOn ? undefined : left);
+  status = withRestartLoss({ ...judged, status }, current, goesOn ? undefined : left);
   if (status.currentPrimary !== name) status = withPrimary(before, status, { verdict, current });
   status = withSeenEpoch(before, status);
-  status = withHistory(status, current);
+  status = withReplicationId(status, current);
   const isReached = transition !== undefined && transition.to === name && isPlanned(transition);
   // After a move that nobody asked for, the last request stays answered: otherwise it would be carried out again.
   const fulfilled = isReached && switchoverCause(transition.cause).request === 'answers';
@@ -109,7 +109,7 @@ const withRequested = (status: Status, primary: string): Status =>
   status.lastRequestedPrimary === primary ? status : { ...status, lastRequestedPrimary: primary };
 
 /** Adds the loss of a restart. Call it before the primary's present replication ID is recorded. */
-function withRestart(group: GroupFacts, current: NodeFacts, dropped?: Transition): Status {
+function withRestartLoss(group: GroupFacts, current: NodeFacts, dropped?: Transition): Status {
   const { status } = group;
   const loss = lossByRestart(group, current, dropped);
   return loss === undefined ? status : { ...status, ...withRecord(status, loss) };
@@ -119,7 +119,7 @@ function withRestart(group: GroupFacts, current: NodeFacts, dropped?: Transition
  * Records the primary's replication ID. After a restart, its previous ID is its own. Any other means that it was a
  * replica between two probes: unless we promoted it, its config file may still say so.
  */
-function withHistory(status: Status, { name, primary }: NodeFacts): Status {
+function withReplicationId(status: Status, { name, primary }: NodeFacts): Status {
   const { replicationId, previousReplicationId } = primary ?? {};
   const { primaryReplicationId: own, configNotSaved = [], transition } = status;
   if (replicationId === undefined || replicationId === own) return status;

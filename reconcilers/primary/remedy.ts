@@ -23,7 +23,7 @@ export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefi
 }
 
 /** Frees connections on a self-fenced primary at maxclients. It stays fenced until the controller or a replica gets one. */
-export function roomToMake({ name, redis, host }: NodeFacts): Remedy | undefined {
+export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | undefined {
   // safeguard: make-room
   const isStranded =
     redis.state === 'unusable' && host.state === 'answers' && host.lease?.isStranded === true;
@@ -41,9 +41,9 @@ export function redisToStart(
 ): Remedy | undefined {
   const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
-    name === primary.name ? !mayWipe(status, primary, others) : !wouldBeCopied(name, primary),
+    name === primary.name ? !mayWipe(status, primary, others) : !wouldOverwrite(name, primary),
   );
-  if (node === undefined || isPausing(node, now)) return undefined;
+  if (node === undefined || inBackoff(node, now)) return undefined;
   // safeguard: start-redis
   return { kind: 'startRedis', node: node.name };
 }
@@ -52,7 +52,7 @@ export function redisToStart(
  * The last primary came back as a replica of this node, since its new role was not in its config file. It would replace its
  * newer data by this node's as soon as that one starts.
  */
-const wouldBeCopied = (name: string, { data, follows }: NodeFacts): boolean =>
+const wouldOverwrite = (name: string, { data, follows }: NodeFacts): boolean =>
   data !== undefined && data.keys > 0 && follows === name;
 
 /** Whether its Redis has crashed, and nothing is starting it. */
@@ -64,19 +64,19 @@ function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: No
 }
 
 /** Whether the controller starts the Redis of this standby, now or after a backoff. */
-export const isRestarted = (group: GroupFacts, node: NodeFacts): boolean =>
+export const willRestart = (group: GroupFacts, node: NodeFacts): boolean =>
   isRepairOn(group.spec, 'crashedRedis') && !node.isDrained && hasCrashed(group, node);
 
 /** The next step for a standby whose Redis has exited, by the controller or by a person. */
-export function standbyWayBack(group: GroupFacts, node: NodeFacts): Advice | undefined {
-  if (group.whyIdle !== undefined || !isRestarted(group, node)) return leftStopped(group, node);
+export function standbyAdvice(group: GroupFacts, node: NodeFacts): Advice | undefined {
+  if (group.whyIdle !== undefined || !willRestart(group, node)) return manualStartAdvice(group, node);
   if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
     return say`It has crashed, and the controller starts it again.`;
   return say`It does not stay up, and the controller keeps starting it. ${redisLog(group.spec, node)}`;
 }
 
 /** A standby's Redis that has exited, and that the controller does not start as a repair. */
-function leftStopped({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
+function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
   if (node.spec?.local === undefined) return howToStart(node);
   if (status.stoppedRedis?.includes(node.name)) return undefined;
   if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
@@ -103,11 +103,11 @@ export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: Node
 
 /** A Redis that was never started, while no primary is known. */
 export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): Remedy | undefined {
-  const node = nodes.find((one) => isNeverStarted(one) && !isPausing(one, now));
+  const node = nodes.find((one) => isNeverStarted(one) && !inBackoff(one, now));
   return node === undefined ? undefined : { kind: 'startRedis', node: node.name };
 }
 
-const isPausing = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
+const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
 
 /**
  * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes
@@ -125,7 +125,7 @@ function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[
 }
 
 /** The next step while no node can take over from a dead Redis, by the controller or by a person. */
-export function wayBack(
+export function startAdvice(
   { whyIdle, spec, status, nodes }: GroupFacts,
   primary: NodeFacts,
   remedy: Remedy | undefined,
@@ -161,7 +161,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
 }
 
 /** The next step for a standby that is unreachable. Its data comes from the primary, so Redis may be restarted there. */
-export function howToWake(
+export function howToReach(
   { name, redis, host, spec }: NodeFacts,
   { primary }: NodeFacts,
 ): Advice | undefined {

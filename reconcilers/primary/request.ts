@@ -2,7 +2,7 @@ import { nextOpenTime } from '../../crd/spec/window-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isLeftByRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
+import { hasAbortedRollout, isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { epochOf } from '../facts/situation.ts';
 import { offWall, onWall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
@@ -59,7 +59,7 @@ export function isFailbackUpToPerson(group: GroupFacts, node: string): boolean {
   const { transition, lastTransition: last } = group.status;
   if ([transition, last].some((change) => switchoverCause(change?.cause).blocksFailback)) return true;
   // A rollout moves the primary itself, and only to programs that have loaded.
-  return isLeftByRollout(group, node);
+  return hasAbortedRollout(group, node);
 }
 
 /** The node that a person requests in place of the present primary, by a new spec.primary or by a failback. */

@@ -41,7 +41,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   if (isPromoted && group.progress?.promotedAs === primary.replicationId) return false;
   return othersThan(group.nodes, node).some((other) => {
     const { data, follows } = other;
-    if (data === undefined || (!isCurrent && isLeftBehind(group, data, primary))) return false;
+    if (data === undefined || (!isCurrent && isOnOldStream(group, data, primary))) return false;
     if (isCurrent && follows === name && isChosenInstead(group, other)) return true;
     const own =
       data.role === 'replica'
@@ -86,7 +86,7 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
 }
 
 /** After a failover, another node may have more of the old stream than the new primary. That is no loss by a restart. */
-function isLeftBehind(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
+function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
 }
@@ -109,7 +109,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
     const unreachable = others.find(
       (other) => other.redis.state !== 'refused' && isAwaited(group, other, replica),
     );
-    return unreachable && waitFor(unreachable, group, { name, data: replica, waitedMs });
+    return unreachable && waitAdvice(unreachable, group, { name, data: replica, waitedMs });
   }
   if (primary === undefined) return undefined;
   const { primaryReplicationId: own = primary.replicationId } = status;
@@ -120,12 +120,12 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
     return { message: `The controller compares its keys with those of ${compared.name}.` };
   if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
     return { message: 'Its host is checking which files it has loaded.' };
-  const away = others.find((other) => isAwaited(group, other, primary));
+  const awaited = others.find((other) => isAwaited(group, other, primary));
   // A replica that has the data takes over, whoever else is away.
-  if (away === undefined || isStale(group, node)) return undefined;
+  if (awaited === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
-  return waitFor(away, group, { name, data: primary, waitedMs });
+  return waitAdvice(awaited, group, { name, data: primary, waitedMs });
 }
 
 interface Restarted {
@@ -134,14 +134,14 @@ interface Restarted {
   readonly waitedMs: number;
 }
 
-function waitFor(
-  away: NodeFacts,
+function waitAdvice(
+  awaited: NodeFacts,
   group: GroupFacts,
   { name, data, waitedMs }: Restarted,
 ): Advice | undefined {
   const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
   if (waitedMs >= seconds * 1000) return undefined;
-  return say`The controller waits up to ${String(seconds)} s for ${away.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
+  return say`The controller waits up to ${String(seconds)} s for ${awaited.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
 function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {

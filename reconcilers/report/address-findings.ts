@@ -10,14 +10,11 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
 /** The wildcards of `bind`. Each covers only its own IP version. */
-const everywhere = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
-const bindArgsFor = (ip: string): readonly string[] => [
-  ip,
-  ...everywhere[ip.includes(':') ? 'ipv6' : 'ipv4'],
-];
+const wildcards = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
+const bindArgsFor = (ip: string): readonly string[] => [ip, ...wildcards[ip.includes(':') ? 'ipv6' : 'ipv4']];
 
 /** The virtual IPs that the node's `bind` does not cover. Without a wildcard, Redis ignores an IP added to its host. */
-function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
+function unboundIps({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
   const listens = bind.split(/\s+/).map((word) => word.replace(/^-/, ''));
@@ -27,7 +24,7 @@ function unserved({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string
 /** The commands that fix `bind`, for all nodes at once, since each needs the same IPs. */
 function howToListen({ spec, nodes }: GroupFacts): readonly Advice[] {
   return nodes.flatMap((node) => {
-    const missing = unserved(node, spec);
+    const missing = unboundIps(node, spec);
     if (missing.length === 0) return [];
     const bind = [node.data?.config.bind, ...missing].join(' ');
     return say`To let Redis on ${node.name} listen there, run on ${node.name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'bind', bind])}`;
@@ -36,24 +33,26 @@ function howToListen({ spec, nodes }: GroupFacts): readonly Advice[] {
 
 export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes } = group;
-  const deaf = nodes.filter((node) => unserved(node, spec).length > 0);
-  if (deaf.length === 0) return undefined;
-  const names = deaf.map(({ name }) => name).join(' and ');
-  const missing = ipsOf(spec.address).filter((ip) => deaf.some((node) => unserved(node, spec).includes(ip)));
+  const unbound = nodes.filter((node) => unboundIps(node, spec).length > 0);
+  if (unbound.length === 0) return undefined;
+  const names = unbound.map(({ name }) => name).join(' and ');
+  const missing = ipsOf(spec.address).filter((ip) =>
+    unbound.some((node) => unboundIps(node, spec).includes(ip)),
+  );
   const advice = say`Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.\n${joined(howToListen(group), '\n')}`;
   return { reason: Reason.AddressNotServed, ...advice };
 };
 
 /** The virtual IP settings in the form in which `node install` saves them on a host. */
-const setUp = ({ address }: FailoverGroupSpec): string =>
+const addressText = ({ address }: FailoverGroupSpec): string =>
   address === undefined ? '' : [address.interface, address.ip, ...(address.also ?? [])].join();
 
 /** Finds hosts that still use an earlier spec.address. The primary's is updated last, when the others are ready. */
-export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group }) => {
+export const outdatedAddress: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes, status } = group;
   const outdated = nodes.filter(
     ({ host }) =>
-      host.state === 'answers' && host.addressSetUp !== undefined && host.addressSetUp !== setUp(spec),
+      host.state === 'answers' && host.addressSetUp !== undefined && host.addressSetUp !== addressText(spec),
   );
   if (outdated.length === 0) return undefined;
   const isPrimary = ({ name }: NodeFacts): number => Number(name === status.currentPrimary);
@@ -68,7 +67,7 @@ export const isSetUpOtherwise: Check<{ readonly group: GroupFacts }> = ({ group 
 };
 
 /** Finds an IP conflict: another machine answers for the virtual IP, so some clients reach that one. */
-export const isTaken: Check<Place> = ({ node: { name, host } }) => {
+export const ipConflict: Check<Place> = ({ node: { name, host } }) => {
   if (host.state !== 'answers' || host.addressTaken === undefined) return undefined;
   const [ip, machine] = host.addressTaken.split(' ');
   const message = `Another machine (${machine}) answers for ${ip}, the address of the primary: some clients reach that one. Take the address away from it, or choose another for spec.address.`;
@@ -77,9 +76,9 @@ export const isTaken: Check<Place> = ({ node: { name, host } }) => {
 
 /** Why external clients cannot reach a healthy primary at the virtual IP. */
 export function whyNotReached(group: GroupFacts, primary: NodeFacts): Finding | undefined {
-  const isDeaf = unserved(primary, group.spec).length > 0;
+  const isUnbound = unboundIps(primary, group.spec).length > 0;
   return (
-    firstAmong(group.nodes, (node) => isTaken({ group, node })) ??
-    (isDeaf ? doesNotListen({ group }) : undefined)
+    firstAmong(group.nodes, (node) => ipConflict({ group, node })) ??
+    (isUnbound ? doesNotListen({ group }) : undefined)
   );
 }

@@ -45,13 +45,13 @@ export const causeText = (cause: string, node = 'the primary'): string =>
   traitsOf(cause).title?.replace(/^./, (first) => first.toLowerCase()) ??
   `of ${cause}`;
 
-const why = (cause: string, node: string | undefined): string =>
+const causeClause = (cause: string, node: string | undefined): string =>
   switchoverCause(cause).origin === 'operator' ? 'as requested' : `because ${causeText(cause, node)}`;
 
 /** What moves where, and why: `Failover a → b, because Redis on a had exited`. */
 export function changeSummary({ kind, from, to, cause }: Move): string {
   const route = from === undefined ? `to ${to}` : `${from} → ${to}`;
-  return `${kind} ${route}, ${why(cause, from ?? to)}`;
+  return `${kind} ${route}, ${causeClause(cause, from ?? to)}`;
 }
 
 interface ChangeText {
@@ -98,7 +98,7 @@ function titleOf(record: TransitionRecord): string {
   const { kind, from, to, cause } = record;
   if (cause === Reason.StoppedByWatch) return summaryOf(record);
   if (isOwnRestart(record)) return `${to} restarted without its newest data`;
-  return `${kind === 'Failover' ? 'Failover: ' : ''}${to} is primary now, ${why(cause, from)}`;
+  return `${kind === 'Failover' ? 'Failover: ' : ''}${to} is primary now, ${causeClause(cause, from)}`;
 }
 
 function severityOf(record: TransitionRecord): Severity {
@@ -128,7 +128,7 @@ const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status)
 export function outageDowntime(status: Status): string[] {
   const { outage } = status;
   const handovers = changesInOutage(status)
-    .filter((one) => !endsStop(one))
+    .filter((one) => !resumesWrites(one))
     .map(writeGap);
   const gaps = [stoppedSeconds(outage), ...handovers].filter((gap) => gap !== undefined);
   return downtimeTexts(outage, gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap));
@@ -157,12 +157,12 @@ export function stoppedSeconds(outage: Outage | undefined): number | undefined {
     : earlierStopSeconds + secondsBetween(stop, resume);
 }
 
-const endsStop = ({ outage, startTime }: TransitionRecord): boolean =>
+const resumesWrites = ({ outage, startTime }: TransitionRecord): boolean =>
   (outage?.writesResumeTime ?? '') >= startTime;
 
 /** The write downtime (s), from the outage. A handover, and a record of an older release, have their own figure. */
 const writeGap = (change: TransitionRecord): number | undefined =>
-  endsStop(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
+  resumesWrites(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
 
 export interface DrillDowntime {
   /** For each outage, the time to the programs' first heartbeat. */
@@ -260,19 +260,19 @@ export function lossTexts(record: TransitionRecord): string[] {
   return [...lines, `a snapshot of the old primary is kept at ${record.preserved}${size}`];
 }
 
-const counted = (count: number, noun: string): string =>
+const countText = (count: number, noun: string): string =>
   `${formatCount(count)} ${forCount(count, noun, `${noun}s`)}`;
 
 function missedTexts({ disconnectedSubscribers: count }: TransitionRecord): string[] {
   if (count === undefined) return [];
-  const who = counted(count, 'subscriber');
+  const who = countText(count, 'subscriber');
   return [`${who} had to reconnect, and may have missed messages`];
 }
 
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
-  const bytes = `${counted(lostBytes, 'byte')} of writes`;
-  if (lostKeys !== undefined) return `about ${counted(lostKeys, 'key')} lost (at least ${bytes})`;
+  const bytes = `${countText(lostBytes, 'byte')} of writes`;
+  if (lostKeys !== undefined) return `about ${countText(lostKeys, 'key')} lost (at least ${bytes})`;
   const nothing = record.disconnectedSubscribers === undefined ? 'nothing lost' : 'no writes lost';
   if (lostBytesExact !== false) return lostBytes === 0 ? nothing : `${bytes} lost`;
   const known = lostBytes === 0 ? 'nothing known to be lost' : `at least ${bytes} lost`;

@@ -144,7 +144,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
 const viewTypes = Object.keys(views) as (keyof typeof views)[];
 
 /** The findings of one condition, with their messages as in status. A condition is read alone, so it names the cause. */
-const ownOf = (found: readonly Found[], type: ConditionType): Found[] =>
+const findingsOf = (found: readonly Found[], type: ConditionType): Found[] =>
   found
     .filter(({ condition }) => condition === type)
     .map((one) => {
@@ -161,13 +161,13 @@ function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Foun
 
 /** Ready: the primary works, its standby is in sync, its units run there, and no change is under way. */
 function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State>): State {
-  const own = ownOf(found, 'Ready');
+  const own = findingsOf(found, 'Ready');
   // A heartbeat that cannot be read says nothing against the programs.
   const part = partsOfReady
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
   // Why no other node takes over helps more than what is wrong with the primary.
-  const outage = ownOf(found, 'PrimaryAvailable').at(-1);
+  const outage = findingsOf(found, 'PrimaryAvailable').at(-1);
   const cause = own.find(({ overrides }) => overrides) ?? outage ?? part ?? own[0];
   if (cause === undefined) return yes(Reason.Converged, 'Healthy');
   // Writes may wait for that command, and no other condition has to show it.
@@ -203,7 +203,7 @@ export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: P
   const pass = { group, verdict, primary, plan };
   const types = viewTypes.filter((type) => views[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
-  const states = new Map(types.map((type) => [type, stateOf(views[type], ownOf(found, type), pass)]));
+  const states = new Map(types.map((type) => [type, stateOf(views[type], findingsOf(found, type), pass)]));
   // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only for a problem.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
   const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', paused(group)] as const];

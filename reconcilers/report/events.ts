@@ -41,10 +41,10 @@ export function eventsOf(before: Status, after: Status, context: EventContext): 
     // The record that ends a change has its effects, and the one that begins it has its cause.
     ...completed,
     ...newFindings(before, after, context),
-    ...lapses(before, after),
+    ...failedConditions(before, after),
     ...failed,
-    ...starts(before, after),
-    ...takenUp(before, after),
+    ...startedChanges(before, after),
+    ...firstPrimary(before, after),
     ...events(occurred.recount, occurred.watchStops, occurred.repairs, occurred.snapshots),
     ...redundantCopies(before, after),
     ...events(occurred.pruned, occurred.drill, occurred.rollout, occurred.restore),
@@ -123,20 +123,20 @@ function edits(before: Status, after: Status, { edit }: EventContext): GroupEven
   return [{ ...observed('info', Reason.SpecChanged, `${fields} changed.`), at: edit?.at }];
 }
 
-const started: Readonly<Record<TransitionKind, Reason>> = {
+const startReasons: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverStarted,
   Failover: Reason.FailoverStarted,
   Failback: Reason.FailbackStarted,
   Adoption: Reason.AdoptionStarted,
 };
 
-function starts(before: Status, after: Status): GroupEvent[] {
+function startedChanges(before: Status, after: Status): GroupEvent[] {
   const open = after.transition;
   const earlier = before.transition;
   if (open === undefined || open.epoch === earlier?.epoch) return [];
   const goesOn = earlier?.to === open.to && earlier.from === open.from;
   const message = `${changeSummary(open)}. It ${goesOn ? 'continues' : 'starts'} in epoch ${open.epoch}.${crashHint(before, open)}`;
-  return [decided(open.kind === 'Failover' ? 'warning' : 'info', started[open.kind], message)];
+  return [decided(open.kind === 'Failover' ? 'warning' : 'info', startReasons[open.kind], message)];
 }
 
 const crashes: readonly string[] = [
@@ -161,7 +161,7 @@ function cancellations({ transition: open }: Status, after: Status): GroupEvent[
 }
 
 /** The first recorded primary. The controller found it as a primary and did not promote it. */
-function takenUp({ currentPrimary: known }: Status, { currentPrimary, epoch }: Status): GroupEvent[] {
+function firstPrimary({ currentPrimary: known }: Status, { currentPrimary, epoch }: Status): GroupEvent[] {
   if (known !== undefined || currentPrimary === undefined) return [];
   return [
     decided(
@@ -218,12 +218,12 @@ function newFindings(before: Status, after: Status, { firstSeen }: EventContext)
   });
 }
 
-const names = (findings: readonly ReportedFinding[]): string =>
+const reasonList = (findings: readonly ReportedFinding[]): string =>
   [...new Set(findings.map(({ reason }) => reason))].join(', ');
 
 function stillOpen(findings: readonly ReportedFinding[]): string {
   const faults = findings.filter(({ severity }) => severity !== 'info');
-  return faults.length === 0 ? '' : ` Still open: ${names(faults)}.`;
+  return faults.length === 0 ? '' : ` Still open: ${reasonList(faults)}.`;
 }
 
 /** Whether the finding's end is an event. A past event merely expires, but a key collapse may end before its expiry. */
@@ -240,13 +240,13 @@ function endedFindings(before: Status, after: Status): GroupEvent[] {
   return [...Map.groupBy(ended, ({ subject }) => subject)].map(([subject, findings]) => {
     const rest = stillOpen(current.filter((one) => one.subject === subject));
     return {
-      ...observed('info', Reason.FindingEnded, `Ended: ${names(findings)}.${rest}`),
+      ...observed('info', Reason.FindingEnded, `Ended: ${reasonList(findings)}.${rest}`),
       ...about(subject),
     };
   });
 }
 
-const isWell = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
+const isHealthy = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
 
 /** Conditions fail with these because the primary has, and its finding says so. */
 const consequences: readonly string[] = [
@@ -256,13 +256,13 @@ const consequences: readonly string[] = [
 ];
 
 /** Conditions that fail with a reason that no finding has, such as NoReplica. Alerts on Kubernetes Events may rely on it. */
-function lapses(
+function failedConditions(
   { conditions: known = [] }: Status,
   { conditions = [], findings = [] }: Status,
 ): GroupEvent[] {
   const reported = [...underWay, ...consequences, ...findings.map(({ reason }) => reason)];
   return conditions
-    .filter((condition) => !isWell(condition) && !reported.includes(condition.reason))
+    .filter((condition) => !isHealthy(condition) && !reported.includes(condition.reason))
     .filter(({ reason }, at, all) => all.findIndex((other) => other.reason === reason) === at)
     .filter(({ type, reason }) => known.some((old) => old.type === type && old.reason !== reason))
     .map(({ reason, message }) => observed(reason === Reason.Paused ? 'info' : 'warning', reason, message));
@@ -271,9 +271,9 @@ function lapses(
 /** Conditions that are met again. For a new group, only Ready is reported. */
 function recoveries({ conditions: known = [] }: Status, after: Status): GroupEvent[] {
   const rest = stillOpen(findingsIn(after));
-  return (after.conditions ?? []).filter(isWell).flatMap(({ type, reason, message }) => {
+  return (after.conditions ?? []).filter(isHealthy).flatMap(({ type, reason, message }) => {
     const old = known.find((condition) => condition.type === type);
-    const isNew = old === undefined ? type === 'Ready' : !isWell(old);
+    const isNew = old === undefined ? type === 'Ready' : !isHealthy(old);
     const text = type === 'Ready' && rest !== '' ? `The group is ready.${rest}` : message;
     return isNew ? [observed('info', reason, text)] : [];
   });

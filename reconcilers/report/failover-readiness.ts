@@ -7,7 +7,7 @@ import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
-import { calmMs } from '../facts/programs/unit-failures.ts';
+import { recoveredMs } from '../facts/programs/unit-failures.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
@@ -20,9 +20,9 @@ import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
-import { type Failover, passingGuards, policyGuards } from '../primary/guards.ts';
+import { type Failover, policyGuards, temporaryGuards } from '../primary/guards.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { doesNotListen, isSetUpOtherwise, isTaken } from './address-findings.ts';
+import { doesNotListen, ipConflict, outdatedAddress } from './address-findings.ts';
 import { besideStandby, lostStandby, type Place, unfenced } from './fencing-readiness.ts';
 import { afterReconnect, loginFindings } from './login-findings.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
@@ -31,7 +31,7 @@ import { whyNotWarm } from './warm-findings.ts';
 type Checks<Input> = (input: Input) => Finding | readonly Finding[] | undefined;
 
 /** Runs a check on some nodes. Each is the default subject of its findings. */
-const on =
+const onNodes =
   (isChosen: (isPrimary: boolean) => boolean) =>
   (check: Checks<Place & Failover>): Checks<Failover> =>
   ({ group, from }) => {
@@ -44,9 +44,9 @@ const on =
     return all;
   };
 
-const anyNode = on(() => true);
-const anyStandby = on((isPrimary) => !isPrimary);
-const thePrimary = on((isPrimary) => isPrimary);
+const anyNode = onNodes(() => true);
+const anyStandby = onNodes((isPrimary) => !isPrimary);
+const thePrimary = onNodes((isPrimary) => isPrimary);
 
 /** Repeats a check that stops at the first faulty unit for each unit. */
 const eachUnit =
@@ -66,7 +66,7 @@ const isPaused: Check<Failover> = ({ group }) =>
       }
     : undefined;
 
-const somebodyTakesOver: Checks<Failover> = ({ group, from }) => {
+const noSuccessor: Checks<Failover> = ({ group, from }) => {
   if (from === undefined) return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
   const findings = othersThan(group.nodes, from).map((node) => {
     const finding =
@@ -174,7 +174,7 @@ const cannotRunUnits: Checks<Place> = (place) => {
 const programsFail: Check<Place> = ({ group, node: { name } }) => {
   const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
-  const isOld = group.now - instantOf(group.wall, attempt.time) > calmMs;
+  const isOld = group.now - instantOf(group.wall, attempt.time) > recoveredMs;
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
   const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;
@@ -192,7 +192,7 @@ const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
 };
 
 /** Diverged data is copied before a node becomes a replica. A copy needs about as much disk as the data needs memory. */
-const lacksRoom: Check<Place> = ({ node: { name, host, data } }) => {
+const lacksDiskSpace: Check<Place> = ({ node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.freeDiskBytes === undefined || data === undefined) return undefined;
   if (host.freeDiskBytes >= data.usedMemoryBytes) return undefined;
   // The message has no figures: they change all the time, and status would be written each time.
@@ -200,7 +200,7 @@ const lacksRoom: Check<Place> = ({ node: { name, host, data } }) => {
   return { reason: Reason.NoRoomForCopy, message };
 };
 
-const mayNotCopy: Check<Place> = ({ group, node: { name, host, data } }) => {
+const cannotPreserve: Check<Place> = ({ group, node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.dataNotSetUp === undefined) return undefined;
   // A Redis that is starting has not changed to its data folder yet.
   if (data === undefined || host.redisUnit?.state === 'starting') return undefined;
@@ -254,7 +254,7 @@ const hiddenByConnections: Checks<Failover> = ({ group, from }) => {
 const checks: readonly Checks<Failover>[] = [
   isPaused,
   ...policyGuards,
-  somebodyTakesOver,
+  noSuccessor,
   anyNode(otherAgent),
   anyNode(({ group, node }) => pendingPowerOff(group, node)),
   anyStandby(failingDisk),
@@ -266,17 +266,17 @@ const checks: readonly Checks<Failover>[] = [
   anyStandby(({ group, node, from }) => from && tooSmallFor(node, from, group)),
   thePrimary((place) => (needsStopProof(place.group.spec) ? unfenced(place) : undefined)),
   thePrimary(besideStandby),
-  isSetUpOtherwise,
-  ({ group }) => firstAmong(group.nodes, (node) => isTaken({ group, node })),
+  outdatedAddress,
+  ({ group }) => firstAmong(group.nodes, (node) => ipConflict({ group, node })),
   doesNotListen,
-  ...passingGuards,
+  ...temporaryGuards,
   anyStandby(cannotRunUnits),
   anyStandby(eachUnit(whyNotRehearsed)),
   anyStandby(eachUnit(whyNotWarm)),
   anyStandby(programsFail),
   anyNode(enabledAtBoot),
-  anyNode(lacksRoom),
-  anyNode(mayNotCopy),
+  anyNode(lacksDiskSpace),
+  anyNode(cannotPreserve),
   anyNode(outsideUnit),
   thePrimary(restartsItself),
   anyStandby(lostStandby),

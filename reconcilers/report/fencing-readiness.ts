@@ -3,11 +3,11 @@ import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { closingOf } from '../facts/clients/turned-away.ts';
 import { needsStopProof } from '../facts/condition-of.ts';
-import { hasNoHeir } from '../facts/drained-nodes.ts';
+import { areOthersDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
-import { canUseRefusal } from '../fencing/isolated-writes.ts';
+import { isWriteFenceUseful } from '../fencing/isolated-writes.ts';
 import { hasWatchdog, isKeptWriting } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode, unreachedNode } from '../fencing/replica-contact.ts';
@@ -27,12 +27,15 @@ export const unfenced: Check<Place> = ({ group, node }) => {
   const beside = besidePrimary(group.nodes, node);
   if (spec === undefined || spec.local !== undefined || beside !== undefined) return beside;
   if (isDependable(node.powerFence)) return undefined;
-  const missing = (group.spec.failover.fencing === 'BestEffort' ? keptOpen : withoutFence)(group, node);
+  const missing = (group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutFence)(
+    group,
+    node,
+  );
   return missing && (fenceFault(group, node) ?? missing);
 };
 
 /** Finds an unreachable node that may still be the primary's replica. With two nodes, none is left to promote anyway. */
-function keptOpen({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
+function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
   const missing = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
   if (missing === undefined) return undefined;
   const message = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${missing} does not answer and might still be its replica. Bring ${missing} back, or remove it from spec.nodes.`;
@@ -42,9 +45,10 @@ function keptOpen({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
 function withoutFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
-  if (hasWatchdog(node)) return keptGoing(group, node);
+  if (hasWatchdog(node)) return leaseObstacle(group, node);
   // Nothing would take over anyway, so the lease is off on purpose.
-  if (failover.leaseSeconds > 0 && (paused || hasNoHeir(group.nodes, group.drained, name))) return undefined;
+  if (failover.leaseSeconds > 0 && (paused || areOthersDrained(group.nodes, group.drained, name)))
+    return undefined;
   const fact =
     units.length === 0
       ? `If ${name}'s machine fails or is cut off, the failover waits for an operator, because nothing would prove that ${name} has stopped accepting writes. A crash of Redis still fails over.`
@@ -68,7 +72,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
 }
 
 /** Why a lease may prove nothing. A watchdog stops nothing while any replica, even an unseen one, acknowledges writes. */
-function keptGoing(group: GroupFacts, node: NodeFacts): Finding | undefined {
+function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
   const missing = missingNode(othersThan(group.nodes, node));
   if (missing !== undefined) {
@@ -136,7 +140,7 @@ export const besideStandby: Check<Place> = ({ group, node }) => {
   const { name } = node;
   const standbys = othersThan(group.nodes, node);
   if (standbys.length === 0 || node.hasController) return undefined;
-  if (!standbys.every(({ hasController }) => hasController) || !canUseRefusal(node, group.spec))
+  if (!standbys.every(({ hasController }) => hasController) || !isWriteFenceUseful(node, group.spec))
     return undefined;
   const stopsPrograms = hasWatchdog(node) && group.spec.units.length > 0;
   const units = stopsPrograms ? ` and its programs stop after ${group.spec.failover.leaseSeconds} s` : '';

@@ -32,15 +32,15 @@ import { leftOverSettings } from '../plan/settings/removed-settings.ts';
 import { switchedOff } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { cooldownFindings } from '../primary/cooldown.ts';
-import { wayBack } from '../primary/remedy.ts';
+import { startAdvice } from '../primary/remedy.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
-import { isSetUpOtherwise, whyNotReached } from './address-findings.ts';
+import { outdatedAddress, whyNotReached } from './address-findings.ts';
 import { everyObstacle } from './failover-readiness.ts';
 import { unprovenWriteFence } from './fencing-readiness.ts';
 import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { loginFindings } from './login-findings.ts';
-import { aboutNode, changeInProgress, pausedChange, whyNotAsRequested } from './primary-as-requested.ts';
+import { changeInProgress, pausedChange, whyNotAsRequested, withSubject } from './primary-as-requested.ts';
 import { misreadTimes, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 
@@ -75,7 +75,7 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: (pass) => overriding(pausedChange(pass)) },
   // An old CRD is not urgent, since everything still works.
   { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? [] : overriding(problem)) },
-  { keeps: 'Ready', find: (pass) => aboutNode(pass, pass.plan.blocked) },
+  { keeps: 'Ready', find: (pass) => withSubject(pass, pass.plan.blocked) },
   { keeps: 'Ready', find: ({ group, primary }) => blockedWrites(group, primary) },
   { find: ({ group, primary }) => redisFindings(group, primary) },
   { find: ({ group }) => loginFindings(group) },
@@ -99,9 +99,9 @@ const checks: readonly Check[] = [
   { find: ({ group }) => ineffectiveActions(group) },
   { find: ({ group }) => scriptFindings(group) },
   { keeps: 'Ready', find: ({ group, primary }) => primary && whyNotReached(group, primary) },
-  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : changeInProgress(pass)) },
+  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(blocksReady) ? [] : changeInProgress(pass)) },
   { keeps: 'Ready', find: ({ group: { problem } }) => (isOldCrd(problem) ? problem : []) },
-  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(keepsReady) ? [] : pendingSetting(pass)) },
+  { keeps: 'Ready', find: (pass, earlier) => (earlier.some(blocksReady) ? [] : pendingSetting(pass)) },
 ];
 
 /**
@@ -122,7 +122,7 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
 /** Ready requires these conditions. Programs that do not run are worse than a standby that is missing. */
 export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync', 'ProgramsAlive'] as const;
 
-const keepsReady = ({ condition, isUncertain }: Found): boolean =>
+const blocksReady = ({ condition, isUncertain }: Found): boolean =>
   condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
 
 /** A critical finding affects writes or programs now. A past event does not, nor does a latent fault. */
@@ -138,7 +138,7 @@ function primaryFaults(pass: Pass): Found | Found[] {
   const { group, verdict, primary, plan } = pass;
   const { analysis } = verdict;
   if (analysis?.verdict === 'alive' && analysis.reason !== Reason.PrimaryDiskFailing) return [];
-  const blocked = aboutNode(pass, plan.blocked ?? verdict.blocked);
+  const blocked = withSubject(pass, plan.blocked ?? verdict.blocked);
   if (analysis === undefined || primary === undefined)
     return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.', ...blocked, isUncertain: true };
   const { reason } = analysis;
@@ -146,12 +146,12 @@ function primaryFaults(pass: Pass): Found | Found[] {
   const fault = { reason, subject: primary.name, isUncertain, ...say`${analysis}` };
   if (blocked === undefined || blocked.reason === reason) return { ...fault, ...blocked };
   if (blocked.reason !== Reason.NoEligibleCandidate) return [fault, { ...blocked, isUncertain }];
-  const summary = say`No node can take over from ${primary.name}.${wayBack(group, primary, verdict.remedy) ?? ''}`;
+  const summary = say`No node can take over from ${primary.name}.${startAdvice(group, primary, verdict.remedy) ?? ''}`;
   return [fault, { ...blocked, summary }];
 }
 
 /** These end by themselves, or when the primary dies. */
-const passing: readonly Reason[] = [
+const temporary: readonly Reason[] = [
   Reason.PrimaryNotAnswering,
   Reason.PrimaryIsolatedFromController,
   Reason.PrimaryBlocked,
@@ -162,10 +162,10 @@ const passing: readonly Reason[] = [
 function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
   const { verdict, plan } = pass;
   const blocked = plan.blocked ?? verdict.blocked;
-  if (verdict.settled || blocked === undefined || passing.includes(blocked.reason)) return undefined;
+  if (verdict.settled || blocked === undefined || temporary.includes(blocked.reason)) return undefined;
   const hasDeadline = (plan.blocked === undefined ? verdict.decidesInMs : plan.retryInMs) !== undefined;
   const isForeseen = earlier.some(({ condition }) => condition === 'FailoverReady');
-  return hasDeadline || isForeseen ? undefined : aboutNode(pass, blocked);
+  return hasDeadline || isForeseen ? undefined : withSubject(pass, blocked);
 }
 
 /** The first kind of fault among the programs, then each program that fails in another way. */
@@ -175,7 +175,7 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   const fault = plan.unitsBlocked ?? unitsFinding(group, primary) ?? missingUnit(unitsToRun(group), primary);
   if (fault === undefined) return [];
   const first =
-    isSetUpOtherwise({ group }) ??
+    outdatedAddress({ group }) ??
     (fault.reason === Reason.UnitsStopping ? slowStop(group, fault) : { ...fault, subject: name });
   const others = unitsOn(host).flatMap((unit) => {
     const finding = isHeld(group, unit.name) ? undefined : unitFault(primary, unit);

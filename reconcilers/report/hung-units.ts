@@ -5,7 +5,7 @@ import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
-import { calmMs, unitLog } from '../facts/programs/unit-failures.ts';
+import { recoveredMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
 import type { Found } from '../findings/reported.ts';
@@ -33,7 +33,7 @@ export function hungOnRecord(
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);
     const failure = primary?.memory.unitFailures?.[name];
-    if (primary !== undefined && failure !== undefined && leavesFailures(group, primary))
+    if (primary !== undefined && failure !== undefined && movesForFailure(group, primary))
       return [
         {
           restarts: 0,
@@ -47,7 +47,7 @@ export function hungOnRecord(
       ];
     if (heartbeat === undefined && before?.moved !== true) return [];
     if (program === undefined || primary === undefined)
-      return before === undefined || isOver(group, primary, before) ? [] : [before];
+      return before === undefined || hasRecovered(group, primary, before) ? [] : [before];
     const since = stamp(wall, program.since);
     const entry = { restarts: 0, ...program.record, name, node: primary.name, since };
     if (ended.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
@@ -74,13 +74,13 @@ export function workingHeartbeats(
 }
 
 /** This pass opens the switchover away from programs that cannot run. */
-const leavesFailures = ({ status: { transition }, now, wall }: GroupFacts, { name }: NodeFacts): boolean =>
+const movesForFailure = ({ status: { transition }, now, wall }: GroupFacts, { name }: NodeFacts): boolean =>
   transition?.cause === Reason.ProgramFailed &&
   transition.from === name &&
   transition.startTime === stamp(wall, now);
 
 /** Whether the program has worked for a while; time alone proves nothing. A relapse before that triggers the next step. */
-function isOver(
+function hasRecovered(
   { spec, memory, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
   record: HungUnit,
@@ -89,7 +89,7 @@ function isOver(
   if (lastStep === undefined) return true;
   const step = instantOf(wall, lastStep);
   const upSince = primary?.memory.unitRuns?.[name]?.upSince ?? now;
-  if (now - step <= calmMs || (moved === true && now - upSince <= calmMs)) return false;
+  if (now - step <= recoveredMs || (moved === true && now - upSince <= recoveredMs)) return false;
   const hasHeartbeat = spec.units.some((unit) => unit.name === name && unit.heartbeat !== undefined);
   return !hasHeartbeat || (memory.heartbeats?.[name]?.beatenAt ?? 0) > step;
 }
@@ -100,7 +100,7 @@ export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
   const doubts = [...stale.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
   return [
     ...stale.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
-    ...notYetBack(group, primary),
+    ...awaitingHeartbeat(group, primary),
     ...secondCopies(group, primary),
     ...doubts.map((doubt) => ({ ...doubt, isUncertain: true })),
   ];
@@ -121,10 +121,10 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
 }
 
 /** A program that was restarted, or moved, because it hung: whether that helped shows with its next heartbeat. */
-function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
+function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
   // If ProgramsAlive was True, this controller process has merely not seen a heartbeat yet.
-  const wasWell = isTrue(status, 'ProgramsAlive');
+  const wasAlive = isTrue(status, 'ProgramsAlive');
   const waits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
       lastStep !== undefined &&
@@ -132,7 +132,7 @@ function notYetBack(group: GroupFacts, primary: NodeFacts): Finding[] {
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < instantOf(wall, lastStep),
   );
-  return (wasWell ? [] : waits).map(({ name }) => ({
+  return (wasAlive ? [] : waits).map(({ name }) => ({
     reason: Reason.ProgramHung,
     subject: name,
     ...say`${name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, name)}`,

@@ -13,8 +13,8 @@ import { isObservationDue } from './primary-observation.ts';
  */
 export function isWorthWriting(before: Status, after: Status, wall: Wall): boolean {
   return (
-    !isSame(lasting(before), lasting(after)) ||
-    !isSame(before.nodes ?? [], after.nodes ?? [], moving) ||
+    !isSame(stableFields(before), stableFields(after)) ||
+    !isSame(before.nodes ?? [], after.nodes ?? [], ignoringGauges) ||
     // A write would delay the change of primary, whose end is recorded anyway. No later pass could report these two.
     ((after.transition === undefined ||
       after.findings?.some(
@@ -25,10 +25,10 @@ export function isWorthWriting(before: Status, after: Status, wall: Wall): boole
   );
 }
 
-const figures: readonly (keyof NodeStatus)[] = ['lagBytes', 'lastIoSecondsAgo', 'usedMemoryBytes', 'logFile'];
-const moving: Tolerance = new Map(figures.map((name) => [name, 'anything']));
+const gauges: readonly (keyof NodeStatus)[] = ['lagBytes', 'lastIoSecondsAgo', 'usedMemoryBytes', 'logFile'];
+const ignoringGauges: Tolerance = new Map(gauges.map((name) => [name, 'anything']));
 
-const lasting = (status: Status): Status => ({
+const stableFields = (status: Status): Status => ({
   ...status,
   nodes: undefined,
   primaryLastSeen: undefined,
@@ -50,18 +50,20 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
 }
 
 /** How long (ms) status waits after a node times out. At first the cause is unclear, and every write costs an fsync. */
-const deathMs = 300;
+const downGraceMs = 300;
 /** When (ms) to probe again if a status write was postponed. */
 export const momentaryProbeMs = 1_000;
 /** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would flap. */
-const hiccupMs = 3_000;
+const stallGraceMs = 3_000;
 
 /** Whether the new state may be over in a moment. It is written to status only when it lasts. */
 export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryVerdict): boolean {
   const since = group.memory.nodes[verdict.current ?? '']?.redisDownSince;
-  const isDying = verdict.analysis?.verdict === 'wait' && since !== undefined && group.now - since < deathMs;
-  const mayPass = isDying || (isCalm(before, group, verdict) && hasStalledStandby(before, group));
-  return mayPass && !hasNewFault(before, group);
+  const isDying =
+    verdict.analysis?.verdict === 'wait' && since !== undefined && group.now - since < downGraceMs;
+  const mayBeBrief =
+    isDying || (isOtherwiseSteady(before, group, verdict) && hasStalledStandby(before, group));
+  return mayBeBrief && !hasNewFault(before, group);
 }
 
 /** Whether an integrity fault is unrecorded. After replica and controller restart, only status shows the dropped writes. */
@@ -73,7 +75,7 @@ const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolea
   );
 
 /** Whether only a standby has changed. An edit or a change of primary is reported at once. */
-function isCalm(
+function isOtherwiseSteady(
   before: Status,
   { status, generation }: Pick<GroupFacts, 'status' | 'generation'>,
   verdict: PrimaryVerdict,
@@ -88,7 +90,7 @@ function isCalm(
 function hasStalledStandby(before: Status, { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): boolean {
   return nodes.some(({ name, memory, redis, replica }) => {
     const { inSyncSince, lostSyncAt: lostAt } = memory;
-    if (inSyncSince !== undefined || lostAt === undefined || now - lostAt >= hiccupMs) return false;
+    if (inSyncSince !== undefined || lostAt === undefined || now - lostAt >= stallGraceMs) return false;
     const wasInSync = before.nodes?.some((node) => node.name === name && node.inSync === true) === true;
     return wasInSync && (redis.state === 'silent' || replica !== undefined);
   });

@@ -20,14 +20,14 @@ export function nextProbe(
   const waits = [decidesInMs, plan.retryInMs].filter((ms) => ms !== undefined);
   if (cooled !== undefined) waits.push(cooled - group.now);
   if (isPutOff) waits.push(momentaryProbeMs);
-  if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledProbe(group, verdict));
-  if (group.nodes.some(isMoving)) waits.push(100);
-  waits.push(...group.nodes.flatMap((node) => returnOfPrevious(group, node) ?? []));
+  if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledProbeMs(group, verdict));
+  if (group.nodes.some(isChanging)) waits.push(100);
+  waits.push(...group.nodes.flatMap((node) => oldPrimaryProbeMs(group, node) ?? []));
   return waits.length === 0 ? undefined : Math.max(1, Math.min(...waits));
 }
 
 /** Whether something on the node will soon change: its link, its data set or a unit is still starting. */
-function isMoving(node: NodeFacts): boolean {
+function isChanging(node: NodeFacts): boolean {
   const { redis, replica, host } = node;
   if (redis.state === 'loading' || (replica !== undefined && replica.link !== 'up')) return true;
   return unitsOn(host).some(
@@ -39,7 +39,7 @@ function isMoving(node: NodeFacts): boolean {
  * A previous primary that crashed comes back as a primary and accepts writes until it is demoted: these are lost. So
  * the controller probes it often at first, and less often the longer it is away.
  */
-function returnOfPrevious(
+function oldPrimaryProbeMs(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
   { name, redis, memory }: NodeFacts,
 ): number | undefined {
@@ -55,7 +55,7 @@ function returnOfPrevious(
  * When a primary dies, its port closes a few ms before the host and the replicas notice. So the controller probes often
  * at first, and less often the longer this lasts: otherwise many failures at once would delay each other.
  */
-function unsettledProbe(
+function unsettledProbeMs(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,
   { current = '', analysis }: PrimaryVerdict,
 ): number {

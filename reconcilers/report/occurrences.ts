@@ -68,7 +68,7 @@ export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
     recount: recount(before, after),
     snapshots: newSnapshots(before, after),
     pruned: prunedSnapshots(before, after).map(pruned),
-    programs: [...restarted(before, after), ...exited(before, after)].map((notice) => ({ notice })),
+    programs: [...restartNotices(before, after), ...exitNotices(before, after)].map((notice) => ({ notice })),
     repairs: freshRepairs(before, after).map(repair),
     rollback: rollback(before, after),
   }) satisfies Record<string, readonly Occurrence[]>;
@@ -221,14 +221,14 @@ function recount({ lastTransition: known }: Status, after: Status): Occurrence[]
   if (lossFields.every((field) => last[field] === known[field])) return [];
   const message = `The lost writes of the ${last.kind.toLowerCase()} ${route(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
   const event = observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message);
-  const notice = recountNews(withoutPendingSnapshot(known, after), withoutPendingSnapshot(last, after));
+  const notice = recountNotice(withoutPendingSnapshot(known, after), withoutPendingSnapshot(last, after));
   return [{ event, notice }];
 }
 
 export const route = ({ from, to }: { from?: string | undefined; to: string }): string =>
   from === undefined ? `to ${to}` : `from ${from} to ${to}`;
 
-function recountNews(known: TransitionRecord, last: TransitionRecord): News | undefined {
+function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;
   // PINGs and expiring keys raise the count with every probe, until the old primary is demoted.
@@ -273,7 +273,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
       Reason.DataPreserved,
       `${what} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
     );
-    if (settled.includes(snapshot)) return [{ event, notice: keptNews(snapshot, found, after) }];
+    if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
     // An old snapshot is listed again when its host has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
     // The event of its change of primary has already reported this copy.
@@ -283,7 +283,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
 }
 
 /** The notification that an old primary's snapshot is kept. A standby's snapshot has a finding instead. */
-function keptNews(snapshot: PreservedSnapshot, found: string, { history }: Status): News | undefined {
+function snapshotNotice(snapshot: PreservedSnapshot, found: string, { history }: Status): News | undefined {
   const { node, path, bytes } = snapshot;
   const record = history?.find(({ preserved }) => preserved === `${node}:${path}`);
   if (record === undefined) return undefined;
@@ -318,7 +318,7 @@ const logOf = ({ spec }: Target, node: string | undefined, unit: string): string
   unitLog({ spec: spec.nodes.find(({ name }) => name === node) }, unit).message;
 
 /** Reports each restart of a hung program: it has caused downtime, and may hang again. */
-function restarted(
+function restartNotices(
   { hungUnits: known = [] }: Status,
   { hungUnits = [], currentPrimary }: Status,
 ): readonly News[] {
@@ -340,7 +340,7 @@ function restarted(
   });
 }
 
-function exited({ unitExits: known = [], outage }: Status, { unitExits = [] }: Status): readonly News[] {
+function exitNotices({ unitExits: known = [], outage }: Status, { unitExits = [] }: Status): readonly News[] {
   const lacksRedis = outage?.writesStopTime !== undefined && outage.endTime === undefined;
   return unitExits
     .filter((exit) => !known.some(({ name, time }) => name === exit.name && time === exit.time))

@@ -1,6 +1,6 @@
 import { wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Status } from '../../crd/status.ts';
-import { isInUse } from '../facts/power-fence.ts';
+import { isFenceInUse } from '../facts/power-fence.ts';
 import type { Situation } from '../facts/situation.ts';
 
 /** What the fence of a previous primary has done, as sentences that end with a space or newline. Empty if it had no part. */
@@ -19,6 +19,6 @@ export function powerText(name: string, status: Status, { spec }: Pick<Situation
   }
   if (failure !== undefined) return `The fence has failed to power ${name} off: ${failure}\n`;
   if (order !== undefined) return `The controller has ordered ${name} off, and has no confirmation yet. `;
-  const isUnused = powerFence !== undefined && !isInUse({ powerFence });
+  const isUnused = powerFence !== undefined && !isFenceInUse({ powerFence });
   return isUnused ? `The fence of ${name} was not used, since it may point at another machine. ` : '';
 }

@@ -2,7 +2,7 @@ import { forCount } from '../../crd/plural.ts';
 import type { TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { hasNoHeir, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
+import { areOthersDrained, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
@@ -22,7 +22,7 @@ export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
 };
 
 /** Gives an obstacle of the verdict or the plan the subject under which the other checks report it. */
-export function aboutNode({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
+export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
   if (blocked === undefined || blocked.subject !== undefined) return blocked;
   const { analysis, current } = verdict;
   const replica = Object.entries(plan.notFollowing ?? {}).find(([, why]) => why === blocked)?.[0];
@@ -63,9 +63,9 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
   if (change !== undefined) {
     const reason = inProgress[change.kind];
     const message = `${change.to} is taking over from ${change.from}.`;
-    return pausedChange(pass) ?? aboutNode(pass, plan.blocked) ?? { reason, message };
+    return pausedChange(pass) ?? withSubject(pass, plan.blocked) ?? { reason, message };
   }
-  const blocked = aboutNode(pass, verdict.blocked);
+  const blocked = withSubject(pass, verdict.blocked);
   const stuck = current === undefined ? undefined : whyNotDrained(group, current, blocked);
   if (stuck !== undefined || current === wanted) return stuck;
   if (blocked !== undefined) return blocked;
@@ -81,11 +81,11 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     return { reason: Reason.SwitchoverFailed, ...advice };
   }
   const again = say`run: ${understudy(group, 'failback')}`;
-  const hindrance = current === undefined ? undefined : lastingHindrance(group, current, wanted);
+  const obstacle = current === undefined ? undefined : failbackObstacle(group, current, wanted);
   const byCommand =
-    hindrance === undefined
+    obstacle === undefined
       ? say`To make ${wanted} primary again, ${again}`
-      : say`${wanted} cannot be primary again yet: ${hindrance}\nOnce it can, ${again}`;
+      : say`${wanted} cannot be primary again yet: ${obstacle}\nOnce it can, ${again}`;
   const how =
     spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(group, wanted)
       ? automaticFailback(group)
@@ -126,7 +126,7 @@ function whyNotDrained(
     const advice = say`${fact}, but the switchover to ${attempt.to} failed and was rolled back: ${attempt}\nFix this, then run: ${again}`;
     return { reason: Reason.SwitchoverFailed, ...advice };
   }
-  if (!hasNoHeir(group.spec.nodes, group.drained, current)) return blocked;
+  if (!areOthersDrained(group.spec.nodes, group.drained, current)) return blocked;
   const others = othersThan(group.nodes, { name: current });
   const [other] = others;
   const names = others.map(({ name }) => name).join(' and ');
@@ -137,7 +137,7 @@ function whyNotDrained(
 }
 
 /** What a person has to fix on the node first. Other reasons pass by themselves. */
-const forPerson: readonly Reason[] = [
+const needOperator: readonly Reason[] = [
   Reason.CandidateDiskFailing,
   Reason.CandidateTooSmall,
   Reason.CandidatePriorityZero,
@@ -146,8 +146,8 @@ const forPerson: readonly Reason[] = [
   Reason.NodeDrained,
 ];
 
-function lastingHindrance(group: GroupFacts, current: string, wanted: string): Finding | undefined {
+function failbackObstacle(group: GroupFacts, current: string, wanted: string): Finding | undefined {
   const [from, node] = [nodeOf(group, current), nodeOf(group, wanted)];
   const finding = whyNotTakeOver({ group, node, from, planned: true });
-  return finding !== undefined && forPerson.includes(finding.reason) ? finding : undefined;
+  return finding !== undefined && needOperator.includes(finding.reason) ? finding : undefined;
 }

@@ -50,8 +50,8 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
   return { ...status, primaryLastSeen: withSyncedOffset(seen, known, isSynced) };
 }
 
-const shortestMs = 1_000;
-const longestMs = 3_600_000;
+const minIntervalMs = 1_000;
+const maxIntervalMs = 3_600_000;
 
 /**
  * Whether the position is worth its own write. While no replica has the primary's newest data, it is written after 1,
@@ -64,10 +64,10 @@ export function isObservationDue(before: Status, after: Status, wall: Wall): boo
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;
-  return instantOf(wall, seen.time) - instantOf(wall, known.time) >= pauseMs(known, synced, wall);
+  return instantOf(wall, seen.time) - instantOf(wall, known.time) >= intervalMs(known, synced, wall);
 }
 
-function pauseMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
-  const awayMs = instantOf(wall, known.time) - instantOf(wall, since);
-  return Math.min(longestMs, Math.max(shortestMs, awayMs));
+function intervalMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
+  const noReplicaMs = instantOf(wall, known.time) - instantOf(wall, since);
+  return Math.min(maxIntervalMs, Math.max(minIntervalMs, noReplicaMs));
 }

@@ -45,8 +45,8 @@ export function fileDifferences(
     const wanted = primary.memory.rehearsal?.files[path];
     if (wanted === undefined) return [];
     const others = othersThan(nodes, primary).flatMap(({ name, memory }) => {
-      const held = memory.rehearsal?.files[path];
-      return held === undefined ? [] : [{ name, ...held }];
+      const file = memory.rehearsal?.files[path];
+      return file === undefined ? [] : [{ name, ...file }];
     });
     const isLasting = ({ since }: { since: number }) => now - Math.max(since, wanted.since) > deploymentMs;
     if (wanted.digest === null && others.every(({ digest }) => digest === null))
@@ -54,7 +54,7 @@ export function fileDifferences(
         ? [{ subject: path, message: `${path} (units[].sameFiles) is on no node. Correct the path.` }]
         : [];
     return others
-      .filter((held) => held.digest !== wanted.digest && isLasting(held))
+      .filter((file) => file.digest !== wanted.digest && isLasting(file))
       .map(({ name }) => ({
         subject: `${name}/${path}`,
         message: `${path} on ${name} is not what ${primary.name} has. Deploy the same version to ${name}: the programs would start with the other one there.`,

@@ -39,7 +39,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
     return [
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
-      ...settingDifferences(pair),
+      ...configDifferences(pair),
       ...userDifferences(pair),
     ];
   });
@@ -101,7 +101,7 @@ function moduleDifferences(pair: Pair): Difference[] {
 }
 
 /** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */
-function settingDifferences(pair: Pair): Difference[] {
+function configDifferences(pair: Pair): Difference[] {
   const { spec, primary, node, wanted, shown } = pair;
   return comparedSettings.flatMap((name) => {
     const [one, other] = [wanted.config[name], shown.config[name]];

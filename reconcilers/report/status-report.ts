@@ -118,13 +118,13 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
 }
 
 /** How long (ms) an operator's answer stays valid while a node is unreachable. */
-const answerWaitsMs = 60_000;
+const answerValidMs = 60_000;
 
 /** An operator's answer is being applied, or may yet be needed: after a pause, a failed snapshot or a node's return. */
 function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
-    ({ data, memory }) => data === undefined && now - (memory.redisDownSince ?? now) < answerWaitsMs,
+    ({ data, memory }) => data === undefined && now - (memory.redisDownSince ?? now) < answerValidMs,
   );
 }
 
@@ -220,11 +220,11 @@ function stoppedRedis(
   const byOperator = nodes
     .filter(({ host }) => processEvidence(host) === 'stoppedCleanly')
     .map(({ name }) => name);
-  const ends = (action: Effect) =>
+  const stopsRedis = (action: Effect) =>
     action.kind === 'stopReplaced' ||
     (action.kind === 'fence' && action.method === 'stopRedis' && !byOperator.includes(action.node)) ||
     (action.kind === 'kill' && action.units.includes(spec.redis.unit));
-  const begun = planned.flatMap((action) => (ends(action) && 'node' in action ? [action.node] : []));
+  const begun = planned.flatMap((action) => (stopsRedis(action) && 'node' in action ? [action.node] : []));
   const byWatchdog = nodes.filter(isStoppedByWatchdog).map(({ name }) => name);
   const givenUp = nodes.filter(turnsAwayAfterRestart).map(({ name }) => name);
   return [...new Set([...before, ...begun, ...byWatchdog])].filter((name) => !givenUp.includes(name)).sort();

@@ -24,12 +24,12 @@ export function withoutExpired(situation: Situation): Situation {
   const { acceptDataOf, confirmedFenced } = situation.overrides;
   const before = status.expiredOverrides ?? [];
   const isGone = acceptDataOf !== undefined && isDataGone(situation, acceptDataOf.node);
-  const expired = isGone ? [...before, accepts(acceptDataOf)] : before;
+  const expired = isGone ? [...before, acceptKey(acceptDataOf)] : before;
   if (expired.length === 0) return situation;
   const overrides = withFields(situation.overrides, {
-    acceptDataOf: acceptDataOf && expired.includes(accepts(acceptDataOf)) ? undefined : acceptDataOf,
+    acceptDataOf: acceptDataOf && expired.includes(acceptKey(acceptDataOf)) ? undefined : acceptDataOf,
     confirmedFenced:
-      confirmedFenced && expired.includes(confirms(confirmedFenced)) ? undefined : confirmedFenced,
+      confirmedFenced && expired.includes(confirmKey(confirmedFenced)) ? undefined : confirmedFenced,
   });
   return { ...situation, overrides, status: isGone ? { ...status, expiredOverrides: expired } : status };
 }
@@ -61,16 +61,15 @@ export function expiredOverrides(
   const isNeedless = isBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {
-    const word = accepts(acceptDataOf);
-    if (before.includes(word) || ((isTrue(status, 'Ready') || isNeedless) && !asksForData))
-      expired.push(word);
+    const key = acceptKey(acceptDataOf);
+    if (before.includes(key) || ((isTrue(status, 'Ready') || isNeedless) && !asksForData)) expired.push(key);
   }
   if (confirmedFenced !== undefined) {
-    const word = confirms(confirmedFenced);
+    const key = confirmKey(confirmedFenced);
     const node = nodes.find(({ name }) => name === confirmedFenced.node);
     // The node answers, so it is on, whatever the operator said.
     const isOn = node !== undefined && (node.host.state === 'answers' || node.data !== undefined);
-    if (before.includes(word) || isOn) expired.push(word);
+    if (before.includes(key) || isOn) expired.push(key);
   }
   return expired;
 }
@@ -96,5 +95,5 @@ export function endedCommands({
   ];
 }
 
-const accepts = (answer: NodeAtEpoch): string => `${acceptDataOfAnnotation}=${formatNodeAtEpoch(answer)}`;
-const confirms = (answer: NodeAtEpoch): string => `${confirmFencedAnnotation}=${formatNodeAtEpoch(answer)}`;
+const acceptKey = (answer: NodeAtEpoch): string => `${acceptDataOfAnnotation}=${formatNodeAtEpoch(answer)}`;
+const confirmKey = (answer: NodeAtEpoch): string => `${confirmFencedAnnotation}=${formatNodeAtEpoch(answer)}`;

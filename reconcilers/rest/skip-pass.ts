@@ -18,7 +18,7 @@ import { isIdle } from '../requests/exclusions.ts';
 /** How far ahead (ms) the planner is run to see whether a timer fires. No pass is skipped beyond that. */
 const lookAheadMs = 30_000;
 /** That forecast is repeated this long (ms) before it expires, and no more often. */
-const askAgainMs = 4_500;
+const renewalMs = 4_500;
 
 /** The last pass of a group at rest, that is, in steady state. Losing it costs only time. */
 export interface Rest {
@@ -41,25 +41,25 @@ const never = Number.NEGATIVE_INFINITY;
 
 /** Gives the same decision as a full pass, but skips the planner while its inputs cannot change the result. */
 export function decideOrSkip(situation: Situation, rest: Rest | undefined): Decided {
-  const kept = rest && keptDecision(situation, rest);
-  if (rest !== undefined && kept !== undefined)
-    return { decision: kept, isSkipped: true, rest: { ...rest, situation, decision: kept } };
+  const reused = rest && reusedDecision(situation, rest);
+  if (rest !== undefined && reused !== undefined)
+    return { decision: reused, isSkipped: true, rest: { ...rest, situation, decision: reused } };
   const decision = takeOver(situation) ?? reconcile(situation);
   const next = isAtRest(situation, decision) ? restAfter(situation, decision, rest) : undefined;
   return { decision, isSkipped: false, rest: next };
 }
 
 /** The last decision with this probe's figures. Memory is updated as in a full pass, since proofs rely on its timestamps. */
-function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
+function reusedDecision(situation: Situation, rest: Rest): Decision | undefined {
   const { now } = situation;
   const { decision } = rest;
   if (now < rest.situation.now || now >= rest.quietUntil) return undefined;
-  if (situation.memory !== decision.memory || !hasMargins(situation)) return undefined;
+  if (situation.memory !== decision.memory || !isWithinLimits(situation)) return undefined;
   if (!hasSameInputs(rest.situation, situation) && !differsHarmlessly(rest.situation, situation))
     return undefined;
   const facts = derive(situation);
   const memory = noteProbe(facts);
-  if (facts.nodes.some(hasGoneBack)) return undefined;
+  if (facts.nodes.some(hasOffsetDropped)) return undefined;
   if (!hasSameMemory(decision.memory, memory)) return undefined;
   const lastSeen = primaryObservation(
     { status: facts.status, nodes: facts.nodes, memory },
@@ -68,14 +68,14 @@ function keptDecision(situation: Situation, rest: Rest): Decision | undefined {
   return {
     ...decision,
     memory,
-    status: { ...decision.status, nodes: figures(decision.status, facts), ...lastSeen },
+    status: { ...decision.status, nodes: updatedNodes(decision.status, facts), ...lastSeen },
   };
 }
 
 const differsHarmlessly = (before: Situation, after: Situation): boolean =>
   hasSameInputs(before, after, 'gauges') && !dependsOnGauges(before) && !dependsOnGauges(after);
 
-/** Whether memory use or the number of clients may decide something that neither `hasMargins` nor memory would show. */
+/** Whether memory use or the number of clients may decide something that neither `isWithinLimits` nor memory would show. */
 function dependsOnGauges({ spec, observation }: Situation): boolean {
   const views = observation.nodes.map(({ redis }) => redis).filter((view) => view.state === 'answers');
   return views.some(
@@ -88,10 +88,10 @@ function dependsOnGauges({ spec, observation }: Situation): boolean {
   );
 }
 
-const hasGoneBack = ({ data, memory: { previousView } }: NodeFacts): boolean =>
+const hasOffsetDropped = ({ data, memory: { previousView } }: NodeFacts): boolean =>
   data !== undefined && previousView !== undefined && isShortOf(data, previousView);
 
-function figures({ nodes = [], currentPrimary }: Status, facts: GroupFacts): NodeStatus[] {
+function updatedNodes({ nodes = [], currentPrimary }: Status, facts: GroupFacts): NodeStatus[] {
   const primary = facts.nodes.find(({ name }) => name === currentPrimary)?.primary;
   return nodes.map((node) => {
     const data = facts.nodes.find(({ name }) => name === node.name)?.data;
@@ -118,7 +118,7 @@ function restAfter(situation: Situation, decision: Decision, before: Rest | unde
     hasSameMemory(before.decision.memory, decision.memory);
   if (!isUnchanged) return rest;
   const { quietUntil } = before;
-  if (quietUntil >= now + askAgainMs || now < lookedAheadAt + askAgainMs) return { ...rest, quietUntil };
+  if (quietUntil >= now + renewalMs || now < lookedAheadAt + renewalMs) return { ...rest, quietUntil };
   const then = now + lookAheadMs;
   return { ...rest, lookedAheadAt: now, quietUntil: isQuietAt(then, rest) ? then : quietUntil };
 }
@@ -158,7 +158,7 @@ function isAtRest(situation: Situation, decision: Decision): boolean {
     // The end of a collapse depends on the key count, which may differ between probes at rest.
     status.keyCollapse === undefined &&
     (status.notices?.outbox ?? []).length === 0 &&
-    hasMargins(situation)
+    isWithinLimits(situation)
   );
 }
 
@@ -169,7 +169,7 @@ const isHealthy = (spec: Situation['spec'], { conditions = [], findings }: Statu
   );
 
 /** Whether every value that may differ between two probes at rest is on the healthy side of its limit. */
-function hasMargins({ spec, status, observation: { nodes } }: Situation): boolean {
+function isWithinLimits({ spec, status, observation: { nodes } }: Situation): boolean {
   const primary = nodes.find(({ name }) => name === status.currentPrimary)?.redis;
   if (primary?.state !== 'answers' || primary.role !== 'primary') return false;
   if (!primary.replicas.every(({ lagSeconds }) => isRecent(lagSeconds))) return false;
@@ -193,7 +193,7 @@ const numbers = (...names: readonly string[]) => names.map((name) => [name, 'num
 const anything = (...names: readonly string[]) => names.map((name) => [name, 'anything'] as const);
 
 /**
- * Values that differ between any two probes of a healthy group. Each matters only through a limit that `hasMargins` checks,
+ * Values that differ between any two probes of a healthy group. Each matters only through a limit that `isWithinLimits` checks,
  * or through memory. A field that is not listed must be equal, so a new one is safe.
  */
 const progress: Tolerance = new Map([

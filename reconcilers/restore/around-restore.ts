@@ -13,7 +13,7 @@ import { decidePrimary, type PrimaryVerdict } from '../primary/decide-primary.ts
 import { Reason } from '../reasons.ts';
 import { lostCopyVerdict } from './lost-copy-verdict.ts';
 import { lostCopy } from './only-copy.ts';
-import { load, restorePlan, restoreVerdict } from './restore-plan.ts';
+import { loadBackup, restorePlan, restoreVerdict } from './restore-plan.ts';
 import { withoutSidelined } from './sidelined.ts';
 
 export function verdictOf(group: GroupFacts): PrimaryVerdict {
@@ -64,7 +64,7 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const plan = withClosedRestart(group, planFor(hasStandby ? others : withoutReplicas(others), verdict));
   // The write fence must be lifted before the last replica leaves.
   const mayLeave = hasStandby || (primary !== undefined && !hasWriteFence(primary));
-  return mayLeave ? { ...plan, actions: [...plan.actions, ...load(group, open)] } : plan;
+  return mayLeave ? { ...plan, actions: [...plan.actions, ...loadBackup(group, open)] } : plan;
 }
 
 const withoutReplicas = (group: GroupFacts): GroupFacts => ({

@@ -7,7 +7,7 @@ import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 
 /** How long a server may time out, in ms: forking and flushing block it. */
-const blockedMs = 20_000;
+const maxBlockedMs = 20_000;
 
 export const holderAt = (node: string, { runId, replicationId }: ServerView): DataHolder => ({
   node,
@@ -19,7 +19,7 @@ export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFact
   nodes.filter(({ name }) => members.includes(name));
 
 /** A supplying command counts as dead after this long without a heartbeat, in ms. */
-const supplierMs = 30_000;
+const supplierTimeoutMs = 30_000;
 
 export function jobOf(
   { reports: { restoreJob }, overrides, now, wall }: GroupFacts,
@@ -32,7 +32,7 @@ export function jobOf(
   const job = supplier.job?.key === key ? supplier.job : undefined;
   // Each duration is measured on one clock.
   const aliveMs = Date.parse(supplier.time) - Date.parse(restore.request);
-  if (now - instantOf(wall, restore.startTime) - aliveMs <= supplierMs) return job;
+  if (now - instantOf(wall, restore.startTime) - aliveMs <= supplierTimeoutMs) return job;
   const message = 'The command that supplied the backups has exited. Run it again.';
   return { ...job, key, failure: { kind: 'Failed', message } };
 }
@@ -43,14 +43,14 @@ export const hasRecentTimeout = (group: GroupFacts): boolean =>
     (node) =>
       (node.redis.state === 'silent' && !isLongGone(node, group)) ||
       (node.host.state === 'silent' &&
-        observedMs(group, node.memory.hostUnreachableSince ?? group.now) <= blockedMs),
+        observedMs(group, node.memory.hostUnreachableSince ?? group.now) <= maxBlockedMs),
   );
 
 export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts): boolean {
   if (spec === undefined) return true;
   return (
     data === undefined &&
-    observedMs(group, memory.reportedBusyAt ?? memory.redisDownSince ?? group.now) > blockedMs
+    observedMs(group, memory.reportedBusyAt ?? memory.redisDownSince ?? group.now) > maxBlockedMs
   );
 }
 

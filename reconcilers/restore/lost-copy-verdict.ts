@@ -7,7 +7,7 @@ import { copyHolding, keptId } from '../facts/replication/kept-copies.ts';
 import { isOriginal, isSidelined } from '../facts/replication/restoring.ts';
 import { optionsOf } from '../facts/shell-word.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
-import { redisToStart, wayBack } from '../primary/remedy.ts';
+import { redisToStart, startAdvice } from '../primary/remedy.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** Blocks a group whose only copy is lost, and lists the choices. Each may lose writes, so an operator picks. */
@@ -22,15 +22,15 @@ export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdi
   return { current: copy.node, settled: false, blocked };
 }
 
-const load = (group: GroupFacts, id: string, to: string | undefined) =>
+const loadCommand = (group: GroupFacts, id: string, to: string | undefined) =>
   understudy(group, 'restore', id, ...optionsOf({ to }));
 
 function afterCommit(group: GroupFacts, { node, backup, before, directory }: OnlyCopy): Advice {
   const undo =
     backup === before
       ? ''
-      : say`\nTo return to the data from before the restore, run: ${load(group, before, directory)}`;
-  return say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed. Each choice may give up the writes since the restore.\nTo load ${backup} again, run: ${load(group, backup, directory)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
+      : say`\nTo return to the data from before the restore, run: ${loadCommand(group, before, directory)}`;
+  return say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed. Each choice may give up the writes since the restore.\nTo load ${backup} again, run: ${loadCommand(group, backup, directory)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
 }
 
 function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy): Advice {
@@ -45,7 +45,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     return kept === undefined ? [] : ` The snapshot ${keptId(kept)} has the data that ${name} had received.`;
   });
   // As in `restorePlan`, its start does not depend on the other nodes.
-  const start = wayBack(group, holder, redisToStart(group, holder, []), []) ?? '';
+  const start = startAdvice(group, holder, redisToStart(group, holder, []), []) ?? '';
   const lastResorts = others
     .filter(({ name }) => holder.off !== undefined && isSidelined(group.status, name))
     .map(
@@ -56,7 +56,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     holder.data === undefined && holder.host.state === 'silent' && holder.off === undefined;
   const lines = [
     say`Redis on ${node} was lost while a restore had taken its standby. ${state} The backup ${backup} has the data from before the restore, but may lack the last writes.${snapshots.join('')}${start}`,
-    say`To load that backup, run: ${load(group, backup, directory)}`,
+    say`To load that backup, run: ${loadCommand(group, backup, directory)}`,
     say`To continue with whatever ${node} loads from its disk, which may be much older, run: ${acceptDataOf(group, node)}`,
     ...(isUnreachable
       ? [say`If ${node} is gone for good, power it off and run: ${confirmOff(group, node)}`]

@@ -27,7 +27,7 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   if (running !== undefined) return refused(running.message);
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
   const lost = lostCopy(group);
-  const placed = lost === undefined ? besidePrimary(group, wanted) : insteadOf(group, lost, wanted);
+  const placed = lost === undefined ? onStandby(group, wanted) : afterLostCopy(group, lost, wanted);
   if ('kind' in placed) return placed;
   const unchecked = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
   if (unchecked !== undefined)
@@ -35,7 +35,7 @@ export function placement(group: GroupFacts, wanted: string | undefined): Placem
   return placed;
 }
 
-function besidePrimary(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
+function onStandby(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
   const { status, nodes } = group;
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
@@ -57,7 +57,7 @@ function besidePrimary(group: GroupFacts, wanted: string | undefined): Placement
 }
 
 /** Picks a sidelined node; the replaced data is saved. The crashed node may have later writes, and loads only if asked. */
-function insteadOf(
+function afterLostCopy(
   group: GroupFacts,
   lost: OnlyCopy,
   wanted: string | undefined,

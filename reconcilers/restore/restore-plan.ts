@@ -7,7 +7,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
 import type { Plan } from '../plan/plan.ts';
-import { whatKeeps } from '../plan/preserve.ts';
+import { preserveStep } from '../plan/preserve.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
 import { assignments } from '../plan/redis-starts.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
@@ -21,13 +21,15 @@ const stepMs = 50;
 const waitMs = 200;
 
 export function restoreStepText({ step, backup, before, to, failure }: Restore): string {
-  const isWayBack = failure !== undefined;
+  const isRollback = failure !== undefined;
   return {
     Prepare: `checking the backup${before === undefined ? ", and backing up today's data" : ''}`,
-    Load: isWayBack ? `rolling back: loading ${before} into ${to}` : `copying the data of ${backup} to ${to}`,
+    Load: isRollback
+      ? `rolling back: loading ${before} into ${to}`
+      : `copying the data of ${backup} to ${to}`,
     StopPrograms: 'stopping the programs',
     SaveCurrent: "completing the backup of today's data",
-    Replicate: isWayBack
+    Replicate: isRollback
       ? "rolling back: replicating today's data"
       : `starting the programs on ${to}, and replicating from it`,
   }[step];
@@ -62,9 +64,9 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   if (spec.paused) return { actions: [] };
   const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
   if (restore === undefined) {
-    const snapshots = nodes.flatMap((node) => snapshotOf(group, node) ?? []);
+    const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
-      actions: [...nodes.flatMap(close), ...stops, ...starts(group, nodes), ...snapshots],
+      actions: [...nodes.flatMap(closeWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
       retryInMs: waitMs,
     };
   }
@@ -76,17 +78,17 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
  * The next actions for a sidelined node that still has writes which the backup may lack. undefined: it has none, they
  * are in a snapshot, or none can be taken.
  */
-function snapshotOf(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
+function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
   const keeps = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
   if (keeps === undefined || keeps !== node.data?.replicationId) return undefined;
-  const { finding, action } = whatKeeps(group, node, status.currentPrimary ?? '') ?? {};
+  const { finding, action } = preserveStep(group, node, status.currentPrimary ?? '') ?? {};
   if (finding?.reason !== Reason.PreservingData) return undefined;
   return action === undefined ? [] : [action];
 }
 
 /** Starts Redis. It may load old data, so its host first gets a command to keep it closed, even if the controller exits. */
-const starts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
+const redisStarts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
 function stepActions(group: GroupFacts, restore: Restore): Effect[] {
@@ -95,13 +97,13 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   switch (restore.step) {
     case 'StopPrograms':
       // Programs may write while they shut down.
-      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : close(original);
+      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : closeWrites(original);
     case 'Load': {
-      const next = snapshotOf(group, nodeOf(group, restore.to)) ?? load(group, restore);
-      return [...group.nodes.flatMap(close), ...next, ...starts(group, members)];
+      const next = preserveSteps(group, nodeOf(group, restore.to)) ?? loadBackup(group, restore);
+      return [...group.nodes.flatMap(closeWrites), ...next, ...redisStarts(group, members)];
     }
     case 'Replicate':
-      return [...promote(group, restore), ...starts(group, members)];
+      return [...promote(group, restore), ...redisStarts(group, members)];
     case 'Prepare':
     case 'SaveCurrent':
       return [];
@@ -109,12 +111,12 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
 }
 
 /** Refuses writes, also in the config file, so that a server that restarts with an old snapshot accepts none either. */
-function close({ name: node, data }: NodeFacts): Effect[] {
+function closeWrites({ name: node, data }: NodeFacts): Effect[] {
   if (data === undefined || isClosedToWrites(data)) return [];
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
 }
 
-export function load(group: GroupFacts, restore: Restore): Effect[] {
+export function loadBackup(group: GroupFacts, restore: Restore): Effect[] {
   const { feed, failure } = jobOf(group, restore) ?? {};
   const { name: node, data, replica } = nodeOf(group, restore.to);
   if (feed === undefined || failure !== undefined || data === undefined) return [];

@@ -183,21 +183,22 @@ const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): 
 
 const loadWhileClosed: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
-  const isWayBack = restore.failure !== undefined;
-  const objection = isWayBack ? undefined : (cancelled(group, restore) ?? reopened(group, restore));
+  const isRollback = restore.failure !== undefined;
+  const objection = isRollback ? undefined : (cancelled(group, restore) ?? reopened(group, restore));
   if (objection !== undefined) return rollBack(restore, objection);
   const loaded = loadedHolder(group, restore);
   if (loaded !== undefined) return { next: { ...restore, loaded, step: 'Replicate' } };
   const failure = jobOf(group, restore)?.failure ?? failedLoad(group, restore) ?? timedOut(group, restore);
   if (failure === undefined) return undefined;
-  if (!isWayBack) return rollBack(restore, failure);
+  if (!isRollback) return rollBack(restore, failure);
   return (
-    accepted(group, restore) ?? (elapsedMs(group, restore) < retryMs ? undefined : rollBack(restore, failure))
+    operatorChoice(group, restore) ??
+    (elapsedMs(group, restore) < retryMs ? undefined : rollBack(restore, failure))
   );
 };
 
 /** The operator's way out when neither backup can be loaded. */
-function accepted(group: GroupFacts, restore: Restore): Move {
+function operatorChoice(group: GroupFacts, restore: Restore): Move {
   const answer = group.overrides.acceptDataOf;
   if (answer === undefined || answer.epoch <= restore.fromEpoch) return undefined;
   const { name, data } = nodeOf(group, answer.node);

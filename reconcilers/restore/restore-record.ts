@@ -46,16 +46,16 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const others = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
     ({ node }) => node !== to,
   );
-  const held = { backup: failure === undefined ? backup : before, before, ...place };
-  return withSidelined(moved, others, { ...holderAt(to, primary), ...held });
+  const backups = { backup: failure === undefined ? backup : before, before, ...place };
+  return withSidelined(moved, others, { ...holderAt(to, primary), ...backups });
 }
 
 /** Ends the restore: records its result, and sidelines the nodes that an uncommitted one may have changed. */
 export function closeRestore(group: GroupFacts, restore: Restore): Status {
   const { status, wall } = group;
   const { request, backup, before, ahead, directory, failure, loaded, original } = restore;
-  const leavesNodes = restore.step === 'Prepare' || isCommitted(status, restore);
-  const onlyCopy = leavesNodes ? undefined : onlyCopyDuring(group, restore);
+  const sidelinesNone = restore.step === 'Prepare' || isCommitted(status, restore);
+  const onlyCopy = sidelinesNone ? undefined : onlyCopyDuring(group, restore);
   const last = {
     request,
     completionTime: stamp(wall, group.now),
@@ -69,7 +69,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     ...(failure === undefined ? {} : { failure }),
   };
   const closed = { ...status, restores: withResult(status.restores, last) };
-  if (leavesNodes) return closed;
+  if (sidelinesNone) return closed;
   const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
   const left = [...members, ...sidelinedIn(status)].filter(
     ({ node }) => node !== original.node && !isUntouched(nodeOf(group, node), restore),

@@ -60,7 +60,7 @@ const noOtherRequest: Check<GroupFacts> = (group) =>
     : undefined;
 
 /** These refuse a rollout, and also stop an open one. */
-export const lastingChecks: readonly Check<GroupFacts>[] = [
+export const ongoingChecks: readonly Check<GroupFacts>[] = [
   isNotPaused,
   programsAreWarm,
   nothingIsHeld,
@@ -111,7 +111,7 @@ const gatesWork: Check<GroupFacts> = (group) =>
 export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
   firstFinding(
     [
-      ...lastingChecks,
+      ...ongoingChecks,
       groupIsReady,
       hasNodes,
       standbysCanTakeOver,

@@ -18,7 +18,7 @@ import { formatSeconds } from '../report/quantities.ts';
 import { whyNotRehearsed } from '../report/rehearsal-findings.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
 import { withAnswer } from '../requests/accept.ts';
-import { lastingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
+import { ongoingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
 
 /**
  * The status with the progress of the open rollout, and the answer to a new request.
@@ -33,12 +33,12 @@ export function withRollout(group: GroupFacts): Status {
   const known = status.rollouts;
   const current = known?.open === undefined ? known : advanced(group, { ...known, open: known.open });
   const asked = group.overrides.rollout;
-  const begin = (request: string) => whyNoRollout(group) ?? opened(group, request);
+  const begin = (request: string) => whyNoRollout(group) ?? newRollout(group, request);
   const answered = withAnswer(group, { kind: 'rollout', asked, known: current, begin });
   return withOutcome(status, 'rollouts', answered);
 }
 
-function opened(group: GroupFacts, request: string): Rollout | undefined {
+function newRollout(group: GroupFacts, request: string): Rollout | undefined {
   const [first, ...next] = plannedSteps(group);
   const startTime = stamp(group.wall, group.now);
   return first && { request, startTime, steps: [], ...first, stepTime: startTime, next };
@@ -82,7 +82,7 @@ interface Step {
   readonly specSeconds?: (spec: FailoverGroupSpec) => number;
 }
 
-const doneWithout = (programs: readonly string[], goal: string): Progress =>
+const waitForAll = (programs: readonly string[], goal: string): Progress =>
   programs.length === 0 ? 'done' : { waitsFor: `${programs.join(', ')} ${goal}.` };
 
 /** A program that exits between two probes shows no crash. It is found failed again after its second start. */
@@ -101,10 +101,10 @@ function whyNotLoading(group: GroupFacts, node: NodeFacts): Ending | undefined {
   return failed(`${exited} failed to load on ${node.name}. ${unitLog(node, exited).message}`);
 }
 
-const loaded = (group: GroupFacts, node: NodeFacts): Progress =>
-  whyNotLoading(group, node) ?? doneWithout(programsExcept(group, node, isLoaded), `to load on ${node.name}`);
+const loadProgress = (group: GroupFacts, node: NodeFacts): Progress =>
+  whyNotLoading(group, node) ?? waitForAll(programsExcept(group, node, isLoaded), `to load on ${node.name}`);
 
-function checked(group: GroupFacts, node: NodeFacts, open: Rollout): Progress {
+function checkProgress(group: GroupFacts, node: NodeFacts, open: Rollout): Progress {
   // The checks may have been removed from the spec since the rollout began.
   if (group.spec.units.every(({ check }) => check === undefined)) return 'done';
   const checks = rolloutChecks(group, node, open);
@@ -113,11 +113,11 @@ function checked(group: GroupFacts, node: NodeFacts, open: Rollout): Progress {
   return checks === 'passed' ? 'done' : { waitsFor: `the checks on ${node.name}.` };
 }
 
-function switchedOver(group: GroupFacts, to: NodeFacts): Progress {
+function switchoverProgress(group: GroupFacts, to: NodeFacts): Progress {
   const { currentPrimary = '', transition } = group.status;
   if (transition !== undefined) return { waitsFor: `the switchover to ${to.name} to complete.` };
   if (currentPrimary === to.name) return 'done';
-  const programs = loaded(group, to);
+  const programs = loadProgress(group, to);
   if (programs !== 'done') return programs;
   const why = whyNotSwitchOver({ group, from: nodeOf(group, currentPrimary), to });
   return { waitsFor: `the switchover to ${to.name}.${why === undefined ? '' : ` ${why.message}`}` };
@@ -126,17 +126,16 @@ function switchedOver(group: GroupFacts, to: NodeFacts): Progress {
 const steps: Readonly<Record<Rollout['step'], Step>> = {
   // Once a program was seen down, its next process has the new code.
   Stop: {
-    progress: (group, node) =>
-      doneWithout(programsExcept(group, node, isUnitDown), `to stop on ${node.name}`),
+    progress: (group, node) => waitForAll(programsExcept(group, node, isUnitDown), `to stop on ${node.name}`),
   },
   Load: {
-    progress: loaded,
+    progress: loadProgress,
     specSeconds: ({ units }) =>
       Math.max(...units.map(({ heartbeat }) => heartbeat?.startupSeconds ?? usualStartupSeconds)),
   },
-  Check: { progress: checked },
+  Check: { progress: checkProgress },
   Switchover: {
-    progress: switchedOver,
+    progress: switchoverProgress,
     specSeconds: ({ switchover }) => switchover.catchUpTimeoutSeconds + switchover.trialSeconds,
   },
 };
@@ -173,7 +172,7 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   if (other?.kind === 'Failover') return failed(`${other.from ?? 'The primary'} failed (${other.cause}).`);
   if (other !== undefined) return stopped(`Another change of primary intervened (${other.cause}).`);
   // A record that the API server drops would not survive a restart.
-  const finding = problem?.reason === Reason.CrdTooOld ? problem : firstFinding(lastingChecks, group);
+  const finding = problem?.reason === Reason.CrdTooOld ? problem : firstFinding(ongoingChecks, group);
   if (finding !== undefined) return stopped(finding.message);
   const needed = [open, ...open.next].map(({ node }) => node);
   const removed = needed.find((node) => !group.nodes.some(({ name }) => name === node));

@@ -54,10 +54,10 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
   const found =
     promotedTarget(status, roles, before) ?? standingPrimary(status, roles, { goesByRoles, before });
   const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));
-  const isOwn = (node: string | undefined): boolean =>
+  const isMember = (node: string | undefined): boolean =>
     !roles.some(({ name, isForeign }) => name === node && isForeign);
   const ifSafe = (node: string | undefined): string | undefined =>
-    isKnown && isOwn(node) && !hasLostOnlyCopy(status, roles, node) ? node : undefined;
+    isKnown && isMember(node) && !hasLostOnlyCopy(status, roles, node) ? node : undefined;
   const primary = ifSafe(found);
   return {
     spec,
@@ -65,13 +65,13 @@ export function routesOf(known: Knowledge, before?: Routes): Routes {
     primary,
     outgoing: found === undefined ? ifSafe(unreachablePrimary(known, roles)) : undefined,
     isKnown,
-    isInDoubt: isBlind || hasEnded(roles, primary) || (probe === undefined && isMoving(status, primary)),
+    isInDoubt: isBlind || hasExited(roles, primary) || (probe === undefined && isMoving(status, primary)),
     writeObstacle: writeObstacle(
       roles.find(({ name }) => name === primary),
       status,
     ),
     extraPrimaries: extraPrimaries(roles, primary, before),
-    readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isOwn(name)),
+    readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isMember(name)),
   };
 }
 
@@ -150,7 +150,7 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
   roles.some(({ name, role, isPortClosed }) => name !== primary && role !== 'replica' && !isPortClosed);
 
 /** Whether the primary's port is closed. False while a replica is linked to it: then it is closed only to the controller. */
-const hasEnded = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
+const hasExited = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
 /** Why writes would fail. Without a reply, a linked replica or the record must show a primary, and status no fault. */

@@ -47,8 +47,8 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   if (open === undefined) return false;
   const primary = nodeOf(group, open.to);
   if (primary.primary === undefined) return false;
-  const mayReturn = isPlanned(open) && open.cause !== Reason.PutBack;
-  if (mayReturn ? isOnTrial(primary, group) : isPlanned(open) && areUnitsStarting(primary)) return false;
+  const mayRevert = isPlanned(open) && open.cause !== Reason.PutBack;
+  if (mayRevert ? isOnTrial(primary, group) : isPlanned(open) && areUnitsStarting(primary)) return false;
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
 }
 

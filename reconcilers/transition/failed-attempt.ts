@@ -8,9 +8,9 @@ const firstRetryMs = 5_000;
 export const longestRetryMs = 300_000;
 
 /** Refusals by a Redis server (controller/adapters/redis/refusals.ts) or by the handover that last until a person acts. */
-const lasting: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
+const permanentRefusals: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
 
-export const isLasting = (reason: string): boolean => lasting.includes(reason);
+export const isPermanent = (reason: string): boolean => permanentRefusals.includes(reason);
 
 /**
  * Whether the next attempt waits for a new request, because only a person can fix the failure: every attempt stops healthy

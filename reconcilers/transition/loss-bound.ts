@@ -8,7 +8,7 @@ import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
 
 /** With these causes, the old primary had stopped extending its replication stream before the change began. */
-const ended: readonly string[] = [
+const streamEndedCauses: readonly string[] = [
   Reason.PrimaryStopped,
   Reason.PrimaryDemoted,
   Reason.PrimaryProcessDead,
@@ -32,7 +32,7 @@ export function unreplicatedSeconds(
   const { kind, from, to, cause } = change;
   if (kind !== 'Failover' || from === to) return undefined;
   const [old, successor] = [nodeOf(group, from), nodeOf(group, to)];
-  const probe = latest && probeOfCopied(group, from, successor, latest);
+  const probe = latest && probeOfStream(group, from, successor, latest);
   // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
   if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
   const unseenMs =
@@ -40,12 +40,13 @@ export function unreplicatedSeconds(
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
   const unheardMs = old.data === undefined ? unreplicatedMs(successor, old, group) : unseenMs;
   const milliseconds = Math.min(unseenMs, unheardMs + lagMs);
-  if (ended.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor, group)) return 0;
+  if (streamEndedCauses.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor, group))
+    return 0;
   return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
 }
 
 /** The last probe of the stream that the successor copied. A probe of a later process says nothing about its last writes. */
-function probeOfCopied(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
+function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
   const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))
     return latest;
@@ -59,13 +60,13 @@ const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, cl
   run.written.at <= pastInstantOf(clocks, probe.time);
 
 /** Adds the time after the change began, if the old primary may have run on: it accepted writes until its end was proved. */
-export function unreplicatedInAll(
+export function totalUnreplicated(
   group: GroupFacts,
   open: Transition,
 ): Pick<Transition, 'unreplicatedSeconds'> {
   const { from, cause, startTime, unreplicatedSeconds: before } = open;
   if (before === undefined || from === undefined) return {};
-  const laterMs = ended.includes(cause)
+  const laterMs = streamEndedCauses.includes(cause)
     ? 0
     : wroteUntil(nodeOf(group, from), group) - instantOf(group.wall, startTime);
   return { unreplicatedSeconds: roundedUp(Math.round(before * 1000) + Math.max(0, laterMs)) };

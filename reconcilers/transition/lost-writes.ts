@@ -7,20 +7,20 @@ import { epochBeforeQuestion, isDataAccepted } from '../facts/situation.ts';
 import { branchOf, type History, type Server } from '../lineage/history.ts';
 import { lossOf, mayHaveCaughtUp, verdictOn } from '../lineage/verdict.ts';
 import { type Change, isPlanned } from './change.ts';
-import { unreplicatedInAll } from './loss-bound.ts';
+import { totalUnreplicated } from './loss-bound.ts';
 
-type Figure = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
-type Counted = Figure & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
+type Loss = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
+type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
 
 /** What a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
-function counted(group: GroupFacts, change: Counted): Figure {
+function knownLoss(group: GroupFacts, change: Failover): Loss {
   const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
   const known = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
   const successor = nodeOf(group, to).data;
   if (successor === undefined || lastSeen === undefined) return known;
   if (mayHaveCaughtUp(ledgerOf(group), successor, lastSeen)) return known;
   const { data, memory } = nodeOf(group, from);
-  const returned = isBack(group, change) ? data : undefined;
+  const returned = hasReturned(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
   const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
   // Nothing relates the two, so the loss is unknown.
@@ -31,21 +31,21 @@ function counted(group: GroupFacts, change: Counted): Figure {
 }
 
 /** Whether the old primary answers with data of its own. Once it has been in sync again, its data has other causes. */
-function isBack(group: GroupFacts, { from = '', to }: Counted): boolean {
+function hasReturned(group: GroupFacts, { from = '', to }: Failover): boolean {
   const { data, recorded } = nodeOf(group, from);
   const hasRejoined = group.status.currentPrimary === to && recorded?.inSync !== undefined;
   return data !== undefined && !hasRejoined && data.replicationId !== nodeOf(group, to).data?.replicationId;
 }
 
 /** The part of a loss whose evidence may be gone when the failover is over. */
-export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Figure {
+export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Loss {
   const { kind, from, to } = change;
   const { data } = nodeOf(group, to);
   const recorded = lastSeenOnRecord(group.status, from);
   const seen = lastSeen ?? recorded;
   if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
   const lost = (probe: LastSeen | undefined): number =>
-    counted(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
+    knownLoss(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
     // What it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lost(seen),
@@ -55,13 +55,13 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
         ? lastSeenAheadOf(group.status, from, seen)
         : recorded,
     ),
-    isDataAccepted(group, to) ? givenUp(group, data, seen) : 0,
+    isDataAccepted(group, to) ? bytesGivenUp(group, data, seen) : 0,
   );
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
 /** The loss if the accepted data is no copy of the old primary's. An AOF has no replication ID, so it may be one. */
-function givenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
+function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
   return data.aofBytes === undefined ? seen.offset : bytes;
@@ -70,13 +70,13 @@ function givenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
 /** The losses of a change of primary, as far as they are known when it is over. */
 export function countedLosses(group: GroupFacts, open: Transition): Partial<TransitionRecord> {
   const { data, primary } = nodeOf(group, open.to);
-  const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? gotFrom(open, data) : undefined);
+  const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? branchPoint(open, data) : undefined);
   const seen = lastSeen === undefined ? {} : { lastSeen };
   if (!isPlanned(open)) {
     // With neither a probe nor a bound, a zero would be made up.
     const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
-    const figure = counted(group, { ...open, lastSeen: probe });
-    return { ...seen, ...unreplicatedInAll(group, open), ...figure, lostBytesKnown: true };
+    const loss = knownLoss(group, { ...open, lastSeen: probe });
+    return { ...seen, ...totalUnreplicated(group, open), ...loss, lostBytesKnown: true };
   }
   // A handover loses nothing, but its new primary may have restarted with older data since.
   const verdict = lastSeen && primary && verdictOn(ledgerOf(group), primary, lastSeen);
@@ -85,7 +85,7 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
 }
 
 /** Stands in for a probe of an old primary that none saw: it had at least what the new one got from it. */
-function gotFrom({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
+function branchPoint({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
   const { replicationId, offset = 0 } = successor === undefined ? {} : branchOf(successor);
   return replicationId === undefined ? undefined : { replicationId, offset, time };
 }
@@ -95,22 +95,22 @@ export function recountLosses(group: GroupFacts): Status {
   const { status } = group;
   const { transition: open, lastTransition: last, history = [] } = status;
   const change = open ?? (last?.epoch === epochBeforeQuestion(status, last?.to ?? '') ? last : undefined);
-  if (change?.kind !== 'Failover' || !isBack(group, change)) return status;
+  if (change?.kind !== 'Failover' || !hasReturned(group, change)) return status;
   const { primary } = nodeOf(group, change.to);
   if (primary === undefined) return status;
-  const lastSeen = change.lastSeen ?? (open && gotFrom(open, primary));
-  const figure = counted(group, { ...change, lastSeen });
-  const news = figure.lostBytes === 0 && figure.lostBytesExact === false ? {} : figure;
-  if (open !== undefined) return { ...status, transition: { ...open, ...news } };
+  const lastSeen = change.lastSeen ?? (open && branchPoint(open, primary));
+  const loss = knownLoss(group, { ...change, lastSeen });
+  const update = loss.lostBytes === 0 && loss.lostBytesExact === false ? {} : loss;
+  if (open !== undefined) return { ...status, transition: { ...open, ...update } };
   if (last === undefined) return status;
-  const record = { ...last, ...news, ...snapshotOf(group, last) };
+  const record = { ...last, ...update, ...snapshotOf(group, last) };
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
 /** The snapshot of the old primary's present data. Those of its earlier data do not count. */
 function snapshotOf(
   group: GroupFacts,
-  { from = '' }: Counted,
+  { from = '' }: Failover,
 ): Pick<TransitionRecord, 'preserved' | 'preservedBytes'> {
   const { data } = nodeOf(group, from);
   const kept = data && copyHolding(group, data);

@@ -105,7 +105,7 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
  * of the other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced
  * first, and only the next probe counts.
  */
-export function takenOver(group: GroupFacts): Status | undefined {
+export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;
   const { transition } = status;
   if (transition === undefined || spec.paused || group.progress !== undefined) return undefined;

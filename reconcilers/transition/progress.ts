@@ -16,23 +16,23 @@ export interface CompletedStep {
 
 /** Records the outcome of one action in the progress of the open change. */
 export function noteProgress(
-  noted: Memory,
+  memory: Memory,
   action: Effect,
   outcome: Outcome,
   { endedAt, epoch }: CompletedStep,
 ): Memory {
-  const { progress } = noted;
+  const { progress } = memory;
   // The group's epoch may have risen since the change was recorded; it goes on under the newer one.
   // safeguard: overtaken-epoch
-  if (progress === undefined || epoch < progress.epoch) return noted;
+  if (progress === undefined || epoch < progress.epoch) return memory;
   // No step depends on a power fence, so its failures are not those of the change.
-  if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return noted;
-  if (isPowerOff(action) && outcome.kind !== 'done') return noted;
-  return { ...noted, progress: advance(progress, action, outcome, endedAt) };
+  if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return memory;
+  if (isPowerOff(action) && outcome.kind !== 'done') return memory;
+  return { ...memory, progress: advance(progress, action, outcome, endedAt) };
 }
 
 /** Starts tracking the progress of a recorded transition, unless it is tracked already. */
-export function takeUp(memory: Memory, open: Transition | undefined, now: number): Memory {
+export function withProgress(memory: Memory, open: Transition | undefined, now: number): Memory {
   if (open === undefined || memory.progress?.epoch === open.epoch) return memory;
   const detectedAt = open.from === undefined ? undefined : nodeMemory(memory, open.from).redisDownSince;
   const progress: Progress = {
@@ -56,7 +56,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
   }
   switch (action.kind) {
     case 'handOver':
-      return { ...progress, handedOver: true, promotedAt: now, ...figures(outcome.detail) };
+      return { ...progress, handedOver: true, promotedAt: now, ...handoverFigures(outcome.detail) };
     case 'persistRole':
       return { ...progress, persisted: [...progress.persisted, action.node] };
     case 'promote':
@@ -72,7 +72,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'repoint':
       return action.wasPrimary
         ? {
-            ...figures(outcome.detail),
+            ...handoverFigures(outcome.detail),
             ...progress,
             handedOver: true,
             persisted: [...progress.persisted, action.node],
@@ -128,7 +128,7 @@ export function isAliveThere(outcome: Outcome): boolean {
   return outcome.kind === 'refused' && outcome.reason === 'RedisAnswers';
 }
 
-function figures({
+function handoverFigures({
   writeGapMs,
   subscribers,
 }: Readonly<Record<string, string | number>> = {}): Pick<Progress, 'writeGapMs' | 'subscribers'> {

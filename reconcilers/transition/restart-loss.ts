@@ -30,10 +30,10 @@ export function lossFound(
   if (view === undefined) return {};
   const recorded = probesOfRecorded(group);
   const isItself = group.status.currentPrimary === name;
-  const own = [...uncounted(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
+  const own = [...uncountedStreams(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
   const losses = [
-    ...recorded.map((seen) => missingOf(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
-    ...own.map((seen) => missingOf(group, seen, view, seen.offset)),
+    ...recorded.map((seen) => lossSince(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
+    ...own.map((seen) => lossSince(group, seen, view, seen.offset)),
     ...(dropped === undefined ? [] : writesOfFailedTarget(group, view, dropped)),
   ];
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
@@ -42,7 +42,7 @@ export function lossFound(
 }
 
 /** What the node's replicas hold, apart from the old primary's own stream, which the failover to this node counts. */
-function uncounted(group: GroupFacts, name: string): LastSeen[] {
+function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const held = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return held;
@@ -68,7 +68,7 @@ function probesOfRecorded(group: GroupFacts): LastSeen[] {
 }
 
 /** What the primary lacks of `lastSeen`. If the ledger relates nothing, having most keys counts as reaching `keptOffset`. */
-function missingOf(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
+function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
   if (
@@ -110,7 +110,7 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
   const { data } = nodeOf(group, to);
   if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];
   return [
-    missingOf(
+    lossSince(
       group,
       { ...historyOf(data), keys: data.keys, time: stamp(group.wall, group.now) },
       view,
@@ -144,7 +144,7 @@ export function lossByRestart(
 function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean {
   const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
-  return uncounted(group, name).some((held) => {
+  return uncountedStreams(group, name).some((held) => {
     const { kind, by } = verdictOn(ledgerOf(group), primary, held);
     return kind === 'lacksWrites' && by !== 'keys' && !isReported(status, held, primary);
   });

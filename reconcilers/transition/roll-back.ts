@@ -8,12 +8,12 @@ import { isBehindGate, type UnitView } from '../facts/observation.ts';
 import { unitsToRun } from '../facts/programs/held-units.ts';
 import { resultOfExit } from '../facts/programs/unit-exit.ts';
 import { retriedWithinMs, unitLog } from '../facts/programs/unit-failures.ts';
-import { isLoop, isResting, provedAt, type UnitRun } from '../facts/programs/unit-run.ts';
+import { isCrashLoop, isResting, provedAt, type UnitRun } from '../facts/programs/unit-run.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
-import { type Cause, isLasting, withFailedAttempt } from './failed-attempt.ts';
+import { type Cause, isPermanent, withFailedAttempt } from './failed-attempt.ts';
 import { switchoverCause } from './switchover-causes.ts';
 
 /** How many actions of a planned change may have an unknown outcome before the change is rolled back. */
@@ -29,7 +29,7 @@ export function withoutFailedChange(group: GroupFacts): Status {
   if (open === undefined) return status;
   const whyBack = whyRollBack(group, open);
   if (whyBack !== undefined)
-    return withFailedAttempt(group, whyBack, isLasting(whyBack.reason) ? 'asked' : 'later');
+    return withFailedAttempt(group, whyBack, isPermanent(whyBack.reason) ? 'asked' : 'later');
   const why = whyRevert(group, open);
   if (why === undefined || open.from === undefined) return status;
   const reverted = withFailedAttempt(group, why, 'asked');
@@ -67,10 +67,10 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   return refusal ?? failedTrial(primary, group);
 }
 
-type Wanted = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
+type TrialFacts = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
 
 /** The programs that could not run on the old primary either. Going back for them would only stop the others again. */
-function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: Wanted): string[] {
+function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: TrialFacts): string[] {
   if (transition === undefined || switchoverCause(transition.cause).triesAllPrograms) return [];
   const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
@@ -86,7 +86,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
 }
 
 /** The group's units that a host can keep running, without those that are held or were failing already. */
-function runnable(group: Wanted, units: readonly UnitView[]): UnitView[] {
+function unitsOnTrial(group: TrialFacts, units: readonly UnitView[]): UnitView[] {
   const wanted = new Set(unitsToRun(group));
   for (const name of alreadyFailing(group)) wanted.delete(name);
   return units.filter(
@@ -98,13 +98,13 @@ function runnable(group: Wanted, units: readonly UnitView[]): UnitView[] {
  * Whether a planned change still has to wait until it is clear that the programs stay up on the new primary's node. Nothing
  * is known about them while the host does not answer.
  */
-export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: Wanted): boolean {
+export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: TrialFacts): boolean {
   // A shutdown stops the programs and refuses their start, which says nothing about them.
   if (isLeaving) return false;
   if (group.spec.units.every(({ name }) => isAddressUnit(name)) || host.state === 'none') return false;
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
-  return runnable(group, host.units).some((unit) => {
+  return unitsOnTrial(group, host.units).some((unit) => {
     // The virtual IP is up at once, and `failedTrial` detects an exit of its unit.
     if (isAddressUnit(unit.name)) return false;
     const run = memory.unitRuns?.[unit.name];
@@ -114,20 +114,20 @@ export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: Wanted)
 }
 
 /** Whether a refused start concerns only programs that were failing already, because all the others run. */
-function isRefusalExpected({ host }: NodeFacts, group: Wanted): boolean {
+function isRefusalExpected({ host }: NodeFacts, group: TrialFacts): boolean {
   if (host.state !== 'answers' || alreadyFailing(group).length === 0) return false;
-  return runnable(group, host.units).every((unit) => mayRun(unit) && !isBehindGate(unit));
+  return unitsOnTrial(group, host.units).every((unit) => mayRun(unit) && !isBehindGate(unit));
 }
 
 /** A unit that crashed, or kept ending at once, after a planned change had started it on `node`, and what to do about it. */
-function failedTrial(node: NodeFacts, group: Wanted): Cause | undefined {
+function failedTrial(node: NodeFacts, group: TrialFacts): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;
   const startedAt = instantOf(group.wall, group.status.transition?.startTime ?? '');
   // Until its start, a unit still shows the crash of an earlier attempt.
   const hasFailed = (run: UnitRun | undefined): boolean =>
-    run !== undefined && (run.crashes > 0 || isLoop(run)) && (run.failedAt ?? startedAt) >= startedAt;
-  const ended = runnable(group, host.units)
+    run !== undefined && (run.crashes > 0 || isCrashLoop(run)) && (run.failedAt ?? startedAt) >= startedAt;
+  const ended = unitsOnTrial(group, host.units)
     .filter((unit) => !isBehindGate(unit))
     .find(({ name }) => hasFailed(memory.unitRuns?.[name]));
   // safeguard: unit-trial

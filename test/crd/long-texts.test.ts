@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { failoverGroupSchema } from '../../crd/failover-group.ts';
 import { mapStrings } from '../../crd/mask.ts';
 import { formatProblem, parseFailoverGroup, problemsOf } from '../../crd/parse.ts';
-import { withinBounds } from '../../crd/spec/schema-fields.ts';
+import { truncateStrings } from '../../crd/spec/schema-fields.ts';
 import { goodGroup } from './bad-groups.ts';
 
 const said = (text: string) => problemsOf(parseFailoverGroup(text, 'group.yaml')).map(formatProblem);
@@ -12,7 +12,7 @@ const long = 'a:b c'.repeat(4_000);
 
 test('no check of a field of the spec sees more of a text than the field takes', () => {
   const { spec } = parse(goodGroup);
-  const bounded = withinBounds({ spec: mapStrings(spec, () => long) }, failoverGroupSchema);
+  const bounded = truncateStrings({ spec: mapStrings(spec, () => long) }, failoverGroupSchema);
   mapStrings(bounded, (text, field) => {
     assert.ok(text.length <= 4_097, field);
     return text;

@@ -9,7 +9,7 @@ import { Observer } from '../../controller/loop/pass/observe.ts';
 import { GroupFeed } from '../../controller/serve/page/group-feed.ts';
 import { LagHistory } from '../../controller/serve/page/lag-history.ts';
 import { type PageView, pageView } from '../../controller/serve/page/page-view.ts';
-import { accountOf } from '../../controller/serve/render/conditions.ts';
+import { healthOf } from '../../controller/serve/render/conditions.ts';
 import { fileAdvice } from '../../controller/serve/render/controller-advice.ts';
 import type { GroupDocument, GroupView } from '../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../controller/serve/render/paint.ts';
@@ -84,7 +84,7 @@ function assertBanner({ headlines, problems }: PageView, findings: Findings): vo
 
 /** Returns the list that all of them show. */
 function assertCommandsAgree(groupView: GroupView): Findings {
-  const account = accountOf(groupView);
+  const account = healthOf(groupView);
   const { findings, conditions = [] } = account;
   const unmet = conditions.filter(({ type, status }) => type !== 'Paused' && status !== 'True');
   for (const { reason, condition } of findings)
@@ -173,12 +173,12 @@ test('every view shows the same findings, and a probe never makes the record mor
       for (const key of keys(recorded)) assert.ok(keys(shown).includes(key), `${key} is hidden`);
       for (const { type, status } of group.status.conditions ?? [])
         if (type !== 'Paused' && status !== 'True')
-          assert.ok(!isTrue(accountOf(groupView), type as 'Ready'), type);
+          assert.ok(!isTrue(healthOf(groupView), type as 'Ready'), type);
       if (isCurrent) assert.deepEqual(shown, recorded, 'the probe has overruled a current record');
       const probed = groupView.decision.status;
       const primary = probed.nodes?.find(({ name }) => name === group.status.currentPrimary);
       if (primary?.reachable === false)
-        assert.ok(!isTrue(accountOf(groupView), 'Ready'), 'Ready without a primary');
+        assert.ok(!isTrue(healthOf(groupView), 'Ready'), 'Ready without a primary');
 
       const alone = assertCommandsAgree({ ...groupView, controllerRunning: false });
       assert.ok(keys(alone).includes('NoController group'));

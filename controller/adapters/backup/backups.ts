@@ -18,7 +18,7 @@ import {
   stampOf,
   undoName,
 } from './manifest.ts';
-import { expired } from './retention.ts';
+import { expiredBackups } from './retention.ts';
 
 const concurrentReads = 16;
 /** A partial file is abandoned after this long, in ms. */
@@ -27,11 +27,11 @@ const abandonedMs = 86_400_000;
 /** The backups, the newest first. */
 export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> {
   const names = new Set(await store.names());
-  const known = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
+  const storedIds = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
   const isFirstPart = (id: string): boolean =>
     !names.has(manifestName(id)) && !names.has(partNames(id).writes);
   // A backup for --undo that has lost its second part is hidden: it no longer holds all of the replaced data.
-  const ids = [...known].filter((id) => !(isFirstPart(id) && names.has(undoName(id))));
+  const ids = [...storedIds].filter((id) => !(isFirstPart(id) && names.has(undoName(id))));
   const read = async (id: string): Promise<Backup[]> => {
     const file = names.has(manifestName(id)) ? manifestName(id) : partNames(id).manifest;
     try {
@@ -79,7 +79,7 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
 
 /** Deletes expired backups, and the partial files of killed ones. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
-  for (const backup of expired(backups, keep)) await removeBackup(store, backup);
+  for (const backup of expiredBackups(backups, keep)) await removeBackup(store, backup);
   // This clock may be ahead, so partial files that were begun after the previous backup are kept.
   const abandoned = stampOf(Date.now() - abandonedMs);
   const previous = backups[1]?.id.slice(0, abandoned.length) ?? abandoned;
@@ -92,13 +92,13 @@ export async function removeOld(store: BackupStore, backups: readonly Backup[], 
 export const readBackup = (
   store: BackupStore,
   backup: Pick<Backup, 'id' | 'format' | 'sha256'>,
-): AsyncGenerator<Buffer> => unpacked(store, filesOf(backup).data, backup.sha256);
+): AsyncGenerator<Buffer> => readGzipped(store, filesOf(backup).data, backup.sha256);
 
 /** Streams a backup's second part (the later writes), which has only gzip's own checksum. */
 export const readLaterWrites = (store: BackupStore, { id }: Backup): AsyncGenerator<Buffer> =>
-  unpacked(store, partNames(id).writes);
+  readGzipped(store, partNames(id).writes);
 
-export async function* unpacked(
+export async function* readGzipped(
   store: Pick<BackupStore, 'place' | 'read'>,
   name: string,
   sha256?: string,

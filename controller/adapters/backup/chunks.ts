@@ -8,13 +8,13 @@ export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
 }
 
-/** The same stream; `see` gets each chunk as it passes. */
+/** The same stream; `onChunk` gets each chunk as it passes. */
 export async function* tapped(
   content: AsyncIterable<Buffer>,
-  see: (chunk: Buffer) => void,
+  onChunk: (chunk: Buffer) => void,
 ): AsyncGenerator<Buffer> {
   for await (const chunk of content) {
-    see(chunk);
+    onChunk(chunk);
     yield chunk;
   }
 }

@@ -66,12 +66,11 @@ export class DirectoryStore implements BackupStore {
   }
 
   /** Gives what root creates the parent folder's owner and group, so that the service keeps its access. */
-  async #setAccess(created: FileHandle, parent: string, widest: number): Promise<void> {
+  async #setAccess(created: FileHandle, parent: string, sharedMode: number): Promise<void> {
     const { uid, gid, mode } = await stat(parent);
     // A network share may refuse chown; it then decides ownership itself.
-    const isHandedOver =
-      this.#isShared && process.getuid?.() === 0 && (await succeeds(created.chown(uid, gid)));
-    await created.chmod(isHandedOver && mode & constants.S_IWGRP ? widest : widest & constants.S_IRWXU);
+    const isChowned = this.#isShared && process.getuid?.() === 0 && (await succeeds(created.chown(uid, gid)));
+    await created.chmod(isChowned && mode & constants.S_IWGRP ? sharedMode : sharedMode & constants.S_IRWXU);
   }
 }
 

@@ -29,7 +29,7 @@ interface Sources extends StoreOptions {
 }
 
 /** Assumed ratio of memory to file size, where no manifest has the figure. */
-const expansion = 5;
+const memoryPerFileByte = 5;
 
 /** The group's backups; none if no store is configured. */
 export async function knownBackups(
@@ -119,7 +119,7 @@ export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: Preserved
   return {
     id: keptId(kept),
     about: `${formatBytes(kept.bytes)}, set aside on ${place}`,
-    memoryBytes: kept.bytes * expansion,
+    memoryBytes: kept.bytes * memoryPerFileByte,
     rdbBytes: kept.bytes,
     async *open() {
       try {

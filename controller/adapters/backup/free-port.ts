@@ -4,12 +4,12 @@ import { createServer } from 'node:net';
 import { codeOf } from '../../ports/error-code.ts';
 
 /** The range ends below the kernel's ephemeral ports, which an outgoing connection could take while the server starts. */
-const [first, end] = [10_000, 32_768];
+const [firstPort, endPort] = [10_000, 32_768];
 
 /** A port that is free on that address now. Another process may take it before it is used, but that is unlikely. */
 export async function freePort(host = '127.0.0.1'): Promise<number> {
   for (;;) {
-    const port = randomInt(first, end);
+    const port = randomInt(firstPort, endPort);
     const server = createServer().listen(port, host);
     try {
       await once(server, 'listening');

@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { BackupStore } from './backup-store.ts';
-import { readBackup, readLaterWrites, removeParts, unpacked } from './backups.ts';
+import { readBackup, readGzipped, readLaterWrites, removeParts } from './backups.ts';
 import { gzipped, oneChunk, tapped } from './chunks.ts';
 import { Damaged } from './failures.ts';
 import { type Backup, dataName, type Manifest, manifestName, manifestText } from './manifest.ts';
@@ -22,10 +22,10 @@ type JoinOptions = Pick<BackupOptions, 'store' | 'signal'>;
 export async function joinParts(options: JoinOptions, parts: Backup): Promise<void> {
   const { store } = options;
   const [data, manifest] = [dataName(parts.id), manifestName(parts.id)];
-  await unlessStored(store, manifest, async () => {
-    await unlessStored(store, data, () => storeWhole(options, parts));
+  await writeIfAbsent(store, manifest, async () => {
+    await writeIfAbsent(store, data, () => storeJoined(options, parts));
     const whole = await manifestOfWhole(options, parts).catch(async (cause: unknown) => {
-      if (cause instanceof Damaged && !(await has(store, manifest))) await store.remove(data);
+      if (cause instanceof Damaged && !(await hasFile(store, manifest))) await store.remove(data);
       throw cause;
     });
     await store.write(manifest, oneChunk(manifestText(whole)));
@@ -34,24 +34,24 @@ export async function joinParts(options: JoinOptions, parts: Backup): Promise<vo
   await removeParts(store, parts.id).catch(() => undefined);
 }
 
-const has = async (store: BackupStore, name: string): Promise<boolean> =>
+const hasFile = async (store: BackupStore, name: string): Promise<boolean> =>
   (await store.names()).includes(name);
 
-async function unlessStored(store: BackupStore, name: string, write: () => Promise<void>): Promise<void> {
-  if (await has(store, name)) return;
+async function writeIfAbsent(store: BackupStore, name: string, write: () => Promise<void>): Promise<void> {
+  if (await hasFile(store, name)) return;
   await write().catch(async (cause: unknown) => {
-    if (!(await has(store, name))) throw cause;
+    if (!(await hasFile(store, name))) throw cause;
   });
 }
 
-async function storeWhole({ store, signal }: JoinOptions, parts: Backup): Promise<void> {
+async function storeJoined({ store, signal }: JoinOptions, parts: Backup): Promise<void> {
   if (!(await hasServerLike(parts.server)))
     throw new UnderstudyError('BackupFailed', `This machine has no server like ${parts.server}.`);
   const name = dataName(parts.id);
-  async function* packed(folder: string): AsyncGenerator<Buffer> {
+  async function* gzippedDump(folder: string): AsyncGenerator<Buffer> {
     yield* gzipped(tapped(createReadStream(join(folder, 'dump.rdb')), () => signal?.throwIfAborted()));
     // S3 overwrites silently.
-    if (await has(store, name)) throw new UnderstudyError('BackupFailed', `${name} already exists.`);
+    if (await hasFile(store, name)) throw new UnderstudyError('BackupFailed', `${name} already exists.`);
   }
   const data = {
     memoryBytes: parts.memoryBytes,
@@ -62,7 +62,7 @@ async function storeWhole({ store, signal }: JoinOptions, parts: Backup): Promis
     data,
     async (redis, folder) => {
       await redis.save();
-      await store.write(name, packed(folder));
+      await store.write(name, gzippedDump(folder));
     },
     { signal },
   );
@@ -79,7 +79,7 @@ async function manifestOfWhole({ store, signal }: JoinOptions, parts: Backup): P
       hash.update(chunk);
       bytes += chunk.length;
     });
-  for await (const chunk of unpacked({ place: store.place, read }, dataName(id))) reader.feed(chunk);
+  for await (const chunk of readGzipped({ place: store.place, read }, dataName(id))) reader.feed(chunk);
   const { bytes: rdbBytes, keys = first.keys } = reader.end();
   return { ...first, format: 1, bytes, sha256: hash.digest('hex'), rdbBytes, keys };
 }

@@ -16,7 +16,7 @@ export function serialQueue(): SerialQueue {
   };
 }
 
-export async function* untilStalled(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export async function* failOnStall(content: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const chunks = content[Symbol.asyncIterator]();
   const stall = new AbortController();
   const giveUp = (): void => stall.abort(new Error(`the store sent no data for ${stallMs / 1000} s`));

@@ -20,7 +20,7 @@ function kindOf(backup: Backup): string {
  * The backups to delete, from a list with the newest first. Each kind has its own allowance of `keep`, so the store is bounded
  * and no kind displaces a better one. The last backup before a sharp drop stays until the data has grown back.
  */
-export function expired(backups: readonly Backup[], keep: number): Backup[] {
+export function expiredBackups(backups: readonly Backup[], keep: number): Backup[] {
   const retained: Backup[] = [];
   const isFull = (kind: string): boolean => retained.filter((one) => kindOf(one) === kind).length >= keep;
   const isRegular = (one: Backup): boolean => one.before === undefined && isRestorable(one);

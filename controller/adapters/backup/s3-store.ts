@@ -45,7 +45,7 @@ export class S3Store implements BackupStore {
   }
 
   async names(): Promise<readonly string[]> {
-    const found = await this.#retried(() => this.#bucket.listObjects('/', this.#prefix));
+    const found = await this.#retry(() => this.#bucket.listObjects('/', this.#prefix));
     return (found ?? []).map(({ Key: key }) => key.slice(key.lastIndexOf('/') + 1));
   }
 
@@ -55,7 +55,7 @@ export class S3Store implements BackupStore {
     try {
       // If the host name has no bucket after all, the store would take the group's name for one.
       if (this.#bucket.endpoint.pathname === '/') await this.names();
-      await this.#send(this.#prefix + name, parts);
+      await this.#upload(this.#prefix + name, parts);
     } catch (cause) {
       throw failureAt(this.place, cause);
     } finally {
@@ -64,25 +64,25 @@ export class S3Store implements BackupStore {
     }
   }
 
-  async #send(key: string, parts: AsyncGenerator<Buffer>): Promise<void> {
+  async #upload(key: string, parts: AsyncGenerator<Buffer>): Promise<void> {
     const first = await parts.next();
     const second = await parts.next();
     if (second.done === true) {
       const whole = first.value ?? Buffer.alloc(0);
-      await this.#retried(async () =>
+      await this.#retry(async () =>
         this.#bucket.putObject(key, whole, fileType, undefined, await checksumOf(whole)),
       );
       return;
     }
-    const upload = await this.#retried(() => this.#bucket.getMultipartUploadId(key, fileType));
+    const upload = await this.#retry(() => this.#bucket.getMultipartUploadId(key, fileType));
     try {
       const send = (part: Buffer, number: number) =>
-        this.#retried(async () =>
+        this.#retry(async () =>
           this.#bucket.uploadPart(key, upload, part, number, {}, undefined, await checksumOf(part)),
         );
       const sent = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
       for await (const part of parts) sent.push(await send(part, sent.length + 1));
-      await this.#retried(() => this.#bucket.completeMultipartUpload(key, upload, sent));
+      await this.#retry(() => this.#bucket.completeMultipartUpload(key, upload, sent));
     } catch (cause) {
       await this.#bucket.abortMultipartUpload(key, upload).catch(() => undefined);
       throw cause;
@@ -94,7 +94,7 @@ export class S3Store implements BackupStore {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#retried(() =>
+    await this.#retry(() =>
       this.#bucket.deleteObject(this.#prefix + name).catch((cause: unknown) => {
         if (!(cause instanceof S3Refusal && cause.s3Code === 'NoSuchKey')) throw cause;
       }),
@@ -133,7 +133,7 @@ export class S3Store implements BackupStore {
       }
   }
 
-  async #retried<T>(request: () => Promise<T>): Promise<T> {
+  async #retry<T>(request: () => Promise<T>): Promise<T> {
     for (let failures = 1; ; failures += 1)
       try {
         return await request();
@@ -153,15 +153,15 @@ export class S3Store implements BackupStore {
 }
 
 /** Hashing this much holds up the event loop for about 2 ms. */
-const hashedBytes = 1_048_576;
+const hashSliceBytes = 1_048_576;
 
 /** The Content-MD5 header, without which a bucket with Object Lock refuses an upload. */
 async function checksumOf(body: Buffer): Promise<Record<string, string>> {
   // In FIPS mode there is no MD5.
   const hash = attempt(() => createHash('md5'));
   if (hash === undefined) return {};
-  for (let at = 0; at < body.length; at += hashedBytes)
-    await nextTurn(hash.update(body.subarray(at, at + hashedBytes)));
+  for (let at = 0; at < body.length; at += hashSliceBytes)
+    await nextTurn(hash.update(body.subarray(at, at + hashSliceBytes)));
   return { 'content-md5': hash.digest('base64') };
 }
 
@@ -220,14 +220,14 @@ async function fetchUntilIdle(
   const signal = AbortSignal.any([init.signal, abort.signal]);
   let timer: NodeJS.Timeout | undefined;
   // The timer runs only while we wait for the store, not while the reader is busy.
-  const timed = <T>(waiting: Promise<T>): Promise<T> => {
+  const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
     timer = setTimeout(
       () => abort.abort(new Error(`timed out after ${idleMs / 1000} s without data`)),
       idleMs,
     );
     return waiting.finally(() => clearTimeout(timer));
   };
-  async function* sending(bytes: Uint8Array): AsyncGenerator<Buffer> {
+  async function* uploadBlocks(bytes: Uint8Array): AsyncGenerator<Buffer> {
     for await (const block of inBlocks(
       [Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)],
       uploadBlockBytes,
@@ -239,14 +239,14 @@ async function fetchUntilIdle(
   // To be able to follow a redirect, fetch would buffer the whole body.
   const upload: RequestInit =
     init.body instanceof Uint8Array && init.body.length > uploadBlockBytes
-      ? { body: sending(init.body), duplex: 'half', redirect: 'error' }
+      ? { body: uploadBlocks(init.body), duplex: 'half', redirect: 'error' }
       : {};
-  const response = await timed(fetch(url, { ...init, ...upload, signal }));
+  const response = await withTimeout(fetch(url, { ...init, ...upload, signal }));
   const reader = response.body?.getReader();
   if (reader === undefined) return response;
   const body = new ReadableStream({
     async pull(stream) {
-      const { done, value } = await timed(reader.read());
+      const { done, value } = await withTimeout(reader.read());
       if (done) stream.close();
       else stream.enqueue(value);
     },

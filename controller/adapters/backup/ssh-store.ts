@@ -50,7 +50,7 @@ export class SshStore implements BackupStore {
       await this.#makeFolder(files);
       await upload(files, part, content);
       // Unlike a POSIX rename, SFTP's refuses to replace a file.
-      await this.#done((end) => files.rename(part, target, end));
+      await this.#request((end) => files.rename(part, target, end));
     } catch (cause) {
       files.unlink(part, () => undefined);
       throw failureAt(this.place, cause);
@@ -63,7 +63,7 @@ export class SshStore implements BackupStore {
 
   async remove(name: string): Promise<void> {
     const files = await this.#open();
-    await this.#done((end) => files.unlink(posix.join(this.#directory, name), end));
+    await this.#request((end) => files.unlink(posix.join(this.#directory, name), end));
   }
 
   close(): void {
@@ -89,14 +89,14 @@ export class SshStore implements BackupStore {
   async #makeFolder(files: SFTPWrapper): Promise<void> {
     const parts = this.#directory.split('/').filter(Boolean);
     const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
-    const exists = await succeeds(this.#done((end) => files.stat(this.#directory, end)));
+    const exists = await succeeds(this.#request((end) => files.stat(this.#directory, end)));
     // Errors are ignored: most of these folders exist already, and SFTP has no error code for that.
     if (!exists)
       for (const path of paths)
-        await this.#done((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
+        await this.#request((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
   }
 
-  async #done(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
+  async #request(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
     await withTimeout(promisify(begin)()).catch((cause: unknown) => {
       throw failureAt(this.place, cause);
     });
@@ -105,7 +105,7 @@ export class SshStore implements BackupStore {
 
 /** For servers other than OpenSSH, ssh2 splits a larger request and sends the parts one by one. */
 const blockBytes = 31_744;
-const mostRequests = 128;
+const maxRequests = 128;
 /** A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives. */
 const congestedMs = 500;
 
@@ -122,7 +122,7 @@ async function* pipelined<T, R>(
     reply.then(
       () => {
         const step = Math.floor(Math.log2(congestedMs / (performance.now() - sentAt)));
-        window = Math.max(1, Math.min(mostRequests, window + step));
+        window = Math.max(1, Math.min(maxRequests, window + step));
       },
       // A rejection is thrown below, when this reply is awaited.
       () => undefined,

@@ -54,7 +54,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
   const { node, view } = await sourceOf(options);
   if (node.snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
-  const at = await unusedSecond(store);
+  const at = await awaitUnusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
   // Runs in parallel with the copy, for which programs may be waiting. An unreadable manifest must not prevent a backup.
   const earlier = backupsIn(store).catch(() => []);
@@ -73,7 +73,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
     format,
     group,
     node: node.name,
-    ...dated(wholeSecond(at), await earlier),
+    ...timeFields(wholeSecond(at), await earlier),
     replicationId,
     offset,
     server: view.version ?? 'Redis',
@@ -93,13 +93,13 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
 }
 
 /** Makes a backup sort after the earlier ones, even if its clock or theirs was wrong. */
-function dated(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time' | 'sortTime'> {
+function timeFields(time: string, [newest]: readonly Backup[]): Pick<Manifest, 'time' | 'sortTime'> {
   const isInOrder = newest === undefined || rankOf(newest) < rankOf({ time });
   return isInOrder ? { time } : { time, sortTime: wholeSecond(rankOf(newest) + 1_000) };
 }
 
 /** Waits for a second that no stored ID has, and returns the time. S3 would silently overwrite a backup with the same ID. */
-async function unusedSecond(store: BackupStore): Promise<number> {
+async function awaitUnusedSecond(store: BackupStore): Promise<number> {
   const names = await store.names();
   for (;;) {
     const now = Date.now();

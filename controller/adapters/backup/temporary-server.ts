@@ -27,7 +27,7 @@ export interface LoadOptions {
 
 const pollMs = 50;
 const logCharacters = 8_000;
-const leastDatabases = 256;
+const minDatabases = 256;
 
 /**
  * Runs the server until stdin closes, as it does when this process dies. The data is on descriptor 3, so no signal can leave
@@ -58,8 +58,8 @@ export async function withTemporaryServer<T>(
 ): Promise<T> {
   const program = programFor(data.memoryBytes);
   const folder = join(tmpdir(), `understudy-scratch-${randomUUID().slice(0, 8)}`);
-  const file = data.laterWrites && (await unlinkedFile(`${folder}.aof`, data));
-  const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, leastDatabases)];
+  const file = data.laterWrites && (await writeUnlinked(`${folder}.aof`, data));
+  const limits = [Math.ceil((data.memoryBytes * 3) / 1024) + 1_048_576, Math.max(databases, minDatabases)];
   const child = spawn(
     'sh',
     ['-c', supervisor, program, folder, ...limits.map(String), data.laterWrites ? 'yes' : 'no'],
@@ -130,7 +130,7 @@ async function feed(input: Duplex, data: Dataset, signal: AbortSignal | undefine
   }
 }
 
-async function unlinkedFile(path: string, data: Dataset): Promise<FileHandle> {
+async function writeUnlinked(path: string, data: Dataset): Promise<FileHandle> {
   let writer: FileHandle | undefined;
   let reader: FileHandle | undefined;
   try {

@@ -18,9 +18,9 @@ interface Undo {
 /** undefined: status knows of no restore. Throws UnderstudyError if the last one left nothing to undo. */
 export function undoOf(target: Target, status: Status): Undo | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;
-  const isLost =
+  const mayBeLost =
     restores?.open === undefined ? isClosedByRestore(status) : restores.open.before !== undefined;
-  if (isLost && onlyCopy !== undefined) return { backup: onlyCopy.before, directory: onlyCopy.directory };
+  if (mayBeLost && onlyCopy !== undefined) return { backup: onlyCopy.before, directory: onlyCopy.directory };
   const failed = failedRestore(restores);
   if (failed === undefined) return restores?.undo;
   const { backup, before, ahead = before, directory } = failed;

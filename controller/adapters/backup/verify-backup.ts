@@ -1,7 +1,7 @@
 import type { SerialQueue } from '../../ports/task.ts';
 import { byteCount } from './chunks.ts';
 import { Damaged, failureAt } from './failures.ts';
-import { untilStalled } from './load-queue.ts';
+import { failOnStall } from './load-queue.ts';
 import type { Manifest } from './manifest.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
 import { keyspaceOf } from './server-facts.ts';
@@ -31,7 +31,7 @@ export async function verify(
     isReadBack = true;
   }
   const load = (): Promise<ReadonlyMap<number, number>> =>
-    withTemporaryServer({ ...stored, open: () => untilStalled(open()) }, keyspaceOf, { databases, signal });
+    withTemporaryServer({ ...stored, open: () => failOnStall(open()) }, keyspaceOf, { databases, signal });
   try {
     const loaded = isUrgent
       ? 'It was made during a restore.'

@@ -11,11 +11,11 @@ import { sqlStateOf } from '../postgres/sql-state.ts';
 import { Deadline } from '../time/deadline.ts';
 
 /** Per database, however many groups query it. */
-const mostConnections = 4;
+const maxConnections = 4;
 /** Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the reason. */
 const limitMs = 5_000;
 /** How long (ms) the server's state is cached. */
-const stateMs = 1_000;
+const stateCacheMs = 1_000;
 
 /** Connections to the databases that hold heartbeats: a few for each, shared by all groups. They can only read. */
 export class PostgresPools {
@@ -31,7 +31,7 @@ export class PostgresPools {
       return await this.#read(connection.reveal(), query, inCluster);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return unreadable(cause.message);
-      return unreadable(`the database says: ${plain(connection.redact(errorText(firstError(cause))))}`);
+      return unreadable(`the database says: ${oneLine(connection.redact(errorText(firstError(cause))))}`);
     }
   }
 
@@ -75,7 +75,7 @@ export class PostgresPools {
 
   #stateOf(pool: Promise<Pool>, client: PoolClient): Promise<ServerState> {
     const known = this.#states.get(pool);
-    if (known !== undefined && performance.now() - known.at < stateMs) return known.state;
+    if (known !== undefined && performance.now() - known.at < stateCacheMs) return known.state;
     const state = serverState(client);
     this.#states.set(pool, { at: performance.now(), state });
     return state;
@@ -93,7 +93,7 @@ export class PostgresPools {
   #discard(connection: string, pool: Promise<Pool>): void {
     if (this.#pools.get(connection) !== pool) return;
     this.#pools.delete(connection);
-    pool.then(endWhenServed).catch(() => undefined);
+    pool.then(endWhenDrained).catch(() => undefined);
   }
 
   /** Imports `pg` lazily, so that only a process that needs it loads it. */
@@ -103,7 +103,7 @@ export class PostgresPools {
     void client.end().catch(() => undefined);
     const pool = new pg.Pool({
       ...config,
-      max: mostConnections,
+      max: maxConnections,
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
     });
@@ -126,7 +126,7 @@ async function clientOf(pool: Pool): Promise<PoolClient> {
 }
 
 /** Waits for queued callers first, since a closed pool would never give them a connection. */
-async function endWhenServed(pool: Pool): Promise<void> {
+async function endWhenDrained(pool: Pool): Promise<void> {
   while (pool.waitingCount > 0) await delay(100);
   await pool.end();
 }
@@ -149,9 +149,9 @@ function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
   return { kind: 'done', value: { ageSeconds, ...from } };
 }
 
-const longest = 200;
+const maxErrorLength = 200;
 /** Shortens an error to one line for status. */
-const plain = (text: string): string => remoteText(text).slice(0, longest);
+const oneLine = (text: string): string => remoteText(text).slice(0, maxErrorLength);
 
 type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
@@ -159,7 +159,7 @@ type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 const longestReplaySeconds = 10;
 
 /** Finds what blocks writes for all roles; the reader's own is often read-only, which is harmless. Needs no privileges. */
-const aboutServer = `SELECT pg_is_in_recovery() AS "isStandby",
+const serverQuery = `SELECT pg_is_in_recovery() AS "isStandby",
   EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
     AND source IN ('configuration file', 'command line'))
   OR EXISTS (SELECT FROM pg_db_role_setting, unnest(setconfig) AS setting
@@ -169,7 +169,7 @@ const aboutServer = `SELECT pg_is_in_recovery() AS "isStandby",
     THEN false ELSE NOT EXISTS (SELECT FROM pg_stat_replication) END AS "lacksStandby"`;
 
 /** Only privileged roles see when the WAL receiver last heard its primary. For others, its timeout is the upper bound. */
-const aboutStandby = `SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AS "isReceiving",
+const standbyQuery = `SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AS "isReceiving",
   pg_is_wal_replay_paused() AS "isPaused",
   pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() AS "isBehind",
   extract(epoch FROM now() - pg_last_xact_replay_timestamp())::float8 AS "sinceCommit",
@@ -192,8 +192,8 @@ interface Standby {
 
 /** Whether a program's writes would show on this server, and how late. Rejects if the connection fails. */
 async function serverState(client: ClientBase): Promise<ServerState> {
-  const server = await rowIfAllowed<Server>(client, aboutServer);
-  if (server?.isStandby === true) return standbyState(await rowIfAllowed<Standby>(client, aboutStandby));
+  const server = await rowIfAllowed<Server>(client, serverQuery);
+  if (server?.isStandby === true) return standbyState(await rowIfAllowed<Standby>(client, standbyQuery));
   if (server?.isReadOnly === true)
     return { hindrance: 'the database is read-only (default_transaction_read_only).' };
   return server?.lacksStandby === true

@@ -15,7 +15,7 @@ export interface Heartbeats {
 /** Reads the heartbeats of all groups, each from its own source. */
 export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   const pools = new PostgresPools();
-  const inDatabase = async (
+  const readInDatabase = async (
     { metadata: { namespace } }: FailoverGroup,
     { connectionFrom, query }: NonNullable<HeartbeatSpec['postgres']>,
   ): Promise<Reply<Liveness>> => {
@@ -26,8 +26,8 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   return {
     read: async (group, { heartbeat }, primary) => {
       try {
-        if (heartbeat?.postgres !== undefined) return await inDatabase(group, heartbeat.postgres);
-        return await besidePrimary(heartbeat, primary);
+        if (heartbeat?.postgres !== undefined) return await readInDatabase(group, heartbeat.postgres);
+        return await readOnPrimary(heartbeat, primary);
       } catch (cause) {
         if (cause instanceof UnderstudyError) return unreadable(cause.message);
         throw cause;
@@ -37,7 +37,7 @@ export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   };
 }
 
-async function besidePrimary(
+async function readOnPrimary(
   heartbeat: HeartbeatSpec | undefined,
   { name, redis, host }: GroupNode,
 ): Promise<Reply<Liveness>> {

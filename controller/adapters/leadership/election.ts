@@ -38,7 +38,7 @@ export interface Term extends Leadership {
 /** How long (ms) a release may delay a shutdown. */
 const releaseMs = 2_000;
 
-type Lead = (term: Term) => Promise<void>;
+type TermWork = (term: Term) => Promise<void>;
 
 /** metav1.MicroTime has six digits. */
 const microTime = (): string => new Date().toISOString().replace('Z', '000Z');
@@ -66,10 +66,10 @@ export class Election<Fault> {
   }
 
   /**
-   * Contends until `signal` is aborted. `lead` is called for each term and must end soon after the term's signal. The
-   * lease is renewed until `lead` ends. If `lead` rejects, the election ends with that error.
+   * Contends until `signal` is aborted. `work` is called for each term and must end soon after the term's signal. The
+   * lease is renewed until `work` ends. If `work` rejects, the election ends with that error.
    */
-  async run(signal: AbortSignal, lead: Lead): Promise<void> {
+  async run(signal: AbortSignal, work: TermWork): Promise<void> {
     // The watch only wakes the contender. Every decision reads the lease itself.
     const stopWatching = this.#lease.watch((lease) => {
       if (lease !== undefined) this.#observe(lease);
@@ -79,17 +79,17 @@ export class Election<Fault> {
     try {
       while (!signal.aborted) {
         const acquired = await this.#acquire(signal);
-        if (acquired !== undefined) await this.#lead(acquired, signal, lead);
+        if (acquired !== undefined) await this.#runTerm(acquired, signal, work);
       }
     } finally {
       await stopWatching();
     }
   }
 
-  async #acquire(signal: AbortSignal): Promise<Held | undefined> {
+  async #acquire(signal: AbortSignal): Promise<OwnLease | undefined> {
     while (!signal.aborted) {
       const changed = this.#changed.promise;
-      const attempt = await this.#try(this.#times.attemptMs);
+      const attempt = await this.#tryWrite(this.#times.attemptMs);
       if (typeof attempt === 'object') return attempt;
       await this.#pause(attempt, changed, signal);
     }
@@ -98,15 +98,15 @@ export class Election<Fault> {
 
   /** Waits until the other holder's lease changes or expires. After a fault it waits for a fixed time instead. */
   async #pause(attempt: 'taken' | 'failed', changed: Promise<void>, signal: AbortSignal): Promise<void> {
-    const over = new AbortController();
+    const cancelPause = new AbortController();
     const failed = attempt === 'failed';
     // With jitter, so that the contenders do not all return at the same time.
     const ms = failed ? this.#times.retryMs * (0.5 + Math.random() / 2) : Math.max(this.#expiresInMs(), 20);
-    const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, over.signal]) }).catch(
+    const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, cancelPause.signal]) }).catch(
       () => undefined,
     );
     await (failed ? pause : firstSettled([pause, changed]));
-    over.abort();
+    cancelPause.abort();
   }
 
   /** Time until the lease expires, by our own clock, counted from the last change that was seen. */
@@ -116,7 +116,7 @@ export class Election<Fault> {
   }
 
   /** One attempt to acquire the lease, or to renew it if it still has the version in `last`. */
-  async #try(timeoutMs: number, last?: SeenLease): Promise<Held | 'taken' | 'failed'> {
+  async #tryWrite(timeoutMs: number, last?: SeenLease): Promise<OwnLease | 'taken' | 'failed'> {
     const { identity, emit } = this.#options;
     try {
       const before = last ?? (await this.#lease.read(timeoutMs));
@@ -130,7 +130,7 @@ export class Election<Fault> {
       }
       // Counted from before the write is sent, so that our lease ends before the other contenders think so.
       const since = new Stopwatch();
-      const written = await this.#lease.write(this.#record(before?.record, own), before, timeoutMs);
+      const written = await this.#lease.write(this.#nextRecord(before?.record, own), before, timeoutMs);
       if (written === 'conflict') return 'taken';
       this.#observe(written);
       return { seen: written, since };
@@ -141,7 +141,7 @@ export class Election<Fault> {
     }
   }
 
-  #record(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
+  #nextRecord(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
     const now = microTime();
     return {
       holderIdentity: this.#options.identity,
@@ -152,7 +152,7 @@ export class Election<Fault> {
     };
   }
 
-  async #lead(acquired: Held, signal: AbortSignal, lead: Lead): Promise<void> {
+  async #runTerm(acquired: OwnLease, signal: AbortSignal, work: TermWork): Promise<void> {
     const { emit } = this.#options;
     const end = new AbortController();
     const resigned = new AbortController();
@@ -169,10 +169,10 @@ export class Election<Fault> {
     };
     this.#following = '';
     emit({ kind: 'leading' });
-    const leading = lead(term).finally(() => end.abort());
+    const leading = work(term).finally(() => end.abort());
     // `leading` is awaited below. Without this line, an earlier failure would be an unhandled rejection.
     leading.catch(() => undefined);
-    const why = await this.#keep(end.signal, {
+    const why = await this.#keepRenewing(end.signal, {
       held: () => held,
       renewed: (next) => {
         held = next;
@@ -185,13 +185,13 @@ export class Election<Fault> {
   }
 
   /** Renews the lease until `signal` is aborted or the lease is lost. Resolves with why it was lost, if so. */
-  async #keep(
+  async #keepRenewing(
     signal: AbortSignal,
-    { held, renewed }: { held: () => Held; renewed: (held: Held) => void },
+    { held, renewed }: { held: () => OwnLease; renewed: (held: OwnLease) => void },
   ): Promise<string | undefined> {
     const { retryMs, renewDeadlineMs } = this.#times;
     const untilDeadline = (): number => renewDeadlineMs - held().since.elapsedMs;
-    let doubtful = false;
+    let mustReread = false;
     // Counted from the start of an attempt: after a slow one, the deadline leaves no time for a pause.
     for (let attempt = held().since; ; ) {
       const pauseMs = Math.max(Math.min(retryMs - attempt.elapsedMs, untilDeadline()), 0);
@@ -201,23 +201,23 @@ export class Election<Fault> {
       const leftMs = untilDeadline();
       if (leftMs <= 0) return `it could not be renewed for ${renewDeadlineMs / 1000} s`;
       const timeoutMs = Math.min(leftMs, this.#times.attemptMs);
-      const next: Held | 'taken' | 'failed' | 'lost' = doubtful
-        ? await this.#renewAnew(timeoutMs)
-        : await this.#try(timeoutMs, held().seen);
+      const next: OwnLease | 'taken' | 'failed' | 'lost' = mustReread
+        ? await this.#readAndRenew(timeoutMs)
+        : await this.#tryWrite(timeoutMs, held().seen);
       if (next === 'lost') return `${this.#seen?.record.holderIdentity || 'nobody'} holds it`;
       // A failed write may have taken effect, so the lease is read before the next one.
-      doubtful = typeof next === 'string';
+      mustReread = typeof next === 'string';
       if (typeof next === 'object') renewed(next);
     }
   }
 
   /** Reads the lease and renews it, if it is still ours or somebody deleted it. */
-  async #renewAnew(timeoutMs: number): Promise<Held | 'taken' | 'failed' | 'lost'> {
+  async #readAndRenew(timeoutMs: number): Promise<OwnLease | 'taken' | 'failed' | 'lost'> {
     try {
       const last = await this.#lease.read(timeoutMs);
       if (last !== undefined) this.#observe(last);
       if (last !== undefined && last.record.holderIdentity !== this.#options.identity) return 'lost';
-      return await this.#try(timeoutMs, last);
+      return await this.#tryWrite(timeoutMs, last);
     } catch (cause) {
       if (!this.#lease.isFault(cause)) throw cause;
       this.#options.emit({ kind: 'fault', fault: cause });
@@ -255,7 +255,7 @@ export class Election<Fault> {
 }
 
 /** The lease that we hold, as last written. `since` runs from just before that write was sent. */
-interface Held {
+interface OwnLease {
   readonly seen: SeenLease;
   readonly since: Stopwatch;
 }

@@ -35,7 +35,7 @@ export interface Peer extends Candidate {
   readonly heardAt: number;
 }
 
-interface Standing {
+interface LeaderView {
   readonly own: Candidate;
   readonly peers: readonly Peer[];
   readonly spec: FailoverGroupSpec;
@@ -52,11 +52,11 @@ interface Rule {
   readonly why: string;
   /** The rule must hold for this long (ms), and the peer must report after that. */
   readonly holdMs: number;
-  holds(standing: Standing, peer: Peer): boolean;
+  holds(view: LeaderView, peer: Peer): boolean;
 }
 
 /** A follower reports after each probe: every second, or after the timeout of an unreachable host. */
-const liveMs = 4_000;
+const maxReportAgeMs = 4_000;
 
 export function reachOf({ nodes }: Observation): Reach {
   const answering = nodes.filter(({ redis }) => ['answers', 'loading', 'busy'].includes(redis.state));
@@ -71,15 +71,13 @@ export const covers = (one: Reach, other: Reach): boolean =>
   other.redis.every((node) => one.redis.includes(node)) &&
   other.hosts.every((node) => one.hosts.includes(node));
 
-const primaryOf = ({ status, spec }: Standing): string =>
+const primaryOf = ({ status, spec }: LeaderView): string =>
   status.transition?.to ?? status.currentPrimary ?? spec.primary;
 
-function onlyPeerReachesPrimary(standing: Standing, { reach }: Peer): boolean {
-  const primary = primaryOf(standing);
+function onlyPeerReachesPrimary(view: LeaderView, { reach }: Peer): boolean {
+  const primary = primaryOf(view);
   return (
-    !standing.own.reach.redis.includes(primary) &&
-    reach.redis.includes(primary) &&
-    reach.hosts.includes(primary)
+    !view.own.reach.redis.includes(primary) && reach.redis.includes(primary) && reach.hosts.includes(primary)
   );
 }
 
@@ -89,15 +87,13 @@ const rules: readonly Rule[] = [
     // The primary keeps running on its side of a partition, so no write is lost and no program stops.
     why: 'only it reaches the primary',
     holdMs: 1_000 /* safeguard: follow-primary */,
-    holds: (standing, peer) =>
-      standing.status.transition === undefined && onlyPeerReachesPrimary(standing, peer),
+    holds: (view, peer) => view.status.transition === undefined && onlyPeerReachesPrimary(view, peer),
   },
   {
     // The leader first gets the time to roll the change back.
     why: 'only it reaches the next primary',
     holdMs: 15_000,
-    holds: (standing, peer) =>
-      standing.status.transition !== undefined && onlyPeerReachesPrimary(standing, peer),
+    holds: (view, peer) => view.status.transition !== undefined && onlyPeerReachesPrimary(view, peer),
   },
   {
     why: 'it reaches more of the group',
@@ -107,12 +103,12 @@ const rules: readonly Rule[] = [
   {
     why: "it would outlive the primary's machine",
     holdMs: 10_000,
-    holds: (standing, { node, reach }) =>
-      standing.own.node === primaryOf(standing) /* safeguard: leave-primary-only */ &&
-      node !== standing.own.node &&
-      covers(reach, standing.own.reach) &&
-      isTrue(standing.status, 'ReplicaInSync') &&
-      isIdle({ ...standing, wall: agreedWall }),
+    holds: (view, { node, reach }) =>
+      view.own.node === primaryOf(view) /* safeguard: leave-primary-only */ &&
+      node !== view.own.node &&
+      covers(reach, view.own.reach) &&
+      isTrue(view.status, 'ReplicaInSync') &&
+      isIdle({ ...view, wall: agreedWall }),
   },
 ];
 
@@ -122,11 +118,11 @@ export class Succession {
   #since = new Map<string, number>();
 
   /** Call it several times a second. */
-  decide(standing: Standing): HandOver | undefined {
-    const { peers, now } = standing;
+  decide(view: LeaderView): HandOver | undefined {
+    const { peers, now } = view;
     const holding = rules.flatMap((rule) =>
       peers
-        .filter((peer) => now - peer.heardAt < liveMs && rule.holds(standing, peer))
+        .filter((peer) => now - peer.heardAt < maxReportAgeMs && rule.holds(view, peer))
         .map((peer) => {
           const key = `${peer.identity} ${rule.why}`;
           return { rule, peer, key, since: this.#since.get(key) ?? now };

@@ -54,11 +54,11 @@ export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
 /** The prefixes of sd-daemon(3), from which journald takes a line's priority. */
 const priorities: Readonly<Record<Level, number>> = { debug: 7, info: 6, warn: 4, error: 3, fatal: 2 };
 
-function textLog(least: LogLevel, stderr: LineSink): Log {
+function textLog(minLevel: LogLevel, stderr: LineSink): Log {
   // Children of a service inherit the variable, so it counts only if it names our stderr (systemd.exec(5)).
   const { dev, ino } = fstatSync(2, { bigint: true });
   const isJournal = process.env.JOURNAL_STREAM === `${dev}:${ino}`;
-  const keeps = (level: Level): boolean => logLevels.indexOf(level) >= logLevels.indexOf(least);
+  const keeps = (level: Level): boolean => logLevels.indexOf(level) >= logLevels.indexOf(minLevel);
   const say = (level: Level, group: string | undefined, sentence: string): void => {
     if (!keeps(level)) return;
     const prefix = isJournal ? `<${priorities[level]}>` : `${new Date().toISOString()} ${level.padEnd(5)} `;
@@ -75,9 +75,9 @@ function textLog(least: LogLevel, stderr: LineSink): Log {
 }
 
 /** Lines are dropped beyond this many unread bytes, so that a stalled reader does not stall a failover. */
-const mostUnread = 1_048_576;
+const maxUnreadBytes = 1_048_576;
 /** Retry delay (ms) while the pipe to the reader is full. */
-const stalledMs = 100;
+const retryMs = 100;
 
 /**
  * Buffers lines for stderr, and drops them if they cannot be written because the reader is gone or the disk is full. In that
@@ -85,18 +85,18 @@ const stalledMs = 100;
  */
 class LineSink {
   readonly masker: Masker = new Masker();
-  #waiting = '';
+  #buffered = '';
   #isWriting = false;
 
   write(line: string): void {
-    if (this.#waiting.length < mostUnread) this.#waiting += this.masker.mask(line);
-    this.#next();
+    if (this.#buffered.length < maxUnreadBytes) this.#buffered += this.masker.mask(line);
+    this.#writeNext();
   }
 
   /** Synchronously writes the buffered lines, or drops them. */
   flush(): void {
-    const rest = Buffer.from(this.#waiting);
-    this.#waiting = '';
+    const rest = Buffer.from(this.#buffered);
+    this.#buffered = '';
     try {
       for (let from = 0; from < rest.length; ) from += writeSync(2, rest, from);
     } catch {
@@ -104,20 +104,20 @@ class LineSink {
     }
   }
 
-  #next(): void {
-    if (this.#isWriting || this.#waiting === '') return;
-    const chunk = Buffer.from(this.#waiting);
-    this.#waiting = '';
+  #writeNext(): void {
+    if (this.#isWriting || this.#buffered === '') return;
+    const chunk = Buffer.from(this.#buffered);
+    this.#buffered = '';
     this.#isWriting = true;
     this.#send(chunk);
   }
 
   #send(chunk: Buffer): void {
     write(2, chunk, (error, written) => {
-      if (error?.code === 'EAGAIN') return void setTimeout(() => this.#send(chunk), stalledMs).unref();
+      if (error?.code === 'EAGAIN') return void setTimeout(() => this.#send(chunk), retryMs).unref();
       if (error === null && written < chunk.length) return this.#send(chunk.subarray(written));
       this.#isWriting = false;
-      this.#next();
+      this.#writeNext();
     });
   }
 }

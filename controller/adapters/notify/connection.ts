@@ -21,14 +21,14 @@ export const connectOptions = {
 
 async function addressesOf(name: string, resolver: () => Resolver): Promise<LookupAddress[]> {
   if (await isInHostsFile(name)) return lookup(name, { all: true });
-  const asked = resolver();
-  const [four, six] = await Promise.allSettled([asked.resolve4(name), asked.resolve6(name)]);
+  const dns = resolver();
+  const [ipv4, ipv6] = await Promise.allSettled([dns.resolve4(name), dns.resolve6(name)]);
   const found = [
-    ...(four.status === 'fulfilled' ? four.value.map((address) => ({ address, family: 4 })) : []),
-    ...(six.status === 'fulfilled' ? six.value.map((address) => ({ address, family: 6 })) : []),
+    ...(ipv4.status === 'fulfilled' ? ipv4.value.map((address) => ({ address, family: 4 })) : []),
+    ...(ipv6.status === 'fulfilled' ? ipv6.value.map((address) => ({ address, family: 6 })) : []),
   ];
   if (found.length > 0 && name.includes('.')) return found;
-  if (four.status === 'rejected' && four.reason?.code === 'ETIMEOUT') throw four.reason;
+  if (ipv4.status === 'rejected' && ipv4.reason?.code === 'ETIMEOUT') throw ipv4.reason;
   // DNS did not time out, so the system's lookup is quick too. It also knows search domains and mDNS.
   return lookup(name, { all: true });
 }

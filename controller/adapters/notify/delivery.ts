@@ -21,12 +21,12 @@ export const failed = (problem: string, detail?: string): Extract<Delivery, { ki
   ...(detail === undefined ? {} : { detail }),
 });
 
-/** Runs `work`, and turns an exception into a failed delivery. `done`: the verb for its message, such as "sent". */
-export async function attempted(done: string, work: () => Promise<Delivery>): Promise<Delivery> {
+/** Runs `work`, and turns an exception into a failed delivery. `verb`: the verb for its message, such as "sent". */
+export async function tryDelivery(verb: string, work: () => Promise<Delivery>): Promise<Delivery> {
   try {
     return await work();
   } catch (cause) {
-    const unexpected = `it could not be ${done}, for an unexpected reason.`;
+    const unexpected = `it could not be ${verb}, for an unexpected reason.`;
     return failed(cause instanceof UnderstudyError ? cause.message : unexpected);
   }
 }

@@ -7,7 +7,7 @@ import { loginOf, redactReply } from '../../ports/secret.ts';
 import { systemAuthorities } from '../tls/certificate-chain.ts';
 import { connectOptions } from './connection.ts';
 import { type Delivery, failed, whyNoAnswer } from './delivery.ts';
-import { type Message, markOf, subjectOf } from './message.ts';
+import { emojiOf, type Message, subjectOf } from './message.ts';
 
 type EmailSpec = NonNullable<SinkSpec['email']>;
 
@@ -34,7 +34,7 @@ export function plainLoginWarning(url: URL | undefined): string | undefined {
 /** Sends the mails of one sink. It remembers which recipients accepted a message, so a retry goes only to the others. */
 export class Mailer {
   readonly #spec: EmailSpec;
-  readonly #reached = new Map<string, readonly string[]>();
+  readonly #acceptedBy = new Map<string, readonly string[]>();
 
   constructor(spec: EmailSpec) {
     this.#spec = spec;
@@ -48,21 +48,21 @@ export class Mailer {
         `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
       );
     const { to: all, from = senderOf(url) } = this.#spec;
-    const reached = this.#reached.get(message.id) ?? [];
+    const reached = this.#acceptedBy.get(message.id) ?? [];
     const transport = await transportTo(url);
     try {
       const to = all.filter((one) => !reached.includes(one));
       const { response, accepted, rejectedErrors = [] } = await transport.sendMail(mail(message, to, from));
       if (rejectedErrors.length === 0) {
-        this.#reached.delete(message.id);
+        this.#acceptedBy.delete(message.id);
         return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
-      this.#reached.set(message.id, [...reached, ...accepted.map(String)]);
+      this.#acceptedBy.set(message.id, [...reached, ...accepted.map(String)]);
       // Forget mails that are too old to be in the outbox.
-      for (const id of [...this.#reached.keys()].slice(0, -longestOutbox)) this.#reached.delete(id);
-      return partly(rejectedErrors as readonly Refusal[]);
+      for (const id of [...this.#acceptedBy.keys()].slice(0, -longestOutbox)) this.#acceptedBy.delete(id);
+      return partialFailure(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
-      return judged(cause, url);
+      return smtpFailure(cause, url);
     } finally {
       transport.close();
     }
@@ -74,7 +74,7 @@ interface Refusal extends Error {
   readonly responseCode?: number;
 }
 
-function partly(refusals: readonly Refusal[]): Delivery {
+function partialFailure(refusals: readonly Refusal[]): Delivery {
   const who = refusals.map(({ recipient, responseCode }) => `${recipient} (${responseCode})`).join(', ');
   const isFinal = refusals.every(({ responseCode = 0 }) => responseCode >= 550);
   return { ...failed(`the mail server refused ${who}.`), ...(isFinal ? { isRefused: true } : {}) };
@@ -140,7 +140,7 @@ function mail(message: Message, to: readonly string[], from: string) {
   return {
     from: { name: 'Understudy', address: from },
     to: [...to],
-    subject: `${markOf(message)} ${subjectOf(message)}`,
+    subject: `${emojiOf(message)} ${subjectOf(message)}`,
     text: `${text}\n\n-- \nUnderstudy, ${time}, message ${id}\n`,
     messageId: name(id),
     references: name(`${group}-${subject}`),
@@ -153,7 +153,7 @@ const withoutLogin = (reply: string, url: URL): string =>
   redactReply(reply, [...loginOf(url), `${url.username}\0${url.password}`]);
 
 /** Turns an error into a failed delivery. Status gets only the SMTP code, not the server's text. */
-function judged(cause: unknown, url: URL): Delivery {
+function smtpFailure(cause: unknown, url: URL): Delivery {
   const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
   const detail = message && withoutLogin(message, url).slice(0, 300);
   if (responseCode === undefined)

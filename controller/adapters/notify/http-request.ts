@@ -15,14 +15,14 @@ export interface HttpRequest {
 
 /** Request timeout, in ms. */
 const limitMs = 10_000;
-const longestDetail = 300;
+const maxDetailLength = 300;
 /** Far more is read than shown, so that a secret is whole when it is masked. */
-const longestReply = 65_536;
+const maxReplyLength = 65_536;
 /** Upper limit for Retry-After, in ms. */
 const maxRetryAfterMs = 3_600_000;
 
 /** Builds a POST request with a JSON body. */
-export const posting = (
+export const jsonPost = (
   url: URL,
   body: unknown,
   headers: Readonly<Record<string, string>> = {},
@@ -39,12 +39,12 @@ export async function send(
 ): Promise<Delivery> {
   try {
     // The system's CA certificates take tens of milliseconds to load, and few sinks need them.
-    const answer = await answerTo(request).catch((cause) =>
-      isUntrusted(cause) ? answerTo(request, { ca: systemAuthorities() }) : Promise.reject(cause),
+    const answer = await exchange(request).catch((cause) =>
+      isUntrusted(cause) ? exchange(request, { ca: systemAuthorities() }) : Promise.reject(cause),
     );
-    const delivery = review(judged(answer));
+    const delivery = review(deliveryOf(answer));
     if (delivery.detail === undefined) return delivery;
-    return { ...delivery, detail: withoutSecrets(delivery.detail, request).slice(0, longestDetail) };
+    return { ...delivery, detail: withoutSecrets(delivery.detail, request).slice(0, maxDetailLength) };
   } catch (cause) {
     return failed(`${whyNoAnswer(cause, limitMs)}.`);
   }
@@ -64,7 +64,7 @@ interface Answer {
 }
 
 /** Sends the request and reads the response, without following redirects. Avoids fetch, which needs 10 MB more memory. */
-async function answerTo(
+async function exchange(
   { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
   trust: { readonly ca?: string[] } = {},
 ): Promise<Answer> {
@@ -76,7 +76,7 @@ async function answerTo(
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const signal = AbortSignal.timeout(limitMs);
   const length = method === 'GET' ? {} : { 'content-length': Buffer.byteLength(body) };
-  const asked = request(url, {
+  const outgoing = request(url, {
     method,
     signal,
     ...connectOptions,
@@ -86,15 +86,15 @@ async function answerTo(
   });
   // A request that still waits for its proxy tunnel ignores the signal.
   signal.addEventListener('abort', () => reject(signal.reason));
-  asked.on('response', resolve).on('error', reject).end(body);
+  outgoing.on('response', resolve).on('error', reject).end(body);
   const response = await promise;
   let text = '';
-  for await (const chunk of response.setEncoding('utf8')) if (text.length < longestReply) text += chunk;
-  const { statusCode: status = 0, headers: said } = response;
-  return { status, headers: said, detail: text.trim() };
+  for await (const chunk of response.setEncoding('utf8')) if (text.length < maxReplyLength) text += chunk;
+  const { statusCode: status = 0, headers: replyHeaders } = response;
+  return { status, headers: replyHeaders, detail: text.trim() };
 }
 
-function judged({ status, headers, detail }: Answer): Delivery {
+function deliveryOf({ status, headers, detail }: Answer): Delivery {
   if (status >= 200 && status < 300 && /^<(!doctype html|html)/i.test(detail))
     return failed(
       'it answered with a web page, as a login page or a proxy does: the URL may be wrong.',
@@ -103,10 +103,10 @@ function judged({ status, headers, detail }: Answer): Delivery {
   if (status >= 200 && status < 300)
     return { kind: 'delivered', detail: `${status}${detail === '' ? '' : ` ${detail}`}` };
   const problem = `it answered with HTTP status ${status}${meaningOf(status)}.`;
-  const rest = Number(headers['retry-after'] ?? Number.NaN) * 1000;
+  const waitMs = Number(headers['retry-after'] ?? Number.NaN) * 1000;
   return {
     ...failed(problem, detail === '' ? undefined : detail),
-    ...(rest > 0 ? { retryAfterMs: Math.min(rest, maxRetryAfterMs) } : {}),
+    ...(waitMs > 0 ? { retryAfterMs: Math.min(waitMs, maxRetryAfterMs) } : {}),
     ...([400, 413, 422].includes(status) ? { isRefused: true } : {}),
   };
 }

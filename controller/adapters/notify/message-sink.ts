@@ -2,7 +2,7 @@ import type { AlertRecord, Notice } from '../../../crd/status/notice-status.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { Attempts } from './attempts.ts';
-import { attempted, type Delivery } from './delivery.ts';
+import { type Delivery, tryDelivery } from './delivery.ts';
 import { type Message, messageOf } from './message.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
@@ -18,7 +18,7 @@ export interface Service {
 
 const repeatMs = 60_000;
 /** A message that was refused this often no longer holds up those behind it. */
-const mostRefusals = 5;
+const maxRefusals = 5;
 
 /**
  * Sends the messages of the outbox in status to one service, in order and one at a time. That outbox is the only queue: a
@@ -46,13 +46,13 @@ export class MessageSink implements Sink {
     this.#waiting = outbox.filter(({ to }) => to.includes(this.#context.name));
     for (const known of [this.#delivered, this.#refusals])
       for (const id of known.keys()) if (!this.#waiting.some((one) => one.id === id)) known.delete(id);
-    if (!this.#isSending) void this.#work(key);
+    if (!this.#isSending) void this.#sendWaiting(key);
     if (this.#service.repeat !== undefined) this.#repeat(key, troubles);
   }
 
   /** One attempt. Never rejects. */
   send(message: Message): Promise<Delivery> {
-    return attempted('sent', () => this.#service.send(message));
+    return tryDelivery('sent', () => this.#service.send(message));
   }
 
   async test({ key }: OnRecord): Promise<Delivery> {
@@ -89,7 +89,7 @@ export class MessageSink implements Sink {
     return report === undefined || delivered.length === 0 ? report : { ...report, delivered };
   }
 
-  async #work(group: string): Promise<void> {
+  async #sendWaiting(group: string): Promise<void> {
     this.#isSending = true;
     for (let next = this.#next(); next !== undefined && this.#attempts.isDue; next = this.#next()) {
       const [{ id }, message] = [next, messageOf(group, next)];
@@ -101,8 +101,8 @@ export class MessageSink implements Sink {
   }
 
   #next(): Notice | undefined {
-    const left = this.#waiting.filter(({ id }) => !this.#delivered.has(id));
-    return left.find(({ id }) => (this.#refusals.get(id) ?? 0) < mostRefusals) ?? left[0];
+    const undelivered = this.#waiting.filter(({ id }) => !this.#delivered.has(id));
+    return undelivered.find(({ id }) => (this.#refusals.get(id) ?? 0) < maxRefusals) ?? undelivered[0];
   }
 
   /** Resends the firing alerts every minute. A failure is ignored: the next repetition comes before the alert expires. */

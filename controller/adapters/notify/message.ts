@@ -9,15 +9,15 @@ export interface Message extends Omit<Notice, 'id' | 'to'> {
 }
 
 /** Strips terminal control codes, since a notice may quote a program's log. */
-const plain = (text: string): string =>
+const sanitize = (text: string): string =>
   terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
 
 /** Turns a notice into a message. The ID includes the time, so it stays unique if a lost status restarts the numbering. */
 export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
   return {
     ...notice,
-    title: plain(notice.title),
-    text: plain(notice.text),
+    title: sanitize(notice.title),
+    text: sanitize(notice.text),
     id: `${group}-${Math.floor(Date.parse(notice.time) / 1000)}-${id}`,
     group,
   };
@@ -27,7 +27,7 @@ export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Me
 export const subjectOf = ({ group, title }: Message): string => `${group}: ${title}`;
 
 /** An emoji that shows the state or severity at a glance. */
-export function markOf({ state, severity }: Pick<Message, 'state' | 'severity'>): string {
+export function emojiOf({ state, severity }: Pick<Message, 'state' | 'severity'>): string {
   if (state === 'resolved') return '✅';
   return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';
 }

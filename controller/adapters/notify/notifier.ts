@@ -6,7 +6,7 @@ import type { SecretsPort } from '../../ports/secrets.ts';
 import { type OnRecord, type Sink, sinkSecrets } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
-interface Held {
+interface Entry {
   readonly spec: SinkSpec;
   readonly made: string;
   readonly sink: Sink;
@@ -16,7 +16,7 @@ interface Held {
 export class Notifier implements NotifierPort {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'>;
-  readonly #groups = new Map<string, Map<string, Held>>();
+  readonly #groups = new Map<string, Map<string, Entry>>();
   /** Groups whose last record could not be saved. */
   readonly #unsaved = new Set<string>();
 
@@ -32,20 +32,20 @@ export class Notifier implements NotifierPort {
       this.forget(key);
       return {};
     }
-    const held = new Map<string, Held>();
+    const entries = new Map<string, Entry>();
     const names = sinkNames(notify);
     const reports: Record<string, SinkReport> = {};
     for (const [at, spec] of notify.entries()) {
       const name = names[at] ?? '';
-      const one = this.#hold(stored, { name, spec, at });
-      held.set(name, one);
+      const entry = this.#ensure(stored, { name, spec, at });
+      entries.set(name, entry);
       // Send no ping while status cannot be saved: the controller cannot fail over then, so the alarm must go off.
-      if (!(spec.ping !== undefined && this.#unsaved.has(key))) one.sink.offer(stored);
-      const { report } = one.sink;
+      if (!(spec.ping !== undefined && this.#unsaved.has(key))) entry.sink.offer(stored);
+      const { report } = entry.sink;
       if (report !== undefined) reports[name] = report;
     }
-    this.#end(key, held);
-    this.#groups.set(key, held);
+    this.#stopSinks(key, entries);
+    this.#groups.set(key, entries);
     return reports;
   }
 
@@ -55,19 +55,19 @@ export class Notifier implements NotifierPort {
   }
 
   forget(key: string): void {
-    this.#end(key);
+    this.#stopSinks(key);
     this.#groups.delete(key);
     this.#unsaved.delete(key);
   }
 
-  /** Stops the sinks of a group that are not in `held`. */
-  #end(key: string, held?: ReadonlyMap<string, Held>): void {
+  /** Stops the sinks of a group that are not in `entries`. */
+  #stopSinks(key: string, entries?: ReadonlyMap<string, Entry>): void {
     for (const [name, { sink }] of this.#groups.get(key) ?? [])
-      if (held?.get(name)?.sink !== sink) sink.stop?.();
+      if (entries?.get(name)?.sink !== sink) sink.stop?.();
   }
 
   /** Returns the running sink, or a new one if its entry in the spec has changed. */
-  #hold({ key, group }: OnRecord, { name, spec, at }: { name: string; spec: SinkSpec; at: number }): Held {
+  #ensure({ key, group }: OnRecord, { name, spec, at }: { name: string; spec: SinkSpec; at: number }): Entry {
     const known = this.#groups.get(key)?.get(name);
     if (known?.spec === spec) return known;
     const made = JSON.stringify(spec);

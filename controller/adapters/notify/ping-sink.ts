@@ -3,7 +3,7 @@ import { conditionOf, isStandbyReady, isTrue } from '../../../reconcilers/facts/
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
 import { Attempts } from './attempts.ts';
-import { attempted, type Delivery, failed } from './delivery.ts';
+import { type Delivery, failed, tryDelivery } from './delivery.ts';
 import { send } from './http-request.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
@@ -16,7 +16,7 @@ const ignoredPings: Readonly<Record<string, string>> = {
   '200 OK (rate limited)': 'the service ignored the ping because it gets too many. Raise everySeconds.',
 };
 
-function counted(delivery: Delivery): Delivery {
+function failIfIgnored(delivery: Delivery): Delivery {
   if (delivery.kind === 'failed') return delivery;
   const problem = ignoredPings[delivery.detail];
   return problem === undefined ? delivery : failed(problem, delivery.detail);
@@ -58,9 +58,9 @@ export class PingSink implements Sink {
   }
 
   test(): Promise<Delivery> {
-    return attempted('called', async () => {
+    return tryDelivery('called', async () => {
       const url = await this.#context.secrets.url(this.#settings.urlFrom);
-      return send({ method: 'GET', url }, counted);
+      return send({ method: 'GET', url }, failIfIgnored);
     });
   }
 

@@ -2,8 +2,8 @@ import { createHmac } from 'node:crypto';
 import { kindOf, type SinkKind, type SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { Delivery } from './delivery.ts';
 import { Mailer, plainLoginWarning, smtpUrl } from './email.ts';
-import { type HttpRequest, posting, send } from './http-request.ts';
-import { chatText, type Message, markOf, subjectOf } from './message.ts';
+import { type HttpRequest, jsonPost, send } from './http-request.ts';
+import { chatText, emojiOf, type Message, subjectOf } from './message.ts';
 import { MessageSink, type Service } from './message-sink.ts';
 import { PingSink } from './ping-sink.ts';
 import type { Sink, SinkContext, SinkSecrets } from './sink.ts';
@@ -13,7 +13,7 @@ type Settings = { readonly [Kind in SinkKind]-?: NonNullable<SinkSpec[Kind]> };
 type Define<Kind extends SinkKind, Result> = (settings: Settings[Kind], secrets: SinkSecrets) => Result;
 type Start<Kind extends SinkKind> = (settings: Settings[Kind], context: SinkContext) => Sink;
 
-const messages =
+const messageSink =
   <Kind extends SinkKind>(define: Define<Kind, Service>): Start<Kind> =>
   (settings, context) =>
     new MessageSink(define(settings, context.secrets), context);
@@ -24,47 +24,47 @@ const post = ({ id }: Message, request: HttpRequest): Promise<Delivery> =>
 
 /** A factory for each kind of sink. A missing kind is a compile error. */
 const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
-  webhook: messages<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
+  webhook: messageSink<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
     send: async (message) => {
       const secret = secretFrom && (await secrets.text(secretFrom, 'secretFrom'));
       return post(message, toWebhook(message, await secrets.url(urlFrom), secret));
     },
   })),
-  slack: messages<'slack'>(({ urlFrom }, secrets) => ({
+  slack: messageSink<'slack'>(({ urlFrom }, secrets) => ({
     send: async (message) => post(message, toSlack(message, await secrets.url(urlFrom))),
   })),
-  discord: messages<'discord'>(({ urlFrom }, secrets) => ({
+  discord: messageSink<'discord'>(({ urlFrom }, secrets) => ({
     send: async (message) => post(message, toDiscord(message, await secrets.url(urlFrom))),
   })),
-  telegram: messages<'telegram'>((settings, secrets) => ({
+  telegram: messageSink<'telegram'>((settings, secrets) => ({
     send: async (message) =>
       post(message, toTelegram(message, settings, await secrets.text(settings.tokenFrom, 'tokenFrom'))),
   })),
-  ntfy: messages<'ntfy'>(({ urlFrom, tokenFrom }, secrets) => ({
+  ntfy: messageSink<'ntfy'>(({ urlFrom, tokenFrom }, secrets) => ({
     send: async (message) => {
       const token = tokenFrom && (await secrets.text(tokenFrom, 'tokenFrom'));
       return post(message, toNtfy(message, await secrets.url(urlFrom), token));
     },
   })),
-  pagerduty: messages<'pagerduty'>(({ routingKeyFrom, server }, secrets) => ({
+  pagerduty: messageSink<'pagerduty'>(({ routingKeyFrom, server }, secrets) => ({
     // Only an alert tests the escalation, and it stays open until it is resolved.
     testStates: ['firing', 'resolved'],
     send: async (message) => {
       const key = await secrets.text(routingKeyFrom, 'routingKeyFrom');
       const request = (one: Message): HttpRequest => ({ ...toPagerDuty(one, server, key), secrets: [key] });
       const delivery = await post(message, request(message));
-      const old = replacedBy(message);
+      const old = supersededAlert(message);
       return delivery.kind === 'failed' || old === undefined ? delivery : send(request(old));
     },
   })),
-  alertmanager: messages<'alertmanager'>(({ urlFrom }, secrets) => ({
+  alertmanager: messageSink<'alertmanager'>(({ urlFrom }, secrets) => ({
     send: async (message) => {
-      const alerts = [message, replacedBy(message) ?? []].flat();
+      const alerts = [message, supersededAlert(message) ?? []].flat();
       return post(message, toAlertmanager(alerts, await secrets.url(urlFrom)));
     },
     repeat: async (firing) => send(toAlertmanager(firing, await secrets.url(urlFrom))),
   })),
-  email: messages<'email'>((settings, secrets) => {
+  email: messageSink<'email'>((settings, secrets) => {
     const mailer = new Mailer(settings);
     const server = (): Promise<string> => secrets.text(settings.smtpFrom, 'smtpFrom');
     return {
@@ -82,13 +82,13 @@ export function sinkFor(spec: SinkSpec, context: SinkContext): Sink {
 }
 
 /** Resolves a superseded alert. Services ignore a second alert under the same key, so an update is sent as a new alert. */
-function replacedBy({ replaces, ...message }: Message): Message | undefined {
+function supersededAlert({ replaces, ...message }: Message): Message | undefined {
   if (replaces === undefined) return undefined;
   const [title, text] = [`Superseded by: ${message.title}`, 'The problem continues under a newer alert.'];
   return { ...message, ...replaces, alert: replaces.alert, state: 'resolved', title, text };
 }
 
-const types: Readonly<Record<Message['kind'], string>> = {
+const cloudEventTypes: Readonly<Record<Message['kind'], string>> = {
   PrimaryChanged: 'dev.understudy.primary.changed',
   ProtectionLost: 'dev.understudy.protection',
   ProgramTrouble: 'dev.understudy.program',
@@ -101,13 +101,13 @@ const types: Readonly<Record<Message['kind'], string>> = {
  */
 export function toWebhook(message: Message, url: URL, secret?: string): HttpRequest {
   const { id, group, kind, state, subject, severity, title, text, time } = message;
-  const request = posting(
+  const request = jsonPost(
     url,
     {
       specversion: '1.0',
       id,
       source: `/understudy/${group}`,
-      type: types[kind],
+      type: cloudEventTypes[kind],
       subject,
       time,
       datacontenttype: 'application/json',
@@ -130,16 +130,16 @@ function signed(request: HttpRequest, id: string, secret: string): HttpRequest {
   return { ...request, headers: { ...request.headers, ...headers } };
 }
 
-const plain = (text: string, longest: number) => ({ type: 'plain_text', text: text.slice(0, longest) });
+const plainText = (text: string, longest: number) => ({ type: 'plain_text', text: text.slice(0, longest) });
 
 /** An incoming webhook. Slack shows the blocks, in which nothing is taken for formatting; Mattermost shows the text. */
 function toSlack(message: Message, url: URL): HttpRequest {
-  const title = `${markOf(message)} ${subjectOf(message)}`;
-  return posting(url, {
+  const title = `${emojiOf(message)} ${subjectOf(message)}`;
+  return jsonPost(url, {
     text: `*${chatText(title, 'slack')}*\n${chatText(message.text, 'slack')}`,
     blocks: [
-      { type: 'header', text: plain(title, 150) },
-      { type: 'section', text: plain(message.text || '–', 3_000) },
+      { type: 'header', text: plainText(title, 150) },
+      { type: 'section', text: plainText(message.text || '–', 3_000) },
     ],
   });
 }
@@ -149,10 +149,10 @@ const colours = { info: 0x2f81f7, warning: 0xd29922, critical: 0xda3633, resolve
 /** https://discord.com/developers/docs/resources/webhook#execute-webhook */
 function toDiscord(message: Message, url: URL): HttpRequest {
   const { state, severity, text, time } = message;
-  return posting(url, {
+  return jsonPost(url, {
     embeds: [
       {
-        title: `${markOf(message)} ${chatText(subjectOf(message), 'discord')}`.slice(0, 256),
+        title: `${emojiOf(message)} ${chatText(subjectOf(message), 'discord')}`.slice(0, 256),
         description: chatText(text, 'discord').slice(0, 4_096),
         color: colours[state === 'resolved' ? 'resolved' : severity],
         timestamp: time,
@@ -164,13 +164,13 @@ function toDiscord(message: Message, url: URL): HttpRequest {
 
 /** https://core.telegram.org/bots/api#sendmessage. Without parse_mode, so that nothing is taken for formatting. */
 function toTelegram(message: Message, { server, chatId }: Settings['telegram'], token: string): HttpRequest {
-  const text = chatText(`${markOf(message)} ${subjectOf(message)}\n\n${message.text}`, 'plain').slice(
+  const text = chatText(`${emojiOf(message)} ${subjectOf(message)}\n\n${message.text}`, 'plain').slice(
     0,
     4_096,
   );
   const url = new URL(`${server}/bot${encodeURIComponent(token).replaceAll('%3A', ':')}/sendMessage`);
   const body = { chat_id: chatId, text, link_preview_options: { is_disabled: true } };
-  return { ...posting(url, body), secrets: [token] };
+  return { ...jsonPost(url, body), secrets: [token] };
 }
 
 const priorities = { info: 3, warning: 4, critical: 5 } as const;
@@ -184,7 +184,7 @@ function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
   const [, folder = '/', name = ''] = /^(.*\/)([^/]+)\/?$/.exec(topic.pathname) ?? [];
   const root = new URL(topic);
   root.pathname = folder;
-  const request = posting(
+  const request = jsonPost(
     root,
     {
       topic: decodeURIComponent(name),
@@ -208,12 +208,12 @@ function toPagerDuty(message: Message, server: string, routingKey: string): Http
   const common = { summary, source: group, timestamp: time };
   const details = { what: text };
   if (state === 'news')
-    return posting(new URL(`${server}/v2/change/enqueue`), {
+    return jsonPost(new URL(`${server}/v2/change/enqueue`), {
       routing_key: routingKey,
       payload: { ...common, custom_details: details },
     });
   const revision = alert?.revision ? `/${alert.revision}` : '';
-  return posting(new URL(`${server}/v2/enqueue`), {
+  return jsonPost(new URL(`${server}/v2/enqueue`), {
     routing_key: routingKey,
     event_action: state === 'firing' ? 'trigger' : 'resolve',
     dedup_key: `understudy/${group}/${subject}${revision}`.slice(-255),
@@ -231,7 +231,7 @@ const alertLifetimes = { firing: 300_000, news: 900_000, resolved: 0 } as const;
 function toAlertmanager(alerts: readonly Message[], base: URL): HttpRequest {
   const [url, now] = [new URL(base), Date.now()];
   url.pathname = `${base.pathname.replace(/\/$/, '')}/api/v2/alerts`;
-  return posting(
+  return jsonPost(
     url,
     alerts.map(({ id, alert, group, kind, state, subject, severity, title, text, time }) => ({
       // Alertmanager notifies once per set of labels. An alert that an earlier release fired has no id.

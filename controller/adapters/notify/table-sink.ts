@@ -13,7 +13,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { connectPostgres } from '../postgres/connect.ts';
 import { lockNotAvailable, sqlStateOf } from '../postgres/sql-state.ts';
 import { Attempts } from './attempts.ts';
-import { attempted, type Delivery, failed, whyNoAnswer } from './delivery.ts';
+import { type Delivery, failed, tryDelivery, whyNoAnswer } from './delivery.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
 type Settings = NonNullable<SinkSpec['postgres']>;
@@ -23,7 +23,7 @@ export class TableSink implements Sink {
   readonly #settings: Settings;
   readonly #context: SinkContext;
   readonly #attempts: Attempts;
-  #shown: string | undefined;
+  #lastWritten: string | undefined;
   #isWriting = false;
 
   constructor(settings: Settings, context: SinkContext) {
@@ -37,7 +37,7 @@ export class TableSink implements Sink {
     const roles = programRoles(group.spec, status);
     if (roles === undefined) return;
     const content = { statement: this.#settings.statement, group: key, epoch: status.epoch ?? 0, roles };
-    if (JSON.stringify(content) !== this.#shown) void this.#update(content);
+    if (JSON.stringify(content) !== this.#lastWritten) void this.#update(content);
   }
 
   async test({ key, group: { spec }, status }: OnRecord): Promise<Delivery> {
@@ -60,12 +60,12 @@ export class TableSink implements Sink {
   async #update(content: TableContent): Promise<void> {
     this.#isWriting = true;
     const delivery = await this.#attempts.make(() => this.#write(content, false));
-    if (delivery.kind === 'delivered') this.#shown = JSON.stringify(content);
+    if (delivery.kind === 'delivered') this.#lastWritten = JSON.stringify(content);
     this.#isWriting = false;
   }
 
   #write(content: TableContent, isTrial: boolean): Promise<Delivery> {
-    return attempted('written', async () => {
+    return tryDelivery('written', async () => {
       const connection = await this.#context.secrets.text(this.#settings.connectionFrom, 'connectionFrom');
       return writeTable(connection, content, isTrial, this.#settings.connectionFrom.secret !== undefined);
     });
@@ -125,7 +125,7 @@ export async function writeTable(
       }
     }
   } catch (cause) {
-    return judged(cause, connectionString);
+    return failedDeliveryOf(cause, connectionString);
   } finally {
     await client?.end().catch(() => undefined);
   }
@@ -169,7 +169,7 @@ const hints: Readonly<Record<string, string>> = {
 };
 
 /** Turns an error into a failed delivery. The server's message may contain data, so status gets only its code. */
-function judged(cause: unknown, connectionString: string): Delivery {
+function failedDeliveryOf(cause: unknown, connectionString: string): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
   const [code, { message }] = [sqlStateOf(cause), cause as Partial<Error>];
   const detail = message && redactReply(message, secretsIn(connectionString)).slice(0, 300);
@@ -184,7 +184,7 @@ interface ProgramRole {
   readonly role: 'PRIMARY' | 'STANDBY';
 }
 
-const passing = ['starting', 'stopping'];
+const transient = ['starting', 'stopping'];
 
 /**
  * PRIMARY for each program on the node where it runs, STANDBY on the others. undefined while the primary changes or a
@@ -203,7 +203,7 @@ function programRoles(
       return { unit, node, role: isRunning ? 'PRIMARY' : 'STANDBY' };
     }),
   );
-  if (roles.some(({ unit, node }) => node === currentPrimary && passing.includes(stateOf(unit, node))))
+  if (roles.some(({ unit, node }) => node === currentPrimary && transient.includes(stateOf(unit, node))))
     return undefined;
   // PRIMARY comes last: a table with one row for each program then shows that.
   return roles.sort((one, other) => Number(one.role === 'PRIMARY') - Number(other.role === 'PRIMARY'));

@@ -20,7 +20,7 @@ export async function testSinks(
   const [{ notify = [] }, { namespace }] = [group.spec, group.metadata];
   const names = sinkNames(notify);
   const chosen = [...notify.entries()].filter(([at]) => only === undefined || only === names[at]);
-  if (chosen.length === 0) throw nothingToTry(names, only);
+  if (chosen.length === 0) throw noSinkError(names, only);
   return Promise.all(
     chosen.map(async ([at, spec]): Promise<SinkTest> => {
       const secrets = sinkSecrets(context.secrets, { place: `spec.notify[${at}]`, namespace });
@@ -32,7 +32,7 @@ export async function testSinks(
   );
 }
 
-function nothingToTry(names: readonly string[], sink: string | undefined): UnderstudyError {
+function noSinkError(names: readonly string[], sink: string | undefined): UnderstudyError {
   const message =
     names.length === 0
       ? 'The group tells nobody anything: it has no spec.notify. docs/monitoring.md shows how to begin.'

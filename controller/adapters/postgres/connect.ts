@@ -23,7 +23,7 @@ interface Purpose {
 }
 
 /** Parameters that node-postgres takes under the same name. */
-const passedOn = [
+const sameNamed = [
   'user',
   'password',
   'options',
@@ -80,7 +80,7 @@ async function connect(
   const common: Connection['config'] = {
     Client: await clientClassFor(parameters, limitMs, inCluster),
     application_name: parameters.fallback_application_name ?? 'understudy',
-    ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passedOn.includes(name))),
+    ...Object.fromEntries(Object.entries(parameters).filter(([name]) => sameNamed.includes(name))),
     database: parameters.dbname,
     enableChannelBinding: ['require', 'prefer'].includes(parameters.channel_binding ?? ''),
   };
@@ -161,7 +161,7 @@ async function chooseServer(
 ): Promise<Connection | undefined> {
   const attempts: Promise<Connection | undefined>[] = [];
   let chosen: Connection | undefined;
-  const isSettledBy = (opened: Connection | undefined): boolean => {
+  const offerCandidate = (opened: Connection | undefined): boolean => {
     if (chosen === undefined || opened?.isPreferred === true) chosen = opened;
     return chosen?.isPreferred === true;
   };
@@ -169,10 +169,10 @@ async function chooseServer(
     for (const open of openers) {
       const attempt = open();
       attempts.push(attempt);
-      if (isSettledBy(await new Deadline(turnMs).ignoreStalls().race(attempt, undefined))) return chosen;
+      if (offerCandidate(await new Deadline(turnMs).ignoreStalls().race(attempt, undefined))) return chosen;
     }
     for (const attempt of attempts)
-      if ((chosen !== undefined && !mustWrite) || isSettledBy(await attempt)) break;
+      if ((chosen !== undefined && !mustWrite) || offerCandidate(await attempt)) break;
     return chosen;
   } finally {
     for (const attempt of attempts)

@@ -21,10 +21,10 @@ const variables = {
 
 /** Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError. */
 export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
-  inCluster ? confined(read(written).parameters) : read(written).parameters;
+  inCluster ? confineToCluster(parse(written).parameters) : parse(written).parameters;
 
 /** Keeps a cluster's group from using the controller's credentials, which a CA file is not. Throws UnderstudyError. */
-function confined(parameters: ConnectionParameters): ConnectionParameters {
+function confineToCluster(parameters: ConnectionParameters): ConnectionParameters {
   const { user, hostaddr, host = hostaddr ?? '' } = parameters;
   const file = ['sslkey', 'sslcert'].find((keyword) => parameters[keyword] !== undefined);
   if (file !== undefined)
@@ -37,7 +37,7 @@ function confined(parameters: ConnectionParameters): ConnectionParameters {
 /** Warns of entries that are ignored or reinterpreted. undefined if there are none, or if parsing fails. */
 export const connectionWarning = (written: string): string | undefined =>
   attempt(() =>
-    read(written)
+    parse(written)
       .warnings.map((one) => `The connection string has ${one}`)
       .join(' '),
   ) || undefined;
@@ -59,7 +59,7 @@ export function mayBeMisread(written: string): boolean {
   return uriStart.test(text) && /:\/\/[^/?]*:/.test(text) && afterLogin.includes('@');
 }
 
-function read(written: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
+function parse(written: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
   const text = written.trim();
   if (text.startsWith('/')) {
     const [host, dbname] = text.split(' ');
@@ -153,13 +153,13 @@ export async function tlsAttempts(
   const mode = requestedSslMode(parameters) ?? 'prefer';
   if (mode === 'disable' || host.startsWith('/')) return [false];
   const ca =
-    parameters.sslrootcert === 'system' ? undefined : await pem(parameters, 'sslrootcert', 'root.crt');
+    parameters.sslrootcert === 'system' ? undefined : await readPem(parameters, 'sslrootcert', 'root.crt');
   const files = {
     ca,
-    crl: [(await pem(parameters, 'sslcrl', 'root.crl')) ?? [], await revocationLists(parameters)].flat(),
+    crl: [(await readPem(parameters, 'sslcrl', 'root.crl')) ?? [], await revocationLists(parameters)].flat(),
     ...(parameters.sslcertmode !== 'disable' && {
-      cert: await pem(parameters, 'sslcert', 'postgresql.crt'),
-      key: await pem(parameters, 'sslkey', 'postgresql.key'),
+      cert: await readPem(parameters, 'sslcert', 'postgresql.crt'),
+      key: await readPem(parameters, 'sslkey', 'postgresql.key'),
     }),
     minVersion: tlsVersion(parameters.ssl_min_protocol_version),
     maxVersion: tlsVersion(parameters.ssl_max_protocol_version),
@@ -207,7 +207,7 @@ async function revocationLists({ sslcrldir: folder }: ConnectionParameters): Pro
   throw invalidString('names an sslcrldir without a revocation list. Prepare it with openssl rehash.');
 }
 
-async function pem(
+async function readPem(
   parameters: ConnectionParameters,
   keyword: string,
   defaultName: string,

@@ -19,13 +19,13 @@ const matching =
     pattern.test(value) ? undefined : `Use ${wanted}.`;
 const oneOf = (...values: string[]): Rule =>
   matching(new RegExp(`^(${values.join('|')})$`), values.join(', ').replace(/, (?=\S+$)/, ' or '));
-const each = (keywords: string, rule: Rule = () => undefined) =>
+const ruleFor = (keywords: string, rule: Rule = () => undefined) =>
   Object.fromEntries(keywords.split(' ').map((keyword) => [keyword, rule]));
 const countOf = (list = ''): number => list.split(',').length;
 
 const rules: Readonly<Record<string, Rule>> = {
-  ...each('host dbname user password sslcert sslkey sslpassword sslrootcert sslcrl sslcrldir'),
-  ...each(
+  ...ruleFor('host dbname user password sslcert sslkey sslpassword sslrootcert sslcrl sslcrldir'),
+  ...ruleFor(
     'ssl_min_protocol_version ssl_max_protocol_version',
     matching(/^(TLSv1(\.[123])?)?$/i, 'TLSv1.2 or TLSv1.3'),
   ),
@@ -43,11 +43,11 @@ const rules: Readonly<Record<string, Rule>> = {
   channel_binding: oneOf('disable', 'prefer', 'require'),
   gssencmode: oneOf('disable', 'prefer'),
   require_auth: matching(authMethods, 'a list of methods, such as scram-sha-256 or !password,!md5'),
-  ...each('options application_name fallback_application_name client_encoding sslcompression'),
+  ...ruleFor('options application_name fallback_application_name client_encoding sslcompression'),
   // These matter only to methods of authentication that fail anyway.
-  ...each('krbsrvname gsslib gssdelegation oauth_issuer oauth_client_id oauth_client_secret oauth_scope'),
+  ...ruleFor('krbsrvname gsslib gssdelegation oauth_issuer oauth_client_id oauth_client_secret oauth_scope'),
   // Each attempt and query has a short timeout of its own.
-  ...each(
+  ...ruleFor(
     'connect_timeout tcp_user_timeout keepalives keepalives_idle keepalives_interval keepalives_count',
     matching(/^\s*[+-]?\d+\s*$/, 'a whole number'),
   ),
@@ -60,13 +60,13 @@ const rules: Readonly<Record<string, Rule>> = {
   sslcertmode: oneOf('disable', 'allow'),
   passfile: (_file, { password }) => (password ? undefined : 'Write the password into the string.'),
   requirepeer: (_user, { host = '/' }) => (host.includes('/') ? 'Remove it.' : undefined),
-  ...each('sslkeylogfile scram_client_key scram_server_key', () => 'Remove it.'),
+  ...ruleFor('sslkeylogfile scram_client_key scram_server_key', () => 'Remove it.'),
   // Not libpq's: node-postgres's timeouts, and the hints for connection pools in the URLs that hosting services hand out.
-  ...each(
+  ...ruleFor(
     'statement_timeout lock_timeout idle_in_transaction_session_timeout query_timeout',
     matching(/^\d+(ms)?$/, 'a number of milliseconds'),
   ),
-  ...each('uselibpqcompat pgbouncer connection_limit pool_timeout supa'),
+  ...ruleFor('uselibpqcompat pgbouncer connection_limit pool_timeout supa'),
   schema: matching(/^public$/, "the role's search_path"),
 };
 

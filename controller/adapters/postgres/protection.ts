@@ -29,7 +29,7 @@ export const sslModes = ['disable', 'allow', 'prefer', 'no-verify', 'require', '
 const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
 export const authMethods = new RegExp(`^((!?)${method}(,\\2${method})*)?$`);
 
-type Reading = (value: string, all: ConnectionParameters) => ConnectionParameters;
+type Translator = (value: string, all: ConnectionParameters) => ConnectionParameters;
 
 const isOptional = (value: string): boolean =>
   /^(0|false|off|no|none|disabled?|allow|prefer(red)?)$/i.test(value);
@@ -46,25 +46,25 @@ function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParamete
 }
 
 /** Like `atLeast`, unless the string turns TLS off: then there is no certificate to verify. */
-const verified = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
+const raiseTls = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
   requestedSslMode(all) === 'disable' ? {} : atLeast(sslmode, all);
 
 /** An unknown value gets the strictest mode. */
-const mode: Reading = (value, all) => {
+const toSslMode: Translator = (value, all) => {
   if (isOptional(value)) return rankOf(requestedSslMode(all)) < 0 ? atLeast('prefer', all) : {};
   if (isOn(value) || /^(no|skip).?verify$/i.test(value)) return atLeast('require', all);
   return atLeast(/^verify.?ca$/i.test(value) ? 'verify-ca' : 'verify-full', all);
 };
 
 const file =
-  (keyword: string): Reading =>
+  (keyword: string): Translator =>
   (value, all) =>
     all[keyword] === undefined ? { [keyword]: value } : {};
 
 /** By keyword, in lower case and with everything but letters removed. */
-const readings: Readonly<Record<string, Reading>> = {
-  sslmode: mode,
-  tlsmode: mode,
+const translators: Readonly<Record<string, Translator>> = {
+  sslmode: toSslMode,
+  tlsmode: toSslMode,
   sslnegotiation: (value, all) => (/^direct$/i.test(value) ? atLeast('require', all) : {}),
   sslrootcert: file('sslrootcert'),
   sslcrl: file('sslcrl'),
@@ -83,13 +83,13 @@ const readings: Readonly<Record<string, Reading>> = {
   }),
   // Prisma's sslcert is the certificate of the authority.
   sslaccept: (value, all) => ({
-    ...(value !== 'accept_invalid_certs' && verified('verify-full', all)),
+    ...(value !== 'accept_invalid_certs' && raiseTls('verify-full', all)),
     ...(value === 'strict' &&
       all.sslcert !== undefined &&
       all.sslkey === undefined &&
       file('sslrootcert')(all.sslcert, all)),
   }),
-  sslfactory: (value, all) => (/(NonValidating|LibPQ)Factory$/.test(value) ? {} : verified('verify-ca', all)),
+  sslfactory: (value, all) => (/(NonValidating|LibPQ)Factory$/.test(value) ? {} : raiseTls('verify-ca', all)),
   sslfactoryarg: (value, all) =>
     value.startsWith('file:') ? file('sslrootcert')(value.slice('file:'.length), all) : {},
 };
@@ -106,29 +106,29 @@ export function protectionOf(
   const added: ConnectionParameters = {};
   for (const entry of `${keyword}=${value}`.split(/[;?](?=[\w -]+=)/)) {
     const [name = '', ...rest] = entry.split('=');
-    Object.assign(added, readingOf(name, rest.join('='), { ...all, ...added }));
+    Object.assign(added, translate(name, rest.join('='), { ...all, ...added }));
   }
   return added;
 }
 
-function readingOf(keyword: string, value: string, all: ConnectionParameters): ConnectionParameters {
+function translate(keyword: string, value: string, all: ConnectionParameters): ConnectionParameters {
   const name = keyword.toLowerCase().replace(/^pg|[^a-z]/g, '');
   // JDBC takes a bare `ssl` for true.
-  if (name === 'ssl' && all.sslmode === undefined) return mode(value || 'true', all);
+  if (name === 'ssl' && all.sslmode === undefined) return toSslMode(value || 'true', all);
   if (value === '') return {};
   if (/^(ssl|tls)?(ca(cert)?|rootcert(ificate)?)(file)?$/.test(name)) return file('sslrootcert')(value, all);
   const meant =
-    name.length < 6 ? undefined : nearest(name, [...Object.keys(readings), ...harmless, 'requiressl']);
-  if (meant !== undefined && meant !== 'requiressl') return readings[meant]?.(value, all) ?? {};
-  return switchOf(name, value, all);
+    name.length < 6 ? undefined : nearest(name, [...Object.keys(translators), ...harmless, 'requiressl']);
+  if (meant !== undefined && meant !== 'requiressl') return translators[meant]?.(value, all) ?? {};
+  return translateFlag(name, value, all);
 }
 
 /** Such as `useSSL=true`, `rejectUnauthorized=true` or `TrustServerCertificate=false`. */
-function switchOf(name: string, value: string, all: ConnectionParameters): ConnectionParameters {
+function translateFlag(name: string, value: string, all: ConnectionParameters): ConnectionParameters {
   const isStrict = /^(strict|verify.?(ca|full|identity))$/i.test(value);
   if (!/ssl|tls|cert|crypt|secure|verify|unauthori|checkhost/.test(name)) return {};
   const isNegated = /^no|noverify|skip|insecure|disable|trust|invalid|selfsigned/.test(name);
   if (!(isNegated ? isOptional(value) : isOn(value) || isStrict)) return {};
-  if (/verif|valid|unauthori|check|trust|insecure|selfsigned/.test(name)) return verified('verify-full', all);
-  return mode(isNegated ? 'require' : value, all);
+  if (/verif|valid|unauthori|check|trust|insecure|selfsigned/.test(name)) return raiseTls('verify-full', all);
+  return toSslMode(isNegated ? 'require' : value, all);
 }

@@ -24,11 +24,11 @@ const tripwireSuffix = ':00';
 export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);
 
 /** How long (ms) a caller waits for a scan. The scan itself goes on. */
-const patienceMs = 3_000;
+const scanWaitMs = 3_000;
 /** A scan that ended this recently (ms) is not repeated for a controller that has just arrived. */
 const recentMs = 4_000;
 
-const pending = refused(
+const scanPending = refused(
   RedisReason.NotConnected,
   'Nothing was changed: the list of its clients, which may show another controller, is still being read.',
 );
@@ -53,7 +53,7 @@ export class ControllerList {
   /** Resolves with whether the scan succeeded. */
   #scanning: Promise<boolean> | undefined;
   #listsInline = false;
-  #touching: NodeJS.Timeout | undefined;
+  #keepAlive: NodeJS.Timeout | undefined;
 
   constructor(options: RedisNodeOptions) {
     this.#name = options.connectionName + tripwireSuffix;
@@ -83,19 +83,19 @@ export class ControllerList {
     // A claim, which announces itself first, needs only the controllers that have claimed.
     const isEnough = isCurrent && first.length > 0;
     if (!isEnough && clientCountIn(count) <= fewClients)
-      return this.#foreign(await readAll(connection, [], deadline));
-    if (isCurrent) return this.#foreign({ kind: 'done', value: present });
-    if (this.#listsInline) return readAll(connection, [], new Deadline(patienceMs));
+      return this.#omitOwnTripwire(await readAll(connection, [], deadline));
+    if (isCurrent) return this.#omitOwnTripwire({ kind: 'done', value: present });
+    if (this.#listsInline) return readAll(connection, [], new Deadline(scanWaitMs));
     this.prepare();
-    return pending;
+    return scanPending;
   }
 
   /** Repeats `attempt`, which calls `read`, after the scan that it needs. */
   async patiently<T>(attempt: () => Promise<T>): Promise<T> {
-    const patience = new Deadline(patienceMs);
+    const patience = new Deadline(scanWaitMs);
     for (;;) {
       const outcome = await attempt();
-      if (outcome !== pending) return outcome;
+      if (outcome !== scanPending) return outcome;
       const isScanned = await patience.race(this.#scanning ?? Promise.resolve(true), 'late');
       if (isScanned === 'late' || patience.left <= 0) return outcome;
       if (isScanned) continue;
@@ -109,7 +109,7 @@ export class ControllerList {
 
   /** Starts a scan in the background if none is current, so that no claim has to wait for one. */
   prepare(): void {
-    if (this.#scan === undefined) this.#start(listClients);
+    if (this.#scan === undefined) this.#startScan(listClients);
   }
 
   /** Drops an old scan: while we were away, another controller may have taken over without a claim. */
@@ -123,31 +123,31 @@ export class ControllerList {
     // Another controller will reconnect at once.
     const wasAlone = this.#scan.found.length <= 2;
     this.#scan = undefined;
-    this.#start(wasAlone ? ['client', 'INFO'] : listClients);
+    this.#startScan(wasAlone ? ['client', 'INFO'] : listClients);
   }
 
   close(): void {
-    clearInterval(this.#touching);
+    clearInterval(this.#keepAlive);
     this.#held.close();
   }
 
-  #foreign(reply: Reply<readonly ListedClient[]>): Reply<readonly ListedClient[]> {
+  #omitOwnTripwire(reply: Reply<readonly ListedClient[]>): Reply<readonly ListedClient[]> {
     if (reply.kind !== 'done') return reply;
     const own = this.#tripwire?.identity;
     const value = reply.value.filter(({ id, address }) => id !== own?.id || address !== own.address);
     return { kind: 'done', value };
   }
 
-  #start(question: Command): void {
+  #startScan(question: Command): void {
     this.#scanning ??= this.#layTripwire(question).finally(() => {
       this.#scanning = undefined;
     });
   }
 
   async #layTripwire(question: Command): Promise<boolean> {
-    clearInterval(this.#touching);
+    clearInterval(this.#keepAlive);
     this.#tripwire?.close();
-    const opened = await this.#held.get(new Deadline(patienceMs));
+    const opened = await this.#held.get(new Deadline(scanWaitMs));
     if (opened.kind !== 'open') return false;
     const tripwire = opened.connection;
     this.#tripwire = tripwire;
@@ -160,7 +160,7 @@ export class ControllerList {
     // Redis closes a connection that is idle for `timeout` seconds.
     const touchMs = Math.min(Number(list(timeout)[1] ?? 0), 3_600) * 500;
     const touch = () => tripwire.run([['client', 'INFO']], longListMs);
-    if (touchMs > 0 && tripwire.isOpen) this.#touching = setInterval(touch, touchMs).unref();
+    if (touchMs > 0 && tripwire.isOpen) this.#keepAlive = setInterval(touch, touchMs).unref();
     return true;
   }
 }

@@ -11,7 +11,7 @@ import type { Wire } from './transport/connection.ts';
 /** A connection that announces the epoch of the last claim, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;
 
-interface Held {
+interface ConnectionSource {
   get(
     deadline: Deadline,
   ): Promise<{ kind: 'open'; connection: Wire } | { readonly kind: 'none'; readonly view: NoAnswer }>;
@@ -28,18 +28,18 @@ interface Held {
  * The node knows an epoch only while a connection announces it. This object remembers the highest epoch that it has seen.
  */
 export class EpochClaim {
-  readonly #held: Held;
+  readonly #source: ConnectionSource;
   readonly #connectionName: string;
   readonly #read: typeof readAll;
   #claimed: { readonly epoch: number; readonly connection: Wire } | undefined;
-  #highestMet = 0;
+  #maxEpoch = 0;
   /** The address of the controller with that epoch. */
-  #metAt = '';
+  #rivalAt = '';
   /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
   readonly #announcements = new PQueue({ concurrency: 1 });
 
-  constructor(held: Held, connectionName: string, read: typeof readAll = readAll) {
-    this.#held = held;
+  constructor(source: ConnectionSource, connectionName: string, read: typeof readAll = readAll) {
+    this.#source = source;
     this.#read = read;
     this.#connectionName = connectionName;
   }
@@ -48,7 +48,7 @@ export class EpochClaim {
     if (this.#claimed !== undefined && this.#claimed.epoch !== epoch) this.#claimed = undefined;
     const opened = await this.connected(deadline);
     if (opened.kind !== 'ready') return opened;
-    return (await this.#inTurn(opened.connection, epoch, deadline)) ?? { kind: 'done' };
+    return (await this.#queueClaim(opened.connection, epoch, deadline)) ?? { kind: 'done' };
   }
 
   /** The connection for a call that changes something. If the claim's connection is gone, the claim is repeated first. */
@@ -60,27 +60,27 @@ export class EpochClaim {
     const claimed = this.#claimed;
     if (claimed === undefined)
       return refused(RedisReason.NotClaimed, 'Another epoch is being claimed at this node.');
-    if (claimed.epoch < this.#highestMet) return this.#tooOld(claimed.epoch);
+    if (claimed.epoch < this.#maxEpoch) return this.#tooOld(claimed.epoch);
     if (claimed.connection === opened.connection) return opened;
-    return (await this.#inTurn(opened.connection, claimed.epoch, deadline)) ?? opened;
+    return (await this.#queueClaim(opened.connection, claimed.epoch, deadline)) ?? opened;
   }
 
   /** The connection for a call that only reads. It needs no claim. */
   async connected(deadline: Deadline): Promise<Ready> {
-    const opened = await this.#held.get(deadline);
+    const opened = await this.#source.get(deadline);
     if (opened.kind === 'open') return { kind: 'ready', connection: opened.connection };
     const why = opened.view;
     const detail = 'detail' in why ? `${why.state}: ${why.detail}` : why.state;
     return refused(RedisReason.NotConnected, `Nothing was sent: there is no connection (${detail}).`);
   }
 
-  async #inTurn(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
+  async #queueClaim(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
     return this.#announcements.add(() => this.#announce(connection, epoch, deadline));
   }
 
   /** Announces the epoch, lists the others, and ends lower ones until none is left. undefined: the epoch is claimed. */
   async #announce(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
-    if (epoch < this.#highestMet) return this.#tooOld(epoch);
+    if (epoch < this.#maxEpoch) return this.#tooOld(epoch);
     let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];
     // The claim holds while its connection lives: a lower epoch yields to it, and a higher one kills it.
     if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch) return undefined;
@@ -90,10 +90,10 @@ export class EpochClaim {
       const others = announcedClaims(listed.value, this.#connectionName).filter(
         ({ clientId }) => clientId !== connection.identity.id,
       );
-      this.#highestMet = Math.max(this.#highestMet, epoch);
+      this.#maxEpoch = Math.max(this.#maxEpoch, epoch);
       for (const other of others)
-        if (other.epoch > this.#highestMet) [this.#highestMet, this.#metAt] = [other.epoch, other.address];
-      if (this.#highestMet > epoch) return this.#tooOld(epoch);
+        if (other.epoch > this.#maxEpoch) [this.#maxEpoch, this.#rivalAt] = [other.epoch, other.address];
+      if (this.#maxEpoch > epoch) return this.#tooOld(epoch);
       const lower = others.filter((other) => other.epoch < epoch);
       if (lower.length === 0) break;
       commands = lower.map(({ clientId }) => ['client', 'KILL', 'ID', clientId]);
@@ -103,9 +103,9 @@ export class EpochClaim {
   }
 
   #tooOld(epoch: number): Failure {
-    const who = this.#metAt === '' ? 'another controller' : `the controller at ${this.#metAt}`;
-    const message = `Epoch ${epoch} is too old: ${who} has claimed epoch ${this.#highestMet} at this node.`;
-    return { kind: 'refused', reason: RedisReason.EpochTooOld, message, newerEpoch: this.#highestMet };
+    const who = this.#rivalAt === '' ? 'another controller' : `the controller at ${this.#rivalAt}`;
+    const message = `Epoch ${epoch} is too old: ${who} has claimed epoch ${this.#maxEpoch} at this node.`;
+    return { kind: 'refused', reason: RedisReason.EpochTooOld, message, newerEpoch: this.#maxEpoch };
   }
 }
 

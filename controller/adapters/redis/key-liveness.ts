@@ -3,22 +3,22 @@ import type { Reply } from '../../ports/redis-node.ts';
 import { type Answer, errorOf, list } from './answers.ts';
 
 /** The error for a key that exists but is not a string, such as a hash. */
-const otherType = /^WRONGTYPE/;
+const wrongType = /^WRONGTYPE/;
 /** A Unix time of at least this value is in milliseconds. */
-const firstInMs = 1e11;
+const minUnixMs = 1e11;
 
 /**
  * A heartbeat's age from the answers to TIME, EXISTS and GETRANGE. It uses the server's clock: the program may run on its
  * machine.
  */
-export function livenessInKey([time, exists, held]: readonly Answer[]): Reply<Liveness> {
+export function livenessInKey([time, exists, beat]: readonly Answer[]): Reply<Liveness> {
   const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);
-  if (time === undefined || exists === undefined || held === undefined || refusal !== undefined)
+  if (time === undefined || exists === undefined || beat === undefined || refusal !== undefined)
     return unreadable(`Redis refuses to read the key: ${errorOf(refusal) || 'no answer'}`);
   if ('value' in exists && Number(exists.value) === 0) return { kind: 'done', value: {} };
-  if ('error' in held)
-    return otherType.test(held.error) ? justNow : unreadable(`Redis refuses to read the key: ${held.error}`);
-  const at = timeIn(String(held.value));
+  if ('error' in beat)
+    return wrongType.test(beat.error) ? justNow : unreadable(`Redis refuses to read the key: ${beat.error}`);
+  const at = timeIn(String(beat.value));
   if (at === undefined) return justNow;
   const [seconds = 0, microseconds = 0] = list(time).map(Number);
   return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at, stamp: at } };
@@ -26,7 +26,7 @@ export function livenessInKey([time, exists, held]: readonly Answer[]): Reply<Li
 
 /** The time (s) that a value holds; undefined: it holds something else. */
 function timeIn(text: string): number | undefined {
-  if (/^\d{9,}(\.\d+)?$/.test(text)) return Number(text) >= firstInMs ? Number(text) / 1000 : Number(text);
+  if (/^\d{9,}(\.\d+)?$/.test(text)) return Number(text) >= minUnixMs ? Number(text) / 1000 : Number(text);
   if (!/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text)) return undefined;
   // Without a zone it is taken as UTC, which is what servers write.
   const at = Date.parse(/(Z|[+-]\d\d:?\d\d)$/.test(text) ? text : `${text.replace(' ', 'T')}Z`);

@@ -12,7 +12,7 @@ import type { HeldConnection } from './transport/held-connection.ts';
  * closes the connection with the rest unread. Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS;
  * 16 kB were too few, 33 kB were enough. No server knows a section of that name, so both answers are short.
  */
-const readFirst: readonly Command[] = [
+const padding: readonly Command[] = [
   ['info', '-'],
   ['info', '-'.repeat(40_000)],
 ];
@@ -21,12 +21,12 @@ const readFirst: readonly Command[] = [
 const distantMs = 10;
 
 /** After a quiet time TCP sends only 14 kB in the first round trip. The same bytes, sent in advance, open its window. */
-export function openWindow(held: HeldConnection): void {
-  if (held.roundTrip.allowanceMs(1) >= distantMs) held.sendBehindNext(readFirst);
+export function widenTcpWindow(held: HeldConnection): void {
+  if (held.roundTrip.allowanceMs(1) >= distantMs) held.sendBehindNext(padding);
 }
 
 /** Commands that decide who accepts writes, or who may resync. */
-export const isHarmfulLate = ([name, verb, setting]: Command): boolean =>
+export const isHarmfulIfLate = ([name, verb, setting]: Command): boolean =>
   name === 'replicaof' ||
   (name === 'client' && verb === 'PAUSE') ||
   (name === 'acl' && verb === 'SETUSER') ||
@@ -38,11 +38,11 @@ export async function runWhileOpen(
   commands: readonly Command[],
   timeoutMs: number,
 ): Promise<Answers> {
-  if (!commands.some(isHarmfulLate)) return connection.run(commands, timeoutMs);
+  if (!commands.some(isHarmfulIfLate)) return connection.run(commands, timeoutMs);
   // An UNPAUSE goes before them, so that a replica applies the writes that it has held back before its role changes.
   const at = commands[0]?.[1] === 'UNPAUSE' ? 1 : 0;
-  const reply = await connection.run(commands.toSpliced(at, 0, ...readFirst), timeoutMs);
+  const reply = await connection.run(commands.toSpliced(at, 0, ...padding), timeoutMs);
   return reply.kind === 'answered'
-    ? { ...reply, answers: reply.answers.toSpliced(at, readFirst.length) }
+    ? { ...reply, answers: reply.answers.toSpliced(at, padding.length) }
     : reply;
 }

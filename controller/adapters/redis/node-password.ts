@@ -26,7 +26,7 @@ export class NodePassword {
   readonly #mayHaveOthers: boolean;
   /** The current password was added on request, so any other is a previous one. */
   readonly #isNew: boolean;
-  readonly #isRecorded: boolean;
+  readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
   #replaced: readonly string[] | undefined;
 
@@ -34,7 +34,7 @@ export class NodePassword {
     this.#username = username;
     this.#current = current;
     this.#former = former;
-    this.#isRecorded = isRotating;
+    this.#isRotationRecorded = isRotating;
     this.#addedHash = addedHash;
     this.#isNew = addedHash === hashOf(current);
     this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
@@ -95,7 +95,7 @@ export class NodePassword {
     const hashes = inventory === undefined ? [hashOf(this.#current)] : hashesIn(inventory);
     const rules = listed?.split(' ') ?? hashes.map((hash) => `#${hash}`);
     const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
-    const keepsAll = this.#isRecorded || this.#isNew;
+    const keepsAll = this.#isRotationRecorded || this.#isNew;
     const kept = rules.filter((rule) => keepsAll || !rule.startsWith('#') || ours.includes(rule.slice(1)));
     return kept.some((rule) => rule.startsWith('#')) ? start + kept.join(' ') : undefined;
   }

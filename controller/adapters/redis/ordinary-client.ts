@@ -5,7 +5,7 @@ import { Connection, type DialOptions } from './transport/connection.ts';
 import { RoundTrip } from './transport/round-trip.ts';
 import { tlsOptions } from './transport/tls-options.ts';
 
-const keptSeconds = 600;
+const keyTtlSeconds = 600;
 
 /** Writes and counts keys as an application would. It connects on the first command, and again after a disconnect. */
 export class OrdinaryClient implements ClientPort {
@@ -18,7 +18,7 @@ export class OrdinaryClient implements ClientPort {
   }
 
   async write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }> {
-    const reply = await this.#run(['set', key, '1', 'EX', keptSeconds]);
+    const reply = await this.#run(['set', key, '1', 'EX', keyTtlSeconds]);
     if (reply?.kind !== 'answered') return 'lost';
     const [answer] = reply.answers;
     if (answer === undefined) return 'lost';

@@ -19,7 +19,7 @@ export function presenceAt(redis: RedisNode, options: RedisNodeOptions): Presenc
   let known: readonly number[] = [];
 
   /** For anyone but a working controller. Among many clients, it skips the full list while a known controller is live. */
-  async function visit(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
+  async function listAsVisitor(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
     const brief = await visitor.query([countClients, ...(known.length > 0 ? [listById(known)] : [])]);
     if (brief.kind !== 'done') return undefined;
     const isCrowded = clientCountIn(brief.value[0]) > fewClients;
@@ -34,13 +34,13 @@ export function presenceAt(redis: RedisNode, options: RedisNodeOptions): Presenc
 
   return {
     list: async (hasArrived = false) => {
-      if (!isController) return visit(redis);
+      if (!isController) return listAsVisitor(redis);
       const reply = await redis.controllers(hasArrived);
       return reply.kind === 'done' ? describe(reply.value.found, reply.value.ownId) : undefined;
     },
     peek: () => {
       const visitor = new RedisNode({ ...options, connectionName: 'understudy-look:waiting' });
-      return visit(visitor).finally(() => visitor.close());
+      return listAsVisitor(visitor).finally(() => visitor.close());
     },
     touch: async () => (await redis.query([['client', 'INFO']])).kind === 'done',
   };

@@ -51,24 +51,24 @@ export async function openRdbStream(
       await reader.line();
     }
     const { content, ...position } = await (range === undefined
-      ? whole(socket, reader)
-      : part(socket, reader, range));
-    return { ...position, content: closing(socket, content, fail), close: () => socket.destroy() };
+      ? requestFullResync(socket, reader)
+      : requestPartialResync(socket, reader, range));
+    return { ...position, content: closeAfter(socket, content, fail), close: () => socket.destroy() };
   } catch (cause) {
     throw fail(cause instanceof Error ? cause.message : 'no reason given');
   }
 }
 
-async function whole(socket: Socket, reader: ByteReader): Promise<RdbStream> {
+async function requestFullResync(socket: Socket, reader: ByteReader): Promise<RdbStream> {
   socket.write(command('PSYNC', '?', '-1'));
-  const [, replicationId, offset] = /^\+FULLRESYNC (\S+) (\d+)/.exec(await filled(reader)) ?? [];
+  const [, replicationId, offset] = /^\+FULLRESYNC (\S+) (\d+)/.exec(await nextReply(reader)) ?? [];
   if (replicationId === undefined) throw new Error('it did not answer PSYNC as expected');
-  const [, mark, size] = /^\$(?:EOF:(\S{40})|(\d+))$/.exec(await filled(reader)) ?? [];
+  const [, mark, size] = /^\$(?:EOF:(\S{40})|(\d+))$/.exec(await nextReply(reader)) ?? [];
   const content = mark === undefined ? reader.exactly(Number(size)) : reader.until(Buffer.from(mark));
   return { replicationId, offset: Number(offset), content };
 }
 
-async function part(
+async function requestPartialResync(
   socket: Socket,
   reader: ByteReader,
   { bytes, ...position }: StreamRange,
@@ -80,7 +80,7 @@ async function part(
 }
 
 /** The next non-empty line. Empty lines are the server's keepalives. */
-async function filled(reader: ByteReader): Promise<string> {
+async function nextReply(reader: ByteReader): Promise<string> {
   for (;;) {
     const line = await reader.line();
     if (line.startsWith('-')) throw new Error(line.slice(1));
@@ -88,7 +88,7 @@ async function filled(reader: ByteReader): Promise<string> {
   }
 }
 
-async function* closing(
+async function* closeAfter(
   socket: Socket,
   content: AsyncIterable<Buffer>,
   fail: (why: string) => UnderstudyError,

@@ -16,7 +16,7 @@ import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { livenessInKey } from './key-liveness.ts';
-import { openWindow, runWhileOpen } from './late-commands.ts';
+import { runWhileOpen, widenTcpWindow } from './late-commands.ts';
 import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
@@ -141,7 +141,7 @@ export class RedisNode implements Required<RedisNodePort> {
           certificate: this.#held.certificate,
           changes,
         });
-        return this.#unlessTaken(connection, view);
+        return this.#closeIfForeign(connection, view);
       }
       if (reply.kind === 'late') return { state: 'silent' };
       if (reply.kind === 'garbled') return garbledView;
@@ -155,7 +155,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   /** Checks the membership again, since another group may have marked the server since the login. */
-  #unlessTaken(connection: Connection, view: RedisView): RedisView {
+  #closeIfForeign(connection: Connection, view: RedisView): RedisView {
     const standing = this.#options.membership?.standingOf(this.#options, this.#probe);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
     connection.close();
@@ -374,7 +374,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   expectRoleChange(): void {
-    openWindow(this.#held);
+    widenTcpWindow(this.#held);
   }
 
   allowanceMs(): number {

@@ -23,7 +23,7 @@ interface Options extends Pick<RestoreContext, 'group' | 'nodes'> {
 const certField = 'spec.redis.tls.restoreCertFrom';
 const keyField = 'spec.redis.tls.restoreKeyFrom';
 const remedy = `Copy the tls-cert-file and tls-key-file of any node to where the controller reads its secrets, and name them in ${certField} and ${keyField}.`;
-const plainMs = 2_000;
+const plainCheckMs = 2_000;
 const maxPemBytes = 1_048_576;
 
 const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
@@ -56,7 +56,7 @@ export async function feedTls(
   );
   if (speaksTls) return identityOf(options);
   // Behind a tunnel, replication is encrypted although Redis knows nothing of it.
-  if (isLoopback(host) || (await answersPlainly(node.endpoint, AbortSignal.timeout(plainMs))))
+  if (isLoopback(host) || (await answersPlainly(node.endpoint, AbortSignal.timeout(plainCheckMs))))
     return undefined;
   throw new UnderstudyError(
     'NotSupported',
@@ -74,7 +74,7 @@ async function identityOf(options: Options): Promise<SecureContextOptions> {
   const { namespace } = group.metadata;
   const cert = (await secrets.read(restoreCertFrom, { field: certField, namespace })).current.reveal();
   const key = (await secrets.read(restoreKeyFrom, { field: keyField, namespace })).current.reveal();
-  return verified({ cert, key, ca }).catch((cause: unknown) => {
+  return verifyIdentity({ cert, key, ca }).catch((cause: unknown) => {
     throw new UnderstudyError(
       'NotSupported',
       `${certField} cannot serve a restore (${errorText(cause)}). It must be a valid server certificate by an authority of spec.redis.tls.caFrom, with its key and no passphrase. ${remedy}`,
@@ -95,7 +95,7 @@ async function localIdentity(
       const names = ['dir', 'tls-cert-file', 'tls-key-file', 'tls-key-file-pass'];
       const [dir = '', certFile = '', keyFile = '', passphrase = ''] = await settingsOf(node, names);
       const [cert, key] = [await pemIn(resolve(dir, certFile)), await pemIn(resolve(dir, keyFile))];
-      return await verified({ cert, key, passphrase, ca });
+      return await verifyIdentity({ cert, key, passphrase, ca });
     } catch (cause) {
       fault = `cannot use that of ${node.name} (${codeOf(cause)})`;
     }
@@ -114,7 +114,7 @@ async function pemIn(file: string): Promise<Buffer> {
 }
 
 /** Rejects unless a handshake in memory passes a replica's checks: the key, the chain, the dates and the purpose, but no name. */
-async function verified(identity: SecureContextOptions): Promise<SecureContextOptions> {
+async function verifyIdentity(identity: SecureContextOptions): Promise<SecureContextOptions> {
   const [near, far] = duplexPair();
   const server = new TLSSocket(far, { isServer: true, secureContext: createSecureContext(identity) });
   const client = connect({

@@ -19,7 +19,7 @@ export async function* onlyWrites(
   const scanner = new Scanner(function* (input): Grammar {
     for (;;) {
       input.record();
-      const name = yield* command(input);
+      const name = yield* readCommand(input);
       const whole = input.recorded();
       unparsedBytes -= whole.length;
       if (/^MULTI$/i.test(name)) transaction = [];
@@ -39,10 +39,10 @@ export async function* onlyWrites(
 }
 
 /** Parses one command, and returns its name. */
-function* command(input: Scanner): Grammar<string> {
+function* readCommand(input: Scanner): Grammar<string> {
   let name: string | undefined;
-  for (let args = yield* count('*'); args > 0; args -= 1) {
-    for (let left = yield* count('$'); left > 0; left -= sliceBytes) yield Math.min(left, sliceBytes);
+  for (let args = yield* readLength('*'); args > 0; args -= 1) {
+    for (let left = yield* readLength('$'); left > 0; left -= sliceBytes) yield Math.min(left, sliceBytes);
     name ??= input.bytes.toString('latin1');
     yield Token.byte;
     yield Token.byte;
@@ -50,7 +50,7 @@ function* command(input: Scanner): Grammar<string> {
   return name ?? '';
 }
 
-function* count(sign: string): Grammar<number> {
+function* readLength(sign: string): Grammar<number> {
   if ((yield Token.byte) !== sign.charCodeAt(0))
     throw new RangeError('the replication stream holds no command');
   let value = 0;

@@ -38,9 +38,9 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 export async function serveRdb(options: FeedOptions): Promise<number> {
   const { listen, tls, passwords, replicationId, signal, onFailure } = options;
   let isSent = false;
-  const converse = async (socket: Socket): Promise<void> => {
+  const answerReplica = async (socket: Socket): Promise<void> => {
     let isAuthenticated = passwords.length === 0;
-    let owed: FeedOptions['laterWrites'];
+    let unsentWrites: FeedOptions['laterWrites'];
     for await (const [name = '', ...args] of requests(socket)) {
       const command = name.toUpperCase();
       if (command === 'AUTH') {
@@ -56,12 +56,12 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
         isSent = true;
         socket.setTimeout(0);
         await pipeline(fullResync(options), socket, { end: false });
-        owed = options.laterWrites;
+        unsentWrites = options.laterWrites;
       } else if (args[0]?.toUpperCase() !== 'ACK') socket.write('+OK\r\n');
-      else if (owed !== undefined) {
+      else if (unsentWrites !== undefined) {
         // Before its first ACK, a replica would take these for a part of the RDB.
-        await pipeline(owed(), socket, { end: false });
-        owed = undefined;
+        await pipeline(unsentWrites(), socket, { end: false });
+        unsentWrites = undefined;
       }
     }
   };
@@ -70,7 +70,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   const serve = (socket: Socket): void => {
     socket.on('error', () => undefined).setTimeout(connectMs, () => socket.destroy());
     // A replica whose connection breaks connects again, which reports the failure.
-    void converse(socket)
+    void answerReplica(socket)
       .catch(() => undefined)
       .finally(() => socket.destroy());
   };

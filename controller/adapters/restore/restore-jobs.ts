@@ -19,7 +19,7 @@ import { feedTls, whyNoFeed } from './feed-tls.ts';
 import { feedAddress, serveRdb } from './rdb-feed.ts';
 import type { RestoreContext } from './restore-work.ts';
 import { Tail } from './tail.ts';
-import { removeSuperseded, saveAhead, saveCurrent, takesTail } from './undo-backup.ts';
+import { canAddTail, removeSuperseded, saveAhead, saveCurrent } from './undo-backup.ts';
 
 interface Job extends RestoreContext {
   readonly secrets: Pick<SecretsPort, 'read'>;
@@ -36,9 +36,9 @@ export async function runRestoreJob(context: Job): Promise<void> {
     members.includes(node.name) ? retryingNode(node, context.signal) : node,
   );
   const job = { ...context, nodes };
-  if (step === 'Prepare') await check(job);
+  if (step === 'Prepare') await prepare(job);
   if (step === 'SaveCurrent') await backUp(job);
-  if (step === 'Load') await feed(job);
+  if (step === 'Load') await serveBackup(job);
   if (step === 'Replicate') await markUndo(job);
 }
 
@@ -56,7 +56,7 @@ function nodeOf({ nodes }: Job, wanted: string): GroupNode {
   return node;
 }
 
-async function check(job: Job): Promise<void> {
+async function prepare(job: Job): Promise<void> {
   const { restore, status, nodes, signal } = job;
   const copy = await findCopy(storeOf(job), status, restore.backup);
   const summary = await inspectRdb(tapped(copy.open(), () => signal.throwIfAborted()));
@@ -80,7 +80,7 @@ async function backUpAhead(job: Job, before: string): Promise<string> {
   const { lifetime } = job;
   const options = undoOptions(job);
   const first = await inStore(storeOf(job), (store) => saveAhead({ ...options, store, before }));
-  if (takesTail(first)) {
+  if (canAddTail(first)) {
     const tail = new Tail(retryingNode(options.primary, lifetime), first, lifetime);
     // The tail outlives this step, and is stored even if the restore is cancelled.
     const place = { ...storeOf(job), signal: job.groupSignal };
@@ -120,7 +120,7 @@ async function backUp(job: Job): Promise<void> {
   job.report({ backup: { id: backup.id, memoryBytes: backup.memoryBytes } });
 }
 
-async function feed(job: Job): Promise<void> {
+async function serveBackup(job: Job): Promise<void> {
   const { group, secrets, status, restore, signal, report } = job;
   const { to, failure, backup, before } = restore;
   const copy = await findCopy(storeOf(job), status, failure === undefined ? backup : before);

@@ -13,7 +13,7 @@ const checkMs = 500;
 /** Wait for this many bytes in the backlog before reading: each read is a connection that the primary logs. */
 const batchBytes = 262_144;
 /** A smaller batch is read after this many checks, since a crash of the primary would lose it. */
-const mostChecks = 4;
+const maxChecks = 4;
 
 /**
  * The primary's writes since the first part of a backup. They are stored as they accumulate, so the backlog does not
@@ -24,7 +24,7 @@ export class Tail {
   readonly #primary: GroupNode;
   readonly #signal: AbortSignal | undefined;
   readonly #ended = new AbortController();
-  #isCut = false;
+  #isTruncated = false;
 
   constructor(primary: GroupNode, first: Backup, signal: AbortSignal | undefined) {
     this.first = first;
@@ -42,14 +42,14 @@ export class Tail {
    * A process that gives up an open restore stores nothing, since its successor may store them all.
    */
   async storeIn(store: BackupStore): Promise<boolean> {
-    await store.write(partNames(this.first.id).writes, this.#packed(store));
+    await store.write(partNames(this.first.id).writes, this.#gzippedWrites(store));
     await byteCount(readLaterWrites(store, this.first));
-    return !this.#isCut;
+    return !this.#isTruncated;
   }
 
-  async *#packed(store: BackupStore): AsyncGenerator<Buffer> {
-    yield* gzipped(onlyWrites(this.#untilCut(), () => this.#isCut));
-    if (!this.#isCut) return;
+  async *#gzippedWrites(store: BackupStore): AsyncGenerator<Buffer> {
+    yield* gzipped(onlyWrites(this.#streamOrTruncate(), () => this.#isTruncated));
+    if (!this.#isTruncated) return;
     const { manifest, writes } = partNames(this.first.id);
     const names = await store.names();
     // S3 overwrites silently.
@@ -57,12 +57,12 @@ export class Tail {
       throw new UnderstudyError('BackupFailed', `Another process has completed ${this.first.id}.`);
   }
 
-  async *#untilCut(): AsyncGenerator<Buffer> {
+  async *#streamOrTruncate(): AsyncGenerator<Buffer> {
     try {
       yield* this.#stream();
     } catch {
       if (this.#signal?.reason !== restoreEnded) this.#signal?.throwIfAborted();
-      this.#isCut = true;
+      this.#isTruncated = true;
     }
   }
 
@@ -82,8 +82,8 @@ export class Tail {
       if (!isSame || (view.backlog?.start ?? Infinity) > offset + 1 || primary.snapshot === undefined)
         throw new UnderstudyError('BackupFailed', `The backlog of ${primary.name} no longer has all writes.`);
       const bytes = view.offset - offset;
-      const least = checks < mostChecks ? batchBytes : pingBytes + 1;
-      if (bytes < (isLast ? 1 : least)) continue;
+      const minBytes = checks < maxChecks ? batchBytes : pingBytes + 1;
+      if (bytes < (isLast ? 1 : minBytes)) continue;
       const { content, close } = await primary.snapshot({ replicationId, offset, bytes });
       try {
         yield* content;

@@ -23,7 +23,7 @@ async function backUp({ primary, ...options }: Options, isFirstPart = false): Pr
 }
 
 /** Whether the later writes can be added to it, and joined with it afterwards. */
-export const takesTail = (first: Backup): boolean =>
+export const canAddTail = (first: Backup): boolean =>
   hasTwoParts(first) && isGood(first) && first.notLoaded === undefined;
 
 /** Backs up the primary while the programs run, if possible as a first part. Throws UnderstudyError. */
@@ -47,7 +47,7 @@ export async function saveCurrent(options: Options, ahead: string | undefined): 
   const first = (await backupsIn(store).catch(() => [])).find(
     (one) => one.isFirstPart === true && one.before === before && one.id === (ahead ?? one.id),
   );
-  if (first !== undefined && takesTail(first)) {
+  if (first !== undefined && canAddTail(first)) {
     const tail = new Tail(primary, first, signal);
     tail.end();
     if (await tail.storeIn(store).catch(() => false)) return first;

@@ -42,7 +42,7 @@ export class FileSecrets implements SecretsPort {
     const current = await resolveSecret(source, place, this.#surroundings);
     const file = source.file === undefined ? undefined : resolve(this.#surroundings.folder, source.file);
     this.#surroundings.masker?.add(current, file === undefined ? undefined : this);
-    const value = file === undefined ? { current } : this.#valueOf(file, current, place);
+    const value = file === undefined ? { current } : this.#track(file, current, place);
     if (place.passwordOf === undefined) return value;
     const former = await this.#passwords.remember(place.passwordOf, value.current.reveal(), file);
     return { ...value, former: former.map((password) => new Secret(password)) };
@@ -92,7 +92,7 @@ export class FileSecrets implements SecretsPort {
     this.keepOnly([]);
   }
 
-  #valueOf(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
+  #track(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
     const inUse = passwordOf && this.#passwords.recall(passwordOf, file)[0];
     const { secret } =
       this.#watched.get(file) ?? this.#watch(file, new WatchedSecret(read.reveal(), isPassword, inUse));

@@ -10,7 +10,7 @@ import { writeDurably } from '../files/durable-write.ts';
 /** The current password and four previous ones: the controller can log in to a node that missed that many changes. */
 const maxPasswords = 5;
 /** How long (ms) a file of 0.3.0 stays after its first use, for the other groups that name the same source. */
-const handOverMs = 60_000;
+const legacyTtlMs = 60_000;
 
 export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
   [...new Set(lists.flat())].slice(0, maxPasswords);
@@ -20,7 +20,7 @@ const entrySchema = z.object({ owner: z.array(z.string()), passwords: z.array(z.
 type Entry = z.infer<typeof entrySchema>;
 
 /** Releases up to 0.3.0 kept passwords by the file that they came from. */
-const bySourceSchema = z.object({
+const legacySchema = z.object({
   value: z.string().optional(),
   former: z.string().optional(),
   earlier: z.array(z.string()).optional(),
@@ -47,7 +47,7 @@ export class GroupPasswords {
   recall(group: FailoverGroup, sourceFile?: string): readonly string[] {
     const name = nameOf(group);
     const entry = this.#entries.get(name) ?? parseFile(this.#path('passwords', name), entrySchema);
-    if (entry === undefined) return sourceFile === undefined ? [] : this.#keptBySource(sourceFile);
+    if (entry === undefined) return sourceFile === undefined ? [] : this.#importLegacy(sourceFile);
     return ownerOf(group).some((one) => entry.owner.includes(one)) ? entry.passwords : [];
   }
 
@@ -71,12 +71,12 @@ export class GroupPasswords {
     return [...this.#entries.values()].flatMap(({ passwords }) => passwords);
   }
 
-  #keptBySource(sourceFile: string): readonly string[] {
+  #importLegacy(sourceFile: string): readonly string[] {
     const path = this.#path('password', sourceFile);
-    const kept = parseFile(path, bySourceSchema);
+    const kept = parseFile(path, legacySchema);
     if (path === undefined || kept === undefined) return [];
     // It does not say whose passwords it holds, so it must be gone before another group can name that source.
-    setTimeout(() => void rm(path, { force: true }).catch(() => undefined), handOverMs).unref();
+    setTimeout(() => void rm(path, { force: true }).catch(() => undefined), legacyTtlMs).unref();
     return [kept.value ?? [], kept.former ?? [], kept.earlier ?? []].flat();
   }
 

@@ -9,7 +9,7 @@ import { type Masker, Secret } from '../../ports/secret.ts';
 import type { SecretPlace } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { originOf, readablePath, secretOrigin, serviceOf, type UnitText } from './secret-path.ts';
-import { decodeSecret, isMisread, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
+import { decodeSecret, isBadUtf8, notUtf8, SavedSecret, whyNoSecret, withoutBom } from './secret-text.ts';
 
 /** Where secrets come from when there is no cluster. */
 export interface SecretSurroundings {
@@ -60,7 +60,7 @@ async function fromFile(
     const message = `${place.field}: ${maskValue(file)} cannot be read (${code}). ${remedyFor(file, code, unitText !== undefined)}`;
     throw new UnderstudyError('SecretUnavailable', message, { cause });
   }
-  return usable(withoutNewline(text), file, place);
+  return validated(withoutNewline(text), file, place);
 }
 
 function remedyFor(file: string, code: string, isForPerson: boolean): string {
@@ -75,7 +75,7 @@ function remedyFor(file: string, code: string, isForPerson: boolean): string {
 
 function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundings['env']): string {
   const value = env[name];
-  if (value !== undefined) return usable(value, `$${name}`, place);
+  if (value !== undefined) return validated(value, `$${name}`, place);
   // A name that is not in upper case may be the secret itself.
   const shown = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
   const message = `${place.field}: the environment variable ${shown} is not set. Set it for this command and for the controller.`;
@@ -83,7 +83,7 @@ function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundin
 }
 
 /** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */
-export function usable(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
+export function validated(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
   const why = whyNoSecret(withoutBom(text), isPassword);
   if (why === undefined) return text;
   const service = serviceOf(origin);
@@ -107,6 +107,6 @@ export async function textIn(file: string, option: string): Promise<string> {
 /** Like `textIn`, for a password or token, which must be valid UTF-8 or UTF-16. */
 export async function passwordTextIn(file: string, option: string): Promise<string> {
   const text = await textIn(file, option);
-  if (!isMisread(text, true)) return text;
+  if (!isBadUtf8(text, true)) return text;
   throw new UnderstudyError('BadUsage', `${option}: ${file} ${notUtf8}.`);
 }

@@ -27,14 +27,14 @@ export type UnitText = (service: string) => Promise<string>;
 export const unitText: UnitText = async (service) =>
   (await promisify(execFile)('systemctl', ['cat', '--', service], { timeout: 5_000 })).stdout;
 
-const copied = /^\/run\/credentials\/([^/]+)\/([^/]+)$/;
+const credentialPath = /^\/run\/credentials\/([^/]+)\/([^/]+)$/;
 
 /** The service whose credentials folder (LoadCredential=) contains this file, if any. */
-export const serviceOf = (file: string): string | undefined => copied.exec(file)?.[1];
+export const serviceOf = (file: string): string | undefined => credentialPath.exec(file)?.[1];
 
 /** The file that systemd copies the secret from, if a unit names one. Root can read it also while the service is stopped. */
 export async function originOf(file: string, textOf: UnitText): Promise<string | undefined> {
-  const [, service, name] = copied.exec(file) ?? [];
+  const [, service, name] = credentialPath.exec(file) ?? [];
   if (service === undefined || name === undefined) return undefined;
   const text = await textOf(service).catch(() => '');
   const sources = [...text.matchAll(/^\s*LoadCredential\s*=\s*([^:\s]+):(\/.*?)\s*$/gm)];

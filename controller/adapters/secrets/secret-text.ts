@@ -2,7 +2,7 @@ import { Secret } from '../../ports/secret.ts';
 import type { SecretValue } from '../../ports/secrets.ts';
 
 /** Texts that tools leave in place of a secret that is not there yet, each with a name for messages. */
-const notYet: readonly (readonly [RegExp, string])[] = [
+const placeholders: readonly (readonly [RegExp, string])[] = [
   [/^ENC\[/, 'is still encrypted by sops'],
   [/^\$ANSIBLE_VAULT;/, 'is still encrypted by ansible-vault'],
   [/^\0GITCRYPT/, 'is still encrypted by git-crypt'],
@@ -18,15 +18,15 @@ const notYet: readonly (readonly [RegExp, string])[] = [
 export const notUtf8 = 'must be saved as UTF-8, and seems to be Latin-1';
 
 /** Detects invalid UTF-8. Keys and certificates may have comments in any encoding; connection strings get a warning. */
-export const isMisread = (text: string, isPassword: boolean): boolean =>
+export const isBadUtf8 = (text: string, isPassword: boolean): boolean =>
   text.includes('\ufffd') && (isPassword || !/\s|^postg/.test(text.trim()));
 
 /** Why a text cannot be the secret; undefined when it can. */
 export function whyNoSecret(text: string, isPassword: boolean): string | undefined {
   if (text.trim() === '') return 'is empty';
-  const known = notYet.find(([pattern]) => pattern.test(text));
+  const known = placeholders.find(([pattern]) => pattern.test(text));
   if (known !== undefined) return known[1];
-  if (isMisread(text, isPassword)) return notUtf8;
+  if (isBadUtf8(text, isPassword)) return notUtf8;
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   return isPassword && /[\x00-\x1f\x7f]/.test(text)
     ? 'has several lines or control characters, which no password has'

@@ -9,7 +9,7 @@ export class WatchedSecret {
   /** The last usable text. For a password, a change of only its outer white space leaves `#value` alone. */
   #text: string | undefined;
   /** The present text is missing or cannot be the secret. */
-  #isSpoilt = false;
+  #isUnusable = false;
   /** How many changes were noticed. */
   changes = 0;
   /** The value that was last read. Callers may still use it, even if the source has changed since. */
@@ -44,12 +44,12 @@ export class WatchedSecret {
   /** Records the source's current text. Returns whether anything changed. */
   note(saved: string | undefined): boolean {
     const text = saved === undefined ? undefined : withoutBom(saved);
-    const isSpoilt = !this.#isSecret(text);
+    const isUnusable = !this.#isSecret(text);
     const isSameText = text === this.#text;
-    if (!isSpoilt) this.#text = text;
-    if (isSpoilt === this.#isSpoilt && (isSpoilt || isSameText)) return false;
-    this.#isSpoilt = isSpoilt;
-    if (!isSpoilt && !this.#isSame(text)) this.#value = text;
+    if (!isUnusable) this.#text = text;
+    if (isUnusable === this.#isUnusable && (isUnusable || isSameText)) return false;
+    this.#isUnusable = isUnusable;
+    if (!isUnusable && !this.#isSame(text)) this.#value = text;
     this.changes += 1;
     return true;
   }

@@ -4,7 +4,7 @@ import type { Clock } from '../../ports/clock.ts';
 import { onBeat } from './shared-beat.ts';
 
 /** A smaller difference (ms) between the two clocks is ignored, so that the times in messages stay the same. */
-const leastStepMs = 500;
+const minStepMs = 500;
 
 /** Starts with the wall clock's time and then follows the monotonic clock. */
 export function monotonicClock(): Clock {
@@ -16,7 +16,7 @@ export function monotonicClock(): Clock {
       const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
       // The process may have been paused between the readings, so the step is only known to lie in this range.
       const [least, most] = [wall - offset - after, wall - offset - before];
-      const isWithin = (ms: number): boolean => least - leastStepMs < ms && ms < most + leastStepMs;
+      const isWithin = (ms: number): boolean => least - minStepMs < ms && ms < most + minStepMs;
       if (!isWithin(aheadMs)) aheadMs = isWithin(0) ? 0 : Math.round(most);
       return aheadMs;
     },
@@ -26,14 +26,14 @@ export function monotonicClock(): Clock {
     },
     absences: () => {
       // Start the timer on first use.
-      log ??= tickingLog(offset);
+      log ??= startAbsenceLog(offset);
       return log.tick(offset + performance.now());
     },
   };
 }
 
 /** A clock has no `close`, so the timer ends once its log has been collected. */
-function tickingLog(offset: number): AbsenceLog {
+function startAbsenceLog(offset: number): AbsenceLog {
   const log = new WeakRef(new AbsenceLog(offset + performance.now()));
   const stop = onBeat(tickMs, () => {
     if (log.deref()?.tick(offset + performance.now()) === undefined) stop();
@@ -47,7 +47,7 @@ const tickMs = 250;
 /** A longer gap (ms) between two ticks is an absence. A shorter one is ordinary load. */
 const longestGapMs = 750;
 /** Older absences are forgotten and count as running time, so waits still end in a controller that stalls constantly. */
-const mostKept = 32;
+const maxAbsences = 32;
 
 /** The times in which this process did not run, found by the gaps between its ticks. */
 class AbsenceLog {
@@ -61,7 +61,7 @@ class AbsenceLog {
   /** Returns the absences so far, oldest first. Every reader ticks, since it may run before the overdue timer does. */
   tick(now: number): readonly Absence[] {
     if (now - this.#tickedAt > longestGapMs)
-      this.#absences = [...this.#absences, { from: this.#tickedAt, to: now }].slice(-mostKept);
+      this.#absences = [...this.#absences, { from: this.#tickedAt, to: now }].slice(-maxAbsences);
     this.#tickedAt = now;
     return this.#absences;
   }

@@ -5,7 +5,7 @@ import type { Validity } from '../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 
-const longestName = 100;
+const maxNameLength = 100;
 
 /** Node's own authorities and those of the machine. Reading them takes 0.1 s or more. */
 export const systemAuthorities = (): string[] => [
@@ -45,12 +45,12 @@ export function chainOf(certificates: string | readonly Buffer[], authorities?: 
     const issuerAmong = (pool: readonly X509Certificate[]): X509Certificate | undefined =>
       pool
         .filter((one) => !chain.includes(one) && isIssuedBy(last, one))
-        .sort((one, other) => endOf(other) - endOf(one))[0];
+        .sort((one, other) => expiryOf(other) - expiryOf(one))[0];
     next = isIssuedBy(last, last) ? undefined : (issuerAmong(trusted) ?? issuerAmong(presented));
   }
   return chain.map((certificate, depth) => ({
     from: certificate.validFromDate.getTime(),
-    to: endOf(certificate),
+    to: expiryOf(certificate),
     ...(depth > 0 && { authority: nameOf(certificate) }),
   }));
 }
@@ -58,7 +58,7 @@ export function chainOf(certificates: string | readonly Buffer[], authorities?: 
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   certificate.checkIssued(issuer) && attempt(() => certificate.verify(issuer.publicKey)) === true;
 
-const endOf = ({ validToDate }: X509Certificate): number => validToDate.getTime();
+const expiryOf = ({ validToDate }: X509Certificate): number => validToDate.getTime();
 
 const nameOf = ({ subject = '' }: X509Certificate): string =>
-  terminalText(subject.replaceAll('\n', ', ')).slice(-longestName);
+  terminalText(subject.replaceAll('\n', ', ')).slice(-maxNameLength);

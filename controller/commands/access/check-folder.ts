@@ -9,17 +9,17 @@ export async function checkFolder(
   folder: string,
   documents: readonly ListedDocument[],
 ): Promise<{ problems: Problem[]; warnings: string[] }> {
-  const files = await Promise.all(documents.map(asInFolder));
+  const files = await Promise.all(documents.map(reparseIfInvalid));
   const all = problemsOfFiles(files);
   const warnings = (await ignoredIn(folder)).map(({ message }) => message);
   const namespaces = Map.groupBy(files, ({ parsed }) => parsed.ok && parsed.group.metadata.namespace);
   if ([...namespaces.values()].flatMap(problemsOfFiles).length > 0) return { problems: all, warnings };
-  const outside = all.map((problem) => `Outside Kubernetes, this is refused: ${formatProblem(problem)}`);
-  return { problems: [], warnings: [...warnings, ...outside] };
+  const clashes = all.map((problem) => `Outside Kubernetes, this is refused: ${formatProblem(problem)}`);
+  return { problems: [], warnings: [...warnings, ...clashes] };
 }
 
 /** Parses an invalid file again, allowing that it may belong to another program. */
-async function asInFolder({ location: file, parsed }: ListedDocument): Promise<ParsedFile> {
+async function reparseIfInvalid({ location: file, parsed }: ListedDocument): Promise<ParsedFile> {
   const text = parsed.ok ? undefined : await readGroupText(file).catch(() => undefined);
   return { file, parsed: text === undefined ? parsed : parseUnlessStray(text, file) };
 }

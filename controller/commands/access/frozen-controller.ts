@@ -6,9 +6,9 @@ import { type ControllerConnection, expiredSeconds, isLive } from '../../ports/p
 const stuckSeconds = 10;
 const commandTimeoutMs = 500;
 /** How long the result is cached: a command checks repeatedly, and detecting a frozen controller takes seconds. */
-const rememberMs = 2_000;
+const cacheMs = 2_000;
 
-interface Signs {
+interface Liveness {
   /** The controller holds its lock or lease. */
   readonly isRunning: boolean;
   /** Its event loop did not answer. */
@@ -19,7 +19,7 @@ interface Signs {
 /** Detects a frozen controller by its inactivity, since it keeps its lock, its connections and, for a while, its lease. */
 export function adviceIfStuck(
   { start, restart }: ControllerAdvice,
-  { isRunning, isUnresponsive, connections }: Signs,
+  { isRunning, isUnresponsive, connections }: Liveness,
 ): ControllerAdvice | undefined {
   const stuck = (sign: string): ControllerAdvice => ({
     absent: `The controller is stuck (${sign})`,
@@ -49,7 +49,7 @@ export function withFreezeCheck<T extends Document>(document: T): T {
       const isRunning = await document.isControllerRunning();
       // A lease expires while its holder is frozen, a lock does not.
       if (!isRunning && document.isUnresponsive !== undefined) stuck = undefined;
-      else if (performance.now() - checkedAt > rememberMs) {
+      else if (performance.now() - checkedAt > cacheMs) {
         const isUnresponsive = (await document.isUnresponsive?.()) ?? false;
         const connections = isUnresponsive ? [] : await connectionsTo(document);
         stuck = adviceIfStuck(document.controllerAdvice, { isRunning, isUnresponsive, connections });

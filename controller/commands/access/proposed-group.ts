@@ -78,13 +78,13 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
 }
 
 /** The proposed group as it would be stored, with the requests and edits that outlive it. Throws UnderstudyError. */
-export async function onceStored(
+export async function asIfStored(
   choice: GroupChoice,
   access: GroupAccess,
   proposed: ProposedGroup,
 ): Promise<FailoverGroup> {
   if (choice.namespace !== undefined)
-    return onceApplied(await withManagedFields(choice, access.group), proposed);
+    return asIfApplied(await withManagedFields(choice, access.group), proposed);
   const { source } = (await access.record()).status;
   const group = source === undefined ? proposed.group : withKeptEdits(access.group, proposed.group);
   const database = databaseOf(choice);
@@ -112,7 +112,7 @@ async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Pro
 }
 
 /** The group after a cluster applies the manifest. An omitted field is removed only if an earlier manifest has set it. */
-export function onceApplied(
+export function asIfApplied(
   live: FailoverGroup,
   { group, written }: Omit<ProposedGroup, 'file'>,
 ): FailoverGroup {

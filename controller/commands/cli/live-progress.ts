@@ -6,9 +6,9 @@ const barWidth = 30;
 /** Progress on stderr while a command waits: a line for every step, and on a terminal a running clock. */
 export class LiveProgress {
   readonly #terminal: Terminal;
-  readonly #begun = performance.now();
+  readonly #startedAt = performance.now();
   readonly #timer: NodeJS.Timeout | undefined;
-  #last = '';
+  #lastStep = '';
   #bar = '…';
 
   constructor(terminal: Terminal) {
@@ -17,13 +17,13 @@ export class LiveProgress {
   }
 
   get seconds(): number {
-    return (performance.now() - this.#begun) / 1000;
+    return (performance.now() - this.#startedAt) / 1000;
   }
 
   /** Shows a step that was reached, once. */
   step(text: string): void {
-    if (text === this.#last) return;
-    this.#last = text;
+    if (text === this.#lastStep) return;
+    this.#lastStep = text;
     this.#clear();
     this.#terminal.err(`${this.#stamp()}  ${text}\n`);
     this.#bar = '…';
@@ -45,7 +45,7 @@ export class LiveProgress {
   }
 
   #draw(): void {
-    if (this.#last !== '') this.#terminal.raw('stderr', `\r${this.#stamp()}  ${this.#bar}\u001b[K`);
+    if (this.#lastStep !== '') this.#terminal.raw('stderr', `\r${this.#stamp()}  ${this.#bar}\u001b[K`);
   }
 
   #clear(): void {

@@ -47,7 +47,7 @@ export interface WaitFlags extends TimeoutFlags {
 }
 
 /** Adds the flags of a command that edits the spec. */
-export const editsSpec = (command: Command, timeout: number): Command =>
+export const withWaitFlags = (command: Command, timeout: number): Command =>
   onGroup(command)
     .option('--wait', 'wait for completion (the default, except with --namespace)')
     .option('--timeout <seconds>', 'how long to wait for completion', seconds, timeout);

@@ -22,7 +22,7 @@ export async function runTask<Kind extends Task['kind']>(
   const stopper = new AbortController();
   const control = { say: (step: string) => progress.step(step), signal: stopper.signal };
   const interrupt = (): void => stopper.abort(new UnderstudyError('Interrupted', 'Cancelled.'));
-  const release = (): void => {
+  const unlisten = (): void => {
     for (const signal of signals) process.off(signal, interrupt);
   };
   for (const signal of signals) process.once(signal, interrupt);
@@ -36,7 +36,7 @@ export async function runTask<Kind extends Task['kind']>(
       terminal.err(`${answer.notTaken}, so this runs with your permissions and network.\n`);
     }
     // Only a backup has something to clean up after Ctrl-C.
-    if (task.kind !== 'backup') release();
+    if (task.kind !== 'backup') unlisten();
     const { group, secrets, commandOptions } = access;
     const { status } = await access.record();
     const refusal = refusalOf(task, recordedNow(access, status));
@@ -46,7 +46,7 @@ export async function runTask<Kind extends Task['kind']>(
     const result = await performTask(task, context, { ...access, to, isControllerRunning });
     return { result: result as TaskResults[Kind], runBy: 'command' };
   } finally {
-    release();
+    unlisten();
     progress.end();
   }
 }

@@ -8,7 +8,7 @@ import { blocker, type Recorded } from '../../../reconcilers/requests/exclusions
 import type { GroupAccess } from '../../ports/group-access.ts';
 import { followStatus, untilTrue } from '../operations/follow-status.ts';
 import type { RequestRefusal } from '../operations/move-request.ts';
-import { whyNotNow } from '../operations/who-acts.ts';
+import { whyCannotStart } from '../operations/who-acts.ts';
 import { ExitCode } from './exit-code.ts';
 import { LiveProgress } from './live-progress.ts';
 import { type CommandOutcome, refused } from './outcome.ts';
@@ -35,7 +35,7 @@ interface Submission {
 }
 
 export async function whyNobodyActs(access: GroupAccess): Promise<RequestRefusal | undefined> {
-  const message = await whyNotNow(access);
+  const message = await whyCannotStart(access);
   if (message === undefined) return undefined;
   return { reason: (await access.isControllerRunning()) ? Reason.Paused : 'NoController', message };
 }

@@ -81,12 +81,12 @@ export function certificateFindings(
   secrets: Pick<SecretsPort, 'read'>,
 ): FindingSource {
   const ports = { 'the HTTP port': files.httpCertFrom, 'the Sentinel port': files.sentinelCertFrom };
-  const chainAt = rereadChains();
+  const chainAt = chainCache();
   const ofPort = (owner: string, file: string): Finding[] => {
     const chain = chainAt(file, async () => [await usablePem(file, owner)]);
     return chainFindings(file, owner, chain, Date.now());
   };
-  const ofRestores: FindingSource = ({ group }) => {
+  const restoreFindings: FindingSource = ({ group }) => {
     const { restoreCertFrom, caFrom } = group.spec.redis.tls ?? {};
     if (restoreCertFrom === undefined) return [];
     const [field, { namespace }] = ['spec.redis.tls.restoreCertFrom', group.metadata];
@@ -100,12 +100,12 @@ export function certificateFindings(
   };
   return (stored) => [
     ...Object.entries(ports).flatMap(([owner, file]) => (file === undefined ? [] : ofPort(owner, file))),
-    ...ofRestores(stored),
+    ...restoreFindings(stored),
   ];
 }
 
 /** Returns the last chain that could be read under an ID, and reads it again in the background when it is due. */
-function rereadChains(): (id: string, read: ReadPem) => readonly Validity[] {
+function chainCache(): (id: string, read: ReadPem) => readonly Validity[] {
   const known = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
   return (id, read) => {
     const now = performance.now();

@@ -11,7 +11,7 @@ import { attempt } from '../../ports/error-code.ts';
 import { shippedFile } from '../../ports/shipped-files.ts';
 import { type Listen, listenOn, splitAddress } from '../../serve/clients/listening.ts';
 
-interface Inherited {
+interface InheritedSocket {
   readonly descriptor: number;
   readonly socket: Socket;
 }
@@ -23,7 +23,7 @@ export class HeldPorts {
   readonly #log: Log;
   readonly #notifySocket = process.env.NOTIFY_SOCKET;
   /** The sockets that no server has taken yet, by the value of their option. */
-  readonly #waiting = new Map<string, Inherited>();
+  readonly #waiting = new Map<string, InheritedSocket>();
 
   private constructor(log: Log) {
     this.#log = log;
@@ -36,7 +36,7 @@ export class HeldPorts {
     // A child, such as the Redis that verifies a backup, must not notify systemd on behalf of the service.
     for (const name of ['NOTIFY_SOCKET', 'LISTEN_PID', 'LISTEN_FDS', 'LISTEN_FDNAMES'])
       delete process.env[name];
-    const wanted = sockets.length === 0 ? [] : await Promise.all(addresses.map(resolved));
+    const wanted = sockets.length === 0 ? [] : await Promise.all(addresses.map(kernelAddress));
     for (const inherited of sockets) {
       const { address, port } = inherited.socket.address() as AddressInfo;
       const option = addresses[wanted.indexOf(`${address} ${port}`)];
@@ -57,7 +57,7 @@ export class HeldPorts {
       await listenOn(server, inherited?.socket ?? fresh);
       this.#waiting.delete(address);
       if (inherited === undefined && this.#notifySocket !== undefined)
-        await this.#run(descriptorOf(server), ['hold', sendmsg[process.arch] ?? '-1', this.#notifySocket]);
+        await this.#perl(descriptorOf(server), ['hold', sendmsg[process.arch] ?? '-1', this.#notifySocket]);
     };
   }
 
@@ -74,12 +74,12 @@ export class HeldPorts {
     if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);
   }
 
-  async #release({ descriptor, socket }: Inherited): Promise<void> {
-    await this.#run(descriptor, ['release']);
+  async #release({ descriptor, socket }: InheritedSocket): Promise<void> {
+    await this.#perl(descriptor, ['release']);
     socket.destroy();
   }
 
-  async #run(descriptor: number, args: readonly string[]): Promise<void> {
+  async #perl(descriptor: number, args: readonly string[]): Promise<void> {
     try {
       const child = spawn('/usr/bin/perl', [shippedFile('deploy/systemd/held-port.pl'), ...args], {
         stdio: ['ignore', 'ignore', 'pipe', descriptor],
@@ -95,7 +95,7 @@ export class HeldPorts {
 }
 
 /** See sd_listen_fds(3). They are not read from, so their connections stay in the kernel's queue. */
-function inheritedSockets(): Inherited[] {
+function inheritedSockets(): InheritedSocket[] {
   const { LISTEN_PID, LISTEN_FDS } = process.env;
   const length = Number(LISTEN_PID) === process.pid ? Number(LISTEN_FDS) : 0;
   return Array.from({ length }, (_, at) => at + 3).flatMap((descriptor) => {
@@ -105,7 +105,7 @@ function inheritedSockets(): Inherited[] {
 }
 
 /** The address as the kernel reports it for a socket. */
-async function resolved(option: string): Promise<string | undefined> {
+async function kernelAddress(option: string): Promise<string | undefined> {
   const { host, port } = splitAddress(option);
   const found = await lookup(host).catch(() => undefined);
   const family = found?.family === 6 ? 'ipv6' : 'ipv4';

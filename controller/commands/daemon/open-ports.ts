@@ -148,7 +148,7 @@ async function sentinelFor(
   };
 }
 
-const openAgainMs = 10_000;
+const retryMs = 10_000;
 
 /** Opens a port. A failure does not stop the controller: it is reported, and retried in the background. */
 export async function openPort(
@@ -161,15 +161,15 @@ export async function openPort(
   let problem = await attempt();
   if (problem === undefined) return;
   log.write('error', `${what} not served as asked`, { detail: problem });
-  const goOn = async (): Promise<void> => {
+  const keepRetrying = async (): Promise<void> => {
     while (problem !== undefined) {
-      const message = `The controller on ${hostname()} tries to open a port every ${openAgainMs / 1000} s. ${problem}`;
+      const message = `The controller on ${hostname()} tries to open a port every ${retryMs / 1000} s. ${problem}`;
       unserved.set(what, { reason: Reason.PortNotServed, subject: what, message });
-      await delay(openAgainMs, undefined, { signal: ending });
+      await delay(retryMs, undefined, { signal: ending });
       problem = await attempt();
     }
     unserved.delete(what);
     log.write('info', `${what} served`);
   };
-  goOn().catch(() => undefined);
+  keepRetrying().catch(() => undefined);
 }

@@ -5,7 +5,7 @@ import type { Log } from '../../adapters/log/log.ts';
 import { Notifier } from '../../adapters/notify/notifier.ts';
 import { passwordFindings } from '../../adapters/secrets/redis-secrets.ts';
 import { monotonicClock } from '../../adapters/time/monotonic-clock.ts';
-import { guarded } from '../../loop/guarded/guarded-nodes.ts';
+import { guardedConnect } from '../../loop/guarded/guarded-nodes.ts';
 import { Controller, type ControllerOptions } from '../../loop/pass/controller.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 
@@ -17,7 +17,7 @@ interface TermOptions extends Omit<ControllerOptions, 'clock' | 'notifier' | 're
 }
 
 /** Work still running when a term ends must finish within this (ms), or the process exits. */
-const longestEndMs = 30_000;
+const stopTimeoutMs = 30_000;
 
 /** Runs the loop for one term. Everything that acts is created here and ends with the term. */
 export async function runTerm(term: Term, { log, onEnd, ...options }: TermOptions): Promise<void> {
@@ -30,7 +30,7 @@ export async function runTerm(term: Term, { log, onEnd, ...options }: TermOption
     isElected: true,
     findingSources: [({ group }) => passwordFindings(group, secrets), ...findingSources],
     readHeartbeat: heartbeats.read,
-    connect: guarded(connect, term),
+    connect: guardedConnect(connect, term),
     clock,
     notifier: new Notifier(clock, secrets),
   });
@@ -38,17 +38,17 @@ export async function runTerm(term: Term, { log, onEnd, ...options }: TermOption
   await Promise.race([controller.start(), ended]);
   await ended;
   onEnd?.();
-  await endInTime(controller.stop(term.isLast() ? 'exit' : 'termEnded'), log);
+  await awaitOrExit(controller.stop(term.isLast() ? 'exit' : 'termEnded'), log);
   await heartbeats.close();
 }
 
 /** Exits the process if the pass does not end in time: a controller with a hanging pass could never lead again. */
-async function endInTime(ended: Promise<void>, log: Log): Promise<void> {
+async function awaitOrExit(ended: Promise<void>, log: Log): Promise<void> {
   const timer = setTimeout(() => {
     log.write('fatal', 'could not stop in time', { reason: 'Unexpected' });
     log.flush();
     process.exit(1);
-  }, longestEndMs);
+  }, stopTimeoutMs);
   await ended;
   clearTimeout(timer);
 }

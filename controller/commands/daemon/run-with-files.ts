@@ -48,7 +48,7 @@ export interface RunOptions extends PortOptions, GitOptions {
 export async function runWithFiles(options: RunOptions): Promise<void> {
   checkPortOptions(options);
   const source = checkGitOptions(options);
-  const path = source === undefined ? resolve(options.file) : await folderForGit(options);
+  const path = source === undefined ? resolve(options.file) : await createGitFolder(options);
   const { folder, dirs, warning, release } = await claimGroups(path, options.stateDir);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
@@ -142,7 +142,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
 }
 
 /** Creates the folder that the groups of each good commit are written to. Throws UnderstudyError. */
-async function folderForGit({ file, stateDir }: RunOptions): Promise<string> {
+async function createGitFolder({ file, stateDir }: RunOptions): Promise<string> {
   if (file === localFile && stateDir === undefined && existsSync(file))
     throw new UnderstudyError(
       'BadUsage',

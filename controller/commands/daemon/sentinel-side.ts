@@ -78,8 +78,8 @@ export function sentinelSide(
           : await certificateIn(certificateFile, { option: '--sentinel-cert-from', warn });
       const password = async () => (passwordFile === undefined ? undefined : passwordIn(passwordFile));
       await password();
-      const desk: SentinelBackend = { directory, version, peers: () => peers.answering, password, failover };
-      const next = new SentinelServer(desk, certificate);
+      const api: SentinelBackend = { directory, version, peers: () => peers.answering, password, failover };
+      const next = new SentinelServer(api, certificate);
       const { host, port } = splitAddress(sentinel);
       const opened = await next.listen(host, port, listen);
       server = next;

@@ -174,7 +174,7 @@ export class LeaseProbe<Fault> {
 
   note(event: ElectionEvent<Fault>): void {
     if (event.kind === 'leading' || event.kind === 'following') this.#problem = undefined;
-    if (event.kind === 'lost' && this.#isRecent) {
+    if (event.kind === 'lost' && this.#hasRecentFault) {
       this.#flapping = this.#hasJustLost
         ? `The leader keeps losing its lease. ${this.#lastFault}`
         : undefined;
@@ -183,12 +183,12 @@ export class LeaseProbe<Fault> {
     if (event.kind !== 'fault') return;
     this.#lastFault = this.#describe(event.fault);
     // A single failed request is not an outage.
-    this.#problem = this.#isRecent ? this.#lastFault : undefined;
+    this.#problem = this.#hasRecentFault ? this.#lastFault : undefined;
     this.#failedAt = performance.now();
   }
 
   get problem(): string | undefined {
-    return this.flapping ?? (this.#isRecent ? this.#problem : undefined);
+    return this.flapping ?? (this.#hasRecentFault ? this.#problem : undefined);
   }
 
   /** Set while the leader keeps losing its lease. */
@@ -200,7 +200,7 @@ export class LeaseProbe<Fault> {
     return performance.now() - this.#lostAt < flapMs;
   }
 
-  get #isRecent(): boolean {
+  get #hasRecentFault(): boolean {
     return performance.now() - this.#failedAt < quietMs;
   }
 }

@@ -24,11 +24,11 @@ interface StoreLogin {
 }
 
 /** Starts a loop of fresh logins to the store. The returned function reports expiring certificates and failing logins. */
-export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] {
+export function startStoreLoginChecks(login: StoreLogin): () => readonly Finding[] {
   const { subject, name, connect, isServing = () => false, probeMs, signal } = login;
   let chains: Chains = { server: [], client: [] };
   let [failures, why] = [0, ''];
-  const expiring = (): Finding[] => [
+  const expiryFindings = (): Finding[] => [
     ...chainFindings(subject, name, chains.server, Date.now()),
     ...chainFindings(`${subject}/client`, `the controller for ${name}`, chains.client, Date.now()),
   ];
@@ -41,17 +41,21 @@ export function storeLoginFindings(login: StoreLogin): () => readonly Finding[] 
         failures = isServing() ? failures + 1 : 0;
         why = errorText(firstError(cause)).replace(/\.$/, '');
       }
-      const whileWell = expiring().length > 0 ? loginPauses.expiring : loginPauses.healthy;
-      await delay(loginPauseMs(failures > 0 ? loginPauses.failing : whileWell, probeMs), undefined, {
-        ref: false,
-      });
+      const probesBetweenLogins = expiryFindings().length > 0 ? loginPauses.expiring : loginPauses.healthy;
+      await delay(
+        loginPauseMs(failures > 0 ? loginPauses.failing : probesBetweenLogins, probeMs),
+        undefined,
+        {
+          ref: false,
+        },
+      );
     }
   };
   void poll();
   return () => {
-    if (failures < confirmingFailures) return expiring();
+    if (failures < confirmingFailures) return expiryFindings();
     const message = `The open connection to ${name} works, but a new one would not: ${why}. Fix that before ${name} or the controller restarts.`;
     const finding = { reason: Reason.NewLoginFails, subject, message, condition: 'FailoverReady' };
-    return [finding, ...expiring()];
+    return [finding, ...expiryFindings()];
   };
 }

@@ -3,7 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { startUnit } from '../../adapters/hosts/local/unit-start.ts';
 import { closeAdmin, connectAdmin } from './admin-connection.ts';
 import { overlapMs, ownStartMs, readBotRuns, unitsGapMs } from './bot-record.ts';
-import { countKept, lostKeys } from './missing-keys.ts';
+import { countInSnapshot, lostKeys } from './missing-keys.ts';
 import {
   isReady,
   type Play,
@@ -47,7 +47,7 @@ export async function runDemo(options: DemoOptions): Promise<StepResult[]> {
   await untilClientsWrite(play);
   await delay(pauseMs);
   narrator.end('converge');
-  const measured: Measured[] = [];
+  const measured: MeasuredStep[] = [];
   for (const step of measuredSteps) {
     const played = await playStep(play, step);
     const result = await measure(play, played, measured);
@@ -90,13 +90,13 @@ function trafficOptions({ address }: Stage): TrafficOptions {
   return { endpoints, password: address.ct100.password, restMs, client: { commandTimeoutMs: timeoutMs } };
 }
 
-interface Measured {
+interface MeasuredStep {
   readonly result: StepResult;
   /** From the end of the step before to the end of this one: every write and every tick belongs to one step. */
   readonly window: { from: number; to: number };
 }
 
-async function measure(play: Play, played: Played, before: readonly Measured[]): Promise<Measured> {
+async function measure(play: Play, played: Played, before: readonly MeasuredStep[]): Promise<MeasuredStep> {
   const { stage, status, traffic } = play;
   const report = await traffic.report(played.window);
   const from = before.at(-1)?.window.to ?? Number.NEGATIVE_INFINITY;
@@ -116,20 +116,20 @@ async function measure(play: Play, played: Played, before: readonly Measured[]):
     told: played.told,
   };
   if (played.name !== rejoin.name) return { result, window };
-  const lostBefore = before.find((step) => step.result.name === failover.name);
-  const lostThen =
-    lostBefore === undefined
+  const failoverStep = before.find((step) => step.result.name === failover.name);
+  const lostInFailover =
+    failoverStep === undefined
       ? []
-      : await lostKeys((await traffic.report(lostBefore.window)).acked, primaryOf(play));
-  return { result: { ...result, ...(await kept(status.latest, lostThen)) }, window };
+      : await lostKeys((await traffic.report(failoverStep.window)).acked, primaryOf(play));
+  return { result: { ...result, ...(await verifyRdb(status.latest, lostInFailover)) }, window };
 }
 
 /** Verifies the preserved snapshot that status reports, by loading it into a Redis and counting the lost keys in it. */
-async function kept({ lastTransition }: Status, lost: readonly string[]): Promise<Partial<StepResult>> {
+async function verifyRdb({ lastTransition }: Status, lost: readonly string[]): Promise<Partial<StepResult>> {
   const { preserved, lostBytes } = lastTransition ?? {};
   const file = preserved?.slice(preserved.indexOf(':') + 1);
   return {
-    keptWrites: file === undefined ? 0 : await countKept(lost, file),
+    keptWrites: file === undefined ? 0 : await countInSnapshot(lost, file),
     countedLostBytes: lostBytes ?? 0,
     countedExactly: lastTransition?.lostBytesExact === true,
     ...(preserved === undefined ? {} : { preserved }),
@@ -137,7 +137,7 @@ async function kept({ lastTransition }: Status, lost: readonly string[]): Promis
 }
 
 /** Asks the last primary once more for every acknowledged write of every step: none may have vanished since. */
-async function recount(play: Play, measured: readonly Measured[]): Promise<StepResult[]> {
+async function recount(play: Play, measured: readonly MeasuredStep[]): Promise<StepResult[]> {
   const results: StepResult[] = [];
   const end = await play.traffic.report();
   for (const [index, { result, window }] of measured.entries()) {

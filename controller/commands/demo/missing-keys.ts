@@ -28,7 +28,7 @@ export function lostKeys(acked: readonly AckedKeys[], primary: RedisAddress): Pr
 }
 
 /** Counts how many of the keys an RDB file has, by loading it into a temporary redis-server. */
-export async function countKept(keys: readonly string[], dataFile: string): Promise<number> {
+export async function countInSnapshot(keys: readonly string[], dataFile: string): Promise<number> {
   const { size } = await stat(dataFile);
   return withTemporaryServer({ memoryBytes: size, open: () => createReadStream(dataFile) }, async (redis) =>
     keys.length === 0 ? 0 : Number(await redis.exists([...keys])),

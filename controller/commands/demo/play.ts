@@ -3,7 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { allWorkOn, readBotRuns } from './bot-record.ts';
 import { botNames, type NodeName, type Stage } from './stage.ts';
-import type { StatusProbe, StatusWatch } from './status-watch.ts';
+import type { StatusPredicate, StatusWatch } from './status-watch.ts';
 import type { ReportedTimes } from './step-result.ts';
 import type { Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
@@ -88,7 +88,7 @@ export async function until(
 export function untilStatus(
   play: Pick<Play, 'status' | 'ended'>,
   what: string,
-  passes: StatusProbe,
+  passes: StatusPredicate,
 ): Promise<void> {
   return until(play, what, () => passes(play.status.latest));
 }

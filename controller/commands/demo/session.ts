@@ -9,7 +9,7 @@ import { StatusWatch } from './status-watch.ts';
 import type { Traffic } from './traffic/traffic.ts';
 
 /** Node's arguments that start this same command again, from a checkout or from the bundle. */
-const main = [...process.execArgv, ...process.argv.slice(1, 2)];
+const mainArgs = [...process.execArgv, ...process.argv.slice(1, 2)];
 const logLines = 15;
 const stopMs = 5_000;
 const graceMs = 3_000;
@@ -26,14 +26,14 @@ export class Session {
     this.stage = stage;
     this.status = new StatusWatch(stage.statusFile);
     this.#keep = keep;
-    if (!keep) process.once('exit', this.#leaveNothing);
+    if (!keep) process.once('exit', this.#killAndDelete);
   }
 
   /** Starts the real controller as an operator does, with `understudy run`. The signal is aborted when it exits. */
   startController(): AbortSignal {
     const log = openSync(this.stage.controllerLog, 'a');
     const run = ['run', '--file', this.stage.groupFile, '--http', String(this.stage.page.port)];
-    this.#controller = spawn(process.execPath, [...main, ...run], {
+    this.#controller = spawn(process.execPath, [...mainArgs, ...run], {
       stdio: ['ignore', log, log],
       // Its own process group, so that Ctrl-C reaches only the demo, which then shuts down in order.
       detached: true,
@@ -65,11 +65,11 @@ export class Session {
     // The controller is stopped first, or it would start the others again.
     if (this.#controller !== undefined) await stop(this.#controller);
     await endProcessesOf(this.stage.folder, graceMs);
-    this.#leaveNothing();
-    process.off('exit', this.#leaveNothing);
+    this.#killAndDelete();
+    process.off('exit', this.#killAndDelete);
   }
 
-  readonly #leaveNothing = (): void => {
+  readonly #killAndDelete = (): void => {
     killProcessesOf(this.stage.folder);
     rmSync(this.stage.folder, { recursive: true, force: true, maxRetries: 3 });
   };
@@ -77,14 +77,14 @@ export class Session {
 
 async function stop(child: ChildProcess): Promise<void> {
   if (!child.kill('SIGTERM')) return; // It has already exited.
-  const impatience = setTimeout(() => child.kill('SIGKILL'), stopMs);
+  const killTimer = setTimeout(() => child.kill('SIGKILL'), stopMs);
   await once(child, 'exit');
-  clearTimeout(impatience);
+  clearTimeout(killTimer);
 }
 
 /** Runs an `understudy` command and waits for it. Throws with its output if it fails. */
 export async function understudy(...args: readonly string[]): Promise<void> {
-  const running = promisify(execFile)(process.execPath, [...main, ...args]);
+  const running = promisify(execFile)(process.execPath, [...mainArgs, ...args]);
   reapOnExit(running.child);
   await running.catch(({ code, stdout, stderr }) => {
     throw new Error(`understudy ${args.join(' ')} exited with ${code}:\n${(stderr + stdout).trim()}`);

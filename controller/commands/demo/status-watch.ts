@@ -7,7 +7,7 @@ import { attempt } from '../../ports/error-code.ts';
 /** Polling interval (ms), for changes that the folder's watcher misses. */
 const rereadMs = 50;
 
-export type StatusProbe = (status: Status) => boolean;
+export type StatusPredicate = (status: Status) => boolean;
 
 /** Follows the status that the controller writes beside the group's file. */
 export class StatusWatch {
@@ -40,7 +40,7 @@ export class StatusWatch {
   }
 
   /** Resolves with the first status that passes, the latest included. Rejects when the signal is aborted. */
-  async until(passes: StatusProbe, signal: AbortSignal): Promise<Status> {
+  async until(passes: StatusPredicate, signal: AbortSignal): Promise<Status> {
     signal.throwIfAborted();
     if (passes(this.#latest)) return this.#latest;
     for await (const [status] of on(this.#changes, 'status', { signal })) if (passes(status)) return status;

@@ -123,7 +123,7 @@ async function crash(play: Play, primary: NodeName, standby: NodeName): Promise<
     process.kill(replicaPid, 'SIGSTOP');
     await until(play, `${standby} is frozen`, () => isFrozen(replicaPid));
     narrator.report(`${standby} frozen; ${fenceSetting} ${fenceValues.off} on ${primary}`);
-    await writeAlone(play, victim);
+    await causeUnreplicatedWrites(play, victim);
     process.kill(victimPid, 'SIGKILL');
     narrator.report(`SIGKILL to redis-server on ${primary} (pid ${victimPid})`);
   } finally {
@@ -148,13 +148,13 @@ async function untilDurable(play: Play, primary: Redis): Promise<void> {
   });
 }
 
-async function writeAlone(play: Play, primary: Redis): Promise<void> {
+async function causeUnreplicatedWrites(play: Play, primary: Redis): Promise<void> {
   // The controller sets the write fence to prevent just this loss, and may restore it at any moment.
-  const unprotect = () => primary.config('SET', fenceSetting, fenceValues.off);
-  await Promise.all([unprotect(), primary.call('CLIENT', 'KILL', 'TYPE', 'replica')]);
+  const liftFence = () => primary.config('SET', fenceSetting, fenceValues.off);
+  await Promise.all([liftFence(), primary.call('CLIENT', 'KILL', 'TYPE', 'replica')]);
   const from = monotonicMs();
   await until(play, 'the primary has unreplicated writes', async () => {
-    await unprotect();
+    await liftFence();
     return (await play.traffic.report({ from })).ackedWrites >= unreplicatedWrites;
   });
 }

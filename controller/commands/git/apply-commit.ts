@@ -39,13 +39,13 @@ export async function applyCommit(
   groups: readonly CommittedGroup[],
   inForce: InForce,
 ): Promise<void> {
-  const due = groups.filter((one) => !isStored(one, inForce.get(one.group.metadata.name)));
-  if (due.length === 0) return;
+  const changed = groups.filter((one) => !isStored(one, inForce.get(one.group.metadata.name)));
+  if (changed.length === 0) return;
   checkServersFree(
     [...inForce.values()].map(({ group }) => group),
     groups.map(({ group }) => group),
   );
-  for (const committed of due) {
+  for (const committed of changed) {
     const { group, origin } = committed;
     const live = inForce.get(group.metadata.name)?.group;
     const next = live === undefined ? group : withKeptEdits(live, group);
@@ -54,9 +54,9 @@ export async function applyCommit(
     await checkNewSecrets(committed, live);
     await turn();
   }
-  for (const committed of due) {
+  for (const committed of changed) {
     const { name } = committed.group.metadata;
-    await destination.update(name, (document) => replaced(document, committed, inForce.get(name)?.group));
+    await destination.update(name, (document) => newCopy(document, committed, inForce.get(name)?.group));
   }
 }
 
@@ -81,7 +81,7 @@ async function checkNewSecrets(
 }
 
 /** Throws if another commit was stored since the fetch: a controller that was frozen must not put back an older one. */
-function replaced(document: string, committed: CommittedGroup, expected: FailoverGroup | undefined): string {
+function newCopy(document: string, committed: CommittedGroup, expected: FailoverGroup | undefined): string {
   const parsed = parseFailoverGroup(document, '');
   const live = parsed.ok ? parsed.group : expected;
   const [found, before] = [live, expected].map((group) => group && gitOriginOf(group)?.commit);

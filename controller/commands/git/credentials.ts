@@ -5,10 +5,10 @@ import { resolveSecret } from '../../adapters/secrets/resolve-secret.ts';
 import type { Masker } from '../../ports/secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type GitSource, transportOf } from './git-options.ts';
-import { runTool, type Surroundings } from './run-tool.ts';
+import { runTool, type ToolOptions } from './run-tool.ts';
 
 /** What one call of git needs beyond the repository. */
-export interface GitSetup extends Pick<Surroundings, 'sent' | 'signal' | 'idleMs'> {
+export interface GitSetup extends Pick<ToolOptions, 'sent' | 'signal' | 'idleMs'> {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
   /** Arguments of `git -c`. */
@@ -35,14 +35,14 @@ export class Credentials {
     await remove();
     await mkdir(this.#folder, { mode: 0o700 });
     try {
-      return await call(await (purpose === 'fetch' ? this.#login() : this.#signers()));
+      return await call(await (purpose === 'fetch' ? this.#prepareFetch() : this.#prepareVerify()));
     } finally {
       await remove();
     }
   }
 
-  async #login(): Promise<GitSetup> {
-    if (['path', 'file'].includes(transportOf(this.#source.git))) return this.#local();
+  async #prepareFetch(): Promise<GitSetup> {
+    if (['path', 'file'].includes(transportOf(this.#source.git))) return this.#prepareLocalFetch();
     const sent: string[] = [];
     const ssh = ['BatchMode=yes', 'StrictHostKeyChecking=yes', 'UpdateHostKeys=no', 'ControlPath=none'];
     const config = ['http.sslVerify=true', 'credential.helper='];
@@ -66,7 +66,7 @@ export class Credentials {
    * The named repository may have any owner. Only upload-pack opens it, which runs none of its hooks or commands unless it
    * fetches missing objects. Git does not pass `-c` on to upload-pack, so the setting needs a file.
    */
-  async #local(): Promise<GitSetup> {
+  async #prepareLocalFetch(): Promise<GitSetup> {
     await this.#write('config', '[safe]\ndirectory = *');
     const env = {
       GIT_CONFIG_GLOBAL: join(this.#folder, 'config'),
@@ -77,7 +77,7 @@ export class Credentials {
   }
 
   /** Builds SSH and GPG key rings that hold only the keys of --git-signers-from. */
-  async #signers(): Promise<GitSetup> {
+  async #prepareVerify(): Promise<GitSetup> {
     const [cwd, text] = [this.#folder, (await this.#read('gitSignersFrom')) ?? ''];
     const pgpKey = /-----BEGIN PGP PUBLIC KEY BLOCK-----.*?-----END PGP PUBLIC KEY BLOCK-----/gs;
     // A line of allowed_signers begins with a principal, which a .pub file lacks.

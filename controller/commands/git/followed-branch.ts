@@ -57,7 +57,7 @@ export async function followedBranch(
   );
   const present = [...stored, ...(own ? [own] : [])].find(({ branch }) => remote.tips.has(branch));
   const last = own ?? stored[0];
-  const branch = present?.branch ?? (last === undefined ? firstBranch(remote) : renamed(remote, last));
+  const branch = present?.branch ?? (last === undefined ? firstBranch(remote) : guessRename(remote, last));
   const next = { url, branch, commit: remote.tips.get(branch), names: [...remote.tips.keys()] };
   if (!isDeepStrictEqual(next, own)) await writeDurably(file, JSON.stringify(next));
   return branch;
@@ -75,7 +75,7 @@ function firstBranch({ tips, defaultBranch }: Remote): string {
 }
 
 /** Guesses a rename, which Git does not publish, from two of: new name, same head, default branch. One is too ambiguous. */
-function renamed({ tips, defaultBranch }: Remote, last: LastFetch): string {
+function guessRename({ tips, defaultBranch }: Remote, last: LastFetch): string {
   const before = new Set(last.names);
   const withSigns = (count: number): string[] =>
     [...tips].flatMap(([name, id]) => {

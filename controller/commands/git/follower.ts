@@ -73,7 +73,7 @@ export class GitFollower implements SpecSource {
   #state: SourceState = {};
   #parsed: { readonly key: string; readonly content: Promise<Content> } | undefined;
   #logged: readonly string[] = [];
-  #isUntidy = false;
+  #hasRepackFailed = false;
 
   constructor(source: GitSource, options: FollowerOptions) {
     this.#options = options;
@@ -114,22 +114,22 @@ export class GitFollower implements SpecSource {
     return this.#syncs.add(async () => {
       let result = await this.#attempt(request);
       // A damaged clone may also seem to lack the commit in force.
-      const isSuspect =
+      const mayBeDamaged =
         result.kind === 'failed'
           ? this.#state.failure === undefined
           : result.kind === 'rewritten' && this.#state.verdict?.kind !== 'rewritten';
-      if (isSuspect && (await this.#repository.discardIfDamaged().catch(() => false)))
+      if (mayBeDamaged && (await this.#repository.discardIfDamaged().catch(() => false)))
         result = await this.#attempt(request);
       if (!this.#stopping.signal.aborted) this.#note(result);
-      if (result.kind !== 'failed') void this.#tidy();
+      if (result.kind !== 'failed') void this.#repack();
       return result;
     });
   }
 
-  async #tidy(): Promise<void> {
+  async #repack(): Promise<void> {
     const detail = await this.#repository.tidy();
-    if (detail !== undefined && !this.#isUntidy) this.#options.log.write('warn', 'git', { detail });
-    this.#isUntidy = detail !== undefined;
+    if (detail !== undefined && !this.#hasRepackFailed) this.#options.log.write('warn', 'git', { detail });
+    this.#hasRepackFailed = detail !== undefined;
   }
 
   async #attempt({ commit, force = false }: SyncRequest): Promise<SyncResult> {

@@ -32,15 +32,15 @@ export interface Head extends Commit, Pick<Origin, 'fixedBranch'> {
 }
 
 /** Housekeeping prints no progress, so this limits its whole run (ms). */
-const tidyMs = 6 * 3_600_000;
+const repackMs = 6 * 3_600_000;
 /** What a killed git leaves in the clone. */
 const leftover = /\.(lock|keep)$|^(gc\.(pid|log)|packed-refs\.new)$|\/(tmp_|\.tmp-)/;
-const fetched = 'refs/heads/fetched';
+const fetchedRef = 'refs/heads/fetched';
 // With unpackLimit, every download reports progress.
 const settings = ['fetch.unpackLimit=1', 'gc.autoDetach=false', 'pack.threads=1', 'log.showSignature=false'];
 const noHousekeeping = ['gc.auto=0', 'maintenance.auto=false'];
 /** The rest of the controller's environment may hold secrets, or point git at another repository. */
-const inherited = /^(PATH|HOME|TMPDIR|SSH_AUTH_SOCK|SSL_CERT_\w+|\w+_proxy)$/i;
+const allowedEnv = /^(PATH|HOME|TMPDIR|SSH_AUTH_SOCK|SSL_CERT_\w+|\w+_proxy)$/i;
 
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
@@ -91,11 +91,11 @@ export class Repository {
       '-1',
       '--encoding=UTF-8',
       '--format=%H%x00%an%x00%s',
-      fetched,
+      fetchedRef,
       '--',
     ]);
     const [commit = '', author = '', subject = ''] = fields.toString().trimEnd().split('\0');
-    return { commit, subject: this.#plain(subject), author: this.#plain(author), ...branches };
+    return { commit, subject: this.#sanitize(subject), author: this.#sanitize(author), ...branches };
   }
 
   async #download(setup: GitSetup, inForce: readonly Origin[]): Promise<Omit<Head, keyof Commit>> {
@@ -106,7 +106,7 @@ export class Repository {
     const file = join(this.#dir, 'followed.json');
     if (place.branch !== undefined) await rm(file, { force: true });
     const branch = place.branch ?? (await followedBranch(remote, { url: place.url, file, inForce }));
-    const refspec = `+${branch === detached ? 'HEAD' : `refs/heads/${branch}`}:${fetched}`;
+    const refspec = `+${branch === detached ? 'HEAD' : `refs/heads/${branch}`}:${fetchedRef}`;
     const config = [...setup.config, ...noHousekeeping];
     await this.#output(['fetch', '--progress', '--no-tags', '--update-shallow', '--', url, refspec], {
       ...setup,
@@ -123,7 +123,7 @@ export class Repository {
     const stopper = new AbortController();
     const signal = AbortSignal.any([stopper.signal, ...(this.#signal ? [this.#signal] : [])]);
     // Packing the ref would lock it against a fetch.
-    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, idleMs: tidyMs };
+    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, idleMs: repackMs };
     const done = this.#output(['gc', '--auto', '--quiet'], setup)
       .then(
         () => undefined,
@@ -221,13 +221,13 @@ export class Repository {
   /** Only this object runs git in the clone, so every lock is stale unless housekeeping holds it. */
   async #removeLeftovers(): Promise<void> {
     const files =
-      this.#tidying === undefined ? await readdir(this.#dir, { recursive: true }) : [`${fetched}.lock`];
+      this.#tidying === undefined ? await readdir(this.#dir, { recursive: true }) : [`${fetchedRef}.lock`];
     for (const file of files.filter((one) => leftover.test(one)))
       await rm(join(this.#dir, file), { recursive: true, force: true });
   }
 
   /** Masks, truncates and escapes a commit's text. Masking comes first, or half of a secret could remain. */
-  #plain(text: string): string {
+  #sanitize(text: string): string {
     const characters = [...this.#masker.mask(text.slice(0, 2_000))];
     return terminalText(characters.slice(0, 100).join('')) + (characters.length > 100 ? '…' : '');
   }
@@ -241,7 +241,7 @@ export class Repository {
 
   #git(args: readonly string[], setup?: GitSetup): Promise<Exit> {
     const env = {
-      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))),
+      ...Object.fromEntries(Object.entries(process.env).filter(([name]) => allowedEnv.test(name))),
       GIT_DIR: this.#dir,
       GIT_CONFIG_GLOBAL: '/dev/null',
       GIT_TERMINAL_PROMPT: '0',

@@ -6,7 +6,7 @@ import { redactReply } from '../../ports/secret.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-export interface Surroundings {
+export interface ToolOptions {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
   readonly signal?: AbortSignal | undefined;
@@ -30,7 +30,7 @@ const maxOutputBytes = 8 * 2 ** 20;
 const noise =
   /^(remote: )?(\w+ (objects|deltas):|Total \d)|^(@+|From .*|)$|^Please make sure|^and the repository exists|Could not read from remote/;
 
-function complaintIn(stderr: string): string {
+function errorSummary(stderr: string): string {
   const lines = stderr.split(/[\r\n]/).map((line) => line.trim().replace(/^(fatal|error): /, ''));
   const last = lines.filter((line) => !noise.test(line)).slice(-3);
   return terminalText(last.join(' ').slice(0, 400)).replace(/\.$/, '');
@@ -40,7 +40,7 @@ function complaintIn(stderr: string): string {
 export function runTool(
   program: string,
   args: readonly string[],
-  { cwd, env, signal, sent = [], idleMs = fetchIdleMs }: Surroundings,
+  { cwd, env, signal, sent = [], idleMs = fetchIdleMs }: ToolOptions,
 ): Promise<Exit> {
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -79,7 +79,7 @@ export function runTool(
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
       if (code === null) fail(`was killed by ${killedBy}.`);
-      else resolve({ code, out: Buffer.concat(chunks), complaint: complaintIn(redactReply(stderr, sent)) });
+      else resolve({ code, out: Buffer.concat(chunks), complaint: errorSummary(redactReply(stderr, sent)) });
     });
   });
 }

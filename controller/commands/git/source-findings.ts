@@ -63,7 +63,7 @@ export interface SourceState {
   readonly failure?: Failure & { readonly count: number };
 }
 
-const staleAfter = 3;
+const failuresUntilStale = 3;
 const verdictReasons: readonly Reason[] = [
   Reason.SourceInvalid,
   Reason.SourceRewritten,
@@ -81,7 +81,7 @@ export function sourceReport(
   if (origin === undefined) return { source: source.place, findings };
   return {
     source: sourceStatusOf(stored, origin, source),
-    findings: [...findings, ...differences(stored, origin)],
+    findings: [...findings, ...driftFindings(stored, origin)],
   };
 }
 
@@ -91,7 +91,7 @@ function sourceFindings(
   stored: StoredGroup,
   source: GitSource,
 ): Finding[] {
-  const isStale = failure !== undefined && failure.count >= staleAfter;
+  const isStale = failure !== undefined && failure.count >= failuresUntilStale;
   const kept = verdict !== undefined ? [] : [...verdictReasons, ...(isStale ? [] : [Reason.SourceStale])];
   const recorded = kept.flatMap((reason): Finding[] => {
     const found = stored.status.findings?.find((one) => one.reason === reason);
@@ -115,7 +115,7 @@ export const missingGroup = (name: string, path = 'the top level'): Finding => (
   message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown or, without a service, delete its stored copy.`,
 });
 
-function differences(stored: StoredGroup, origin: Origin): Finding[] {
+function driftFindings(stored: StoredGroup, origin: Origin): Finding[] {
   const { committed } = origin;
   const undo = {
     primary: ['switchover', committed.primary],

@@ -8,7 +8,7 @@ export type Unfinished = 'timeout' | 'interrupted';
 /** States of a unit whose program does not run. */
 export const endedStates: readonly (string | undefined)[] = ['stopped', 'failed', 'unknownUnit'];
 
-type Followed = Pick<
+type StatusSource = Pick<
   GroupAccess,
   'record' | 'watch' | 'isControllerRunning' | 'controllerAdvice' | 'isUnresponsive'
 >;
@@ -27,7 +27,7 @@ const electionMs = 20_000;
  * Infinity. Ctrl-C ends the wait, not the process. Throws UnderstudyError if the controller is frozen.
  */
 export async function followStatus<T>(
-  access: Followed,
+  access: StatusSource,
   seconds: number,
   check: (status: Status) => T | undefined,
 ): Promise<T | Unfinished> {
@@ -45,7 +45,7 @@ export async function followStatus<T>(
 
 /** Whether status meets the condition within this time. Ctrl-C is left to the caller. */
 export async function untilTrue(
-  access: Followed,
+  access: StatusSource,
   seconds: number,
   isMet: (status: Status) => boolean,
 ): Promise<boolean> {
@@ -53,7 +53,7 @@ export async function untilTrue(
 }
 
 async function firstResult<T>(
-  access: Followed,
+  access: StatusSource,
   seconds: number,
   check: (status: Status) => T | undefined,
   signal?: AbortSignal,
@@ -88,7 +88,7 @@ async function firstResult<T>(
   }
 }
 
-function freezeCheck(access: Followed): () => Promise<void> {
+function freezeCheck(access: StatusSource): () => Promise<void> {
   let checkedAt = performance.now();
   let workedAt = checkedAt;
   return async () => {

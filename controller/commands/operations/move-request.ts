@@ -68,11 +68,11 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
   if (inactive !== undefined) return inactive;
   // Which node may take over from a failing primary depends on what the controller remembers of that primary.
   if (view.decision.verdict.analysis !== undefined && view.decision.verdict.analysis.verdict !== 'alive')
-    return unreachable(view.situation, request.to);
+    return refusalIfUnreachable(view.situation, request.to);
   return plannersRefusal(withRequest(view.situation, request), request.to);
 }
 
-function unreachable(situation: Situation, to: string): RequestRefusal | undefined {
+function refusalIfUnreachable(situation: Situation, to: string): RequestRefusal | undefined {
   const redis = situation.observation.nodes.find(({ name }) => name === to)?.redis ?? { state: 'silent' };
   if (redis.state === 'answers') return undefined;
   return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis)}.` };

@@ -41,7 +41,7 @@ type ProbeSource = Pick<
 
 const commandTimeoutMs = 500;
 const patienceMs = 8_000;
-const pauseMs = 200;
+const retryDelayMs = 200;
 
 const unreachableHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
   situation.observation.nodes.filter(({ host }) => host.state === 'silent');
@@ -105,7 +105,7 @@ export class Prober {
     const end = this.#clock.now() + patienceMs;
     let view = await this.probeWithRetry();
     while (isSlow(view) && this.#clock.now() < end) {
-      await this.#clock.sleep(pauseMs);
+      await this.#clock.sleep(retryDelayMs);
       view = await this.#probeAgain();
     }
     const observation = await withClientNeeds(this.#nodes, view.situation.observation);
@@ -201,7 +201,7 @@ export function memoryFromStatus(
   status: Status,
   { observation, now, wall }: Pick<Situation, 'observation' | 'now' | 'wall'>,
 ): Memory {
-  let memory = sinceDown(status, wall);
+  let memory = downtimeMemory(status, wall);
   for (const { name, redis } of observation.nodes) {
     const wasInSync = status.nodes?.find((node) => node.name === name)?.inSync === true;
     if (!wasInSync || redis.state !== 'answers' || redis.role !== 'replica') continue;
@@ -212,7 +212,7 @@ export function memoryFromStatus(
   return memory;
 }
 
-function sinceDown({ currentPrimary, conditions }: Status, wall: Wall): Memory {
+function downtimeMemory({ currentPrimary, conditions }: Status, wall: Wall): Memory {
   const available = conditions?.find((condition) => condition.type === 'PrimaryAvailable');
   if (currentPrimary === undefined || available === undefined || available.status === 'True')
     return emptyMemory;

@@ -28,7 +28,7 @@ const fieldsOf = (line: string): Fields =>
 const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>
   !/[SM]/.test(flags) && !name.startsWith('understudy') && !isGuardUser(user);
 
-interface Seen {
+interface ClientEntry {
   readonly fields: Fields;
   readonly age: number;
 }
@@ -52,7 +52,7 @@ export async function connectedClients(nodes: readonly GroupNode[]): Promise<rea
 export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> =>
   clientsOf(nodes, async (client) => {
     const entries = (await client.callBuffer('ACL', 'LOG')) as readonly (readonly unknown[])[];
-    return entries.flatMap((entry): Seen[] => {
+    return entries.flatMap((entry): ClientEntry[] => {
       const values = new Map(entry.map((name, at) => [String(name), String(entry[at + 1])]));
       const fields = fieldsOf(values.get('client-info') ?? '');
       if (values.get('reason') !== 'auth') return [];
@@ -65,7 +65,7 @@ export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly Re
 /** Queries the Redis of every node. Skips one that is unreachable or denies the command. */
 async function clientsOf(
   nodes: readonly GroupNode[],
-  ask: (client: DirectClient) => Promise<readonly Seen[]>,
+  ask: (client: DirectClient) => Promise<readonly ClientEntry[]>,
 ): Promise<readonly RedisClient[]> {
   const answers = await Promise.all(
     nodes.map(async ({ name, direct }) => {
@@ -83,7 +83,7 @@ async function clientsOf(
   return answers.flat();
 }
 
-const describe = (node: string, { fields, age }: Seen): RedisClient => ({
+const describe = (node: string, { fields, age }: ClientEntry): RedisClient => ({
   node,
   id: fields.id ?? '',
   address: fields.addr ?? '?',

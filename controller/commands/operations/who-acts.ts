@@ -5,22 +5,22 @@ import type { GroupAccess } from '../../ports/group-access.ts';
 export const expectsController = async (access: GroupAccess): Promise<boolean> =>
   (await access.isControllerRunning()) || (access.isRemote === true && !access.controllerAdvice.isStuck);
 
-const absence = ({ controllerAdvice: { absent, start, isStuck } }: GroupAccess): string =>
+const absenceMessage = ({ controllerAdvice: { absent, start, isStuck } }: GroupAccess): string =>
   `${absent}. The next one that starts acts on it.${isStuck ? ` ${start.message}\n` : ''}`;
 
 /** The message for a wait that timed out, if there is still no controller. */
-export const stillAbsent = async (access: GroupAccess): Promise<string | undefined> =>
-  (await access.isControllerRunning()) ? undefined : absence(access);
+export const absenceNote = async (access: GroupAccess): Promise<string | undefined> =>
+  (await access.isControllerRunning()) ? undefined : absenceMessage(access);
 
 /** Why a submitted request has to wait, as the end of a message. */
-export async function nobodyActs(access: GroupAccess): Promise<string | undefined> {
-  if (!(await expectsController(access))) return absence(access);
+export async function whyPending(access: GroupAccess): Promise<string | undefined> {
+  if (!(await expectsController(access))) return absenceMessage(access);
   if (!access.group.spec.paused) return undefined;
   return `The group is paused, so the controller acts on it when you run: ${operatorCommand(access, 'resume')}`;
 }
 
 /** Why a command that needs an active controller throughout cannot start. */
-export async function whyNotNow(access: GroupAccess): Promise<string | undefined> {
+export async function whyCannotStart(access: GroupAccess): Promise<string | undefined> {
   const isRunning = await access.isControllerRunning();
   const { absent, start, isStuck } = access.controllerAdvice;
   if (!isRunning)

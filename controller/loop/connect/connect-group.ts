@@ -116,7 +116,7 @@ async function commonOptions(group: FailoverGroup, status: Status, options: Conn
   return { ...common, password, formerPasswords };
 }
 
-interface Surroundings {
+interface NodeContext {
   readonly status: Status;
   readonly options: ConnectOptions;
   readonly common: Common;
@@ -126,7 +126,7 @@ interface Surroundings {
 async function connectNode(
   group: FailoverGroup,
   node: NodeSpec,
-  { status, options, common, bySsh }: Surroundings,
+  { status, options, common, bySsh }: NodeContext,
 ): Promise<GroupNode> {
   const { spec } = group;
   const { name, local } = node;

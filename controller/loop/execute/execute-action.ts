@@ -11,7 +11,7 @@ import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } f
 import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
 
 /** The plan that an action is part of. */
-export interface Course {
+export interface PlanContext {
   readonly epoch: number;
   /** The earlier actions of the same plan. */
   readonly done?: readonly Effect[];
@@ -23,11 +23,11 @@ export interface Course {
 export async function executeAction(
   reach: Reach,
   action: Effect,
-  { epoch, done = [], recheck }: Course,
+  { epoch, done = [], recheck }: PlanContext,
 ): Promise<Outcome> {
-  const named = action.kind === 'handOver' ? action.from : action.node;
-  const node = reach.nodes.get(named);
-  if (node === undefined) return unknownNode(named);
+  const nodeName = action.kind === 'handOver' ? action.from : action.node;
+  const node = reach.nodes.get(nodeName);
+  if (node === undefined) return unknownNode(nodeName);
   switch (action.kind) {
     case 'handOver':
       return withNode(reach, action.to, (to) => handOver(reach, node, to, { ...action, epoch }));

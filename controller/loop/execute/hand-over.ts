@@ -12,7 +12,7 @@ import { openToWrites } from './roles.ts';
 /** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
 const busyPolls = 50;
 /** The longest time (ms) that the new primary's writes wait for the old one to connect. */
-const holdMs = 3_000;
+const writePauseMs = 3_000;
 
 type Options = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
 
@@ -29,7 +29,7 @@ export async function handOver(
   const claimed = await inOrder([
     () => from.redis.claim(options.epoch),
     () => to.redis.claim(options.epoch),
-    () => prepare(to, options),
+    () => prepareCandidate(to, options),
     // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
@@ -37,7 +37,7 @@ export async function handOver(
   await from.redis.surveyClients?.();
   const outcome = await swapRoles(reach, from, to, options);
   if (options.holdsWrites !== true) return outcome;
-  if (outcome.kind === 'done') await untilContinued(reach, from, outcome.promoted);
+  if (outcome.kind === 'done') await awaitPartialResync(reach, from, outcome.promoted);
   // If this fails, the pause expires.
   await to.redis.resumeWrites();
   return outcome;
@@ -61,7 +61,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: 
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
     const reply = await run(step.next, from, to, {
       linkMs,
-      pauseMs: options.holdsWrites === true ? holdMs : undefined,
+      pauseMs: options.holdsWrites === true ? writePauseMs : undefined,
     });
     promoted ??= reply.promoted;
     if (step.next.run === 'dropClients' && reply.kind === 'done') detail = reply.detail;
@@ -76,19 +76,19 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: 
 }
 
 /** Waits until the old primary has the new one's replication ID, which it adopts when it continues the stream. */
-async function untilContinued(
+async function awaitPartialResync(
   { clock }: Reach,
   { redis }: GroupNode,
   promoted: History | undefined,
 ): Promise<void> {
-  for (const end = clock.now() + holdMs; clock.now() < end; await clock.sleep(1)) {
+  for (const end = clock.now() + writePauseMs; clock.now() < end; await clock.sleep(1)) {
     const position = await redis.position();
     if (position.kind !== 'done' || position.value.replicationId === promoted?.replicationId) return;
   }
 }
 
 /** Raises the backlog and lifts the write fence. Refuses if maxmemory fell since the probe: a new primary evicts at once. */
-async function prepare(to: GroupNode, options: Options): Promise<Outcome> {
+async function prepareCandidate(to: GroupNode, options: Options): Promise<Outcome> {
   const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = options;
   // A refusal costs at most a full resync.
   const raise = backlogBytes && to.redis.setConfig({ [backlogSize]: String(backlogBytes) });
@@ -116,9 +116,9 @@ async function run(
   const node = command.node === 'from' ? from : to;
   switch (command.run) {
     case 'pauseWrites':
-      return located(await node.redis.pauseWrites(command.milliseconds + linkMs));
+      return positionReply(await node.redis.pauseWrites(command.milliseconds + linkMs));
     case 'position':
-      return located(await node.redis.position());
+      return positionReply(await node.redis.position());
     case 'positions':
       return positions(from, to);
     case 'follow':
@@ -158,6 +158,6 @@ async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promi
   return isReplica ? outcome : unknown(outcome.message);
 }
 
-function located(reply: Reply<ReplicationPosition>): HandOverReply {
+function positionReply(reply: Reply<ReplicationPosition>): HandOverReply {
   return reply.kind === 'done' ? { kind: 'done', position: reply.value } : reply;
 }

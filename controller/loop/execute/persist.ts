@@ -58,7 +58,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   const awake = await wakeFence(node);
   const outcome = awake.kind === 'done' ? await node.redis.persistConfig() : awake;
   if (outcome.kind !== 'done') return notPersisted(outcome);
-  return config?.value.mayInclude === false ? done : roleIsKept(node);
+  return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
 }
 
 /** Activates a dormant write fence until the next pass, so that Redis does not start from a file with a dormant one. */
@@ -73,12 +73,12 @@ async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
 function notPersisted(outcome: Failure): Outcome {
   if (outcome.kind !== 'refused') return outcome;
   if (outcome.reason === RedisReason.NoConfigFile) return done;
-  const isServersWord =
+  const isErrorReply =
     outcome.reason === RedisReason.CommandRefused || outcome.reason === RedisReason.NotAuthorised;
   const errno = errnoOfErrorReply(outcome.message);
   const unsaved = { [unsavedDetail]: outcome.message, ...(errno && { [errnoDetail]: errno }) };
   // safeguard: unsaved-role
-  return isServersWord ? { kind: 'done', detail: unsaved } : outcome;
+  return isErrorReply ? { kind: 'done', detail: unsaved } : outcome;
 }
 
 /**
@@ -86,7 +86,7 @@ function notPersisted(outcome: Failure): Outcome {
  * a replicaof in one of them gives the node its old role back at the next start. The outcome is `done` either way; its
  * detail names the file.
  */
-async function roleIsKept(node: GroupNode): Promise<Outcome> {
+async function checkRoleAtStart(node: GroupNode): Promise<Outcome> {
   if (node.host?.roleAtStart === undefined) return done;
   const view = await node.redis.observe();
   if (view.state !== 'answers' || view.configFile === undefined) return done;
@@ -100,13 +100,13 @@ async function roleIsKept(node: GroupNode): Promise<Outcome> {
 /** Each host's last report. It stands in while the host is unreachable. */
 const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
 
-interface Inspected extends StartupConfig {
+interface InspectedConfig extends StartupConfig {
   /** The host answered, and did not rule out included files. */
   readonly mayInclude: boolean;
 }
 
 /** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
-export async function startupConfig(node: GroupNode): Promise<Reply<Inspected> | undefined> {
+export async function startupConfig(node: GroupNode): Promise<Reply<InspectedConfig> | undefined> {
   const reply = await node.loadedConfig?.();
   if (reply?.kind !== 'done') return reply;
   const loaded = reply.value;

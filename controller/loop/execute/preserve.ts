@@ -3,7 +3,7 @@ import { closedToWrites, isClosedToWrites } from '../../../reconcilers/facts/clo
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
 import { holdMs } from '../../../reconcilers/facts/replication/preserving.ts';
 import { isMovedByPings } from '../../../reconcilers/lineage/history.ts';
-import { isStill } from '../../../reconcilers/plan/preserve.ts';
+import { isUnlinked } from '../../../reconcilers/plan/preserve.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { type HostPort, keepAll } from '../../ports/host.ts';
@@ -20,7 +20,7 @@ export const probeAgeMs = 5_000;
  */
 export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
   const { host, redis } = node;
-  if (host === undefined && node.pulled === undefined) return nowhere(node);
+  if (host === undefined && node.pulled === undefined) return noStorage(node);
   const claimed = await redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const view = await redis.observe();
@@ -28,28 +28,28 @@ export async function preserve(node: GroupNode, action: Preserve, epoch: number)
   if (position.kind !== 'done') return position;
   const { offset } = position.value;
   if (action.step === 'copy')
-    return host === undefined ? nowhere(node) : copy({ node, host, at: position.value }, action, epoch);
-  const begun = await begin(node, action, { epoch, view });
+    return host === undefined ? noStorage(node) : copy({ node, host, at: position.value }, action, epoch);
+  const begun = await startSnapshot(node, action, { epoch, view });
   return begun.kind === 'done' ? { kind: 'done', detail: { offset } } : begun;
 }
 
-const nowhere = ({ name }: GroupNode): Outcome =>
+const noStorage = ({ name }: GroupNode): Outcome =>
   refused(Reason.PreserveImpossible, `${name} has no host to keep a copy on.`);
 
-async function begin(
+async function startSnapshot(
   node: GroupNode,
   { step, data: { runId }, prune }: Preserve,
   { epoch, view }: { readonly epoch: number; readonly view: RedisView },
 ): Promise<Outcome> {
   if (step !== 'pull') return step === 'save' ? node.redis.startSave() : { kind: 'done' };
   const isDisconnected = view.state === 'answers' && view.role === 'replica' && view.link !== 'up';
-  return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? nowhere(node);
+  return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? noStorage(node);
 }
 
 /** Pauses the node's writes, and has it refuse any that get past the pause. Returns the node's position after that. */
 async function closeToWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
-  if (view.state === 'answers' && isStill(view)) return redis.position();
+  if (view.state === 'answers' && isUnlinked(view)) return redis.position();
   const position = await redis.pauseWrites(holdMs);
   if (position.kind !== 'done' || position.value.role === 'replica') return position;
   if (view.state === 'answers' && isClosedToWrites(view)) return position;

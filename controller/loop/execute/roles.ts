@@ -40,8 +40,8 @@ export async function promote(
       `${node.name} is still copying the data set, so its data is incomplete.`,
     );
   // The decision may be based on an old probe: this process may have been frozen since.
-  if (options.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return refusedAsHeard(node);
-  if (options.expectedData !== undefined && !stillHolds(view, options.expectedData))
+  if (options.onlyIfPrimaryUnreachable === true && hearsItsPrimary(view)) return primaryAlive(node);
+  if (options.expectedData !== undefined && !stillHasData(view, options.expectedData))
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
   if (view.role === 'replica' && (view.errorReplies ?? 0) > (options.knownErrorReplies ?? Infinity))
     return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
@@ -55,7 +55,7 @@ export async function promote(
   // safeguard: resume-before-promote
   const promoted = await node.redis.promote(0);
   if (promoted.kind !== 'done' || !options.evenWhileSyncing) return promoted;
-  const rescued = await isRescued(node, options.expectedData);
+  const rescued = await verifyData(node, options.expectedData);
   return rescued.kind === 'done' ? promoted : rescued;
 }
 
@@ -69,22 +69,22 @@ export function recheckAhead(
 }
 
 /** Checks that the new primary still has the data it was chosen for: just before, it may have copied a worse data set. */
-async function isRescued(node: GroupNode, held: Held | undefined): Promise<Outcome> {
-  if (held === undefined) return done;
+async function verifyData(node: GroupNode, expected: ExpectedData | undefined): Promise<Outcome> {
+  if (expected === undefined) return done;
   const view = await node.redis.observe();
   if (view.state !== 'answers') return unknown(`${node.name} does not answer.`);
-  if (stillHolds(view, held)) return done;
+  if (stillHasData(view, expected)) return done;
   return refused(Reason.RoleChanged, `${node.name} no longer has the data that it was chosen for.`);
 }
 
-type Held = NonNullable<EffectOf<'promote'>['expectedData']>;
+type ExpectedData = NonNullable<EffectOf<'promote'>['expectedData']>;
 
 /** Whether the node still has the data. If it was promoted meanwhile, its new replication ID continues the expected one. */
-function stillHolds(view: Extract<RedisView, { state: 'answers' }>, held: Held): boolean {
+function stillHasData(view: Extract<RedisView, { state: 'answers' }>, expected: ExpectedData): boolean {
   const { replicationId, previousReplicationId, offset } = view;
-  const isIts = replicationId === held.replicationId;
-  const goesOn = view.role === 'primary' && previousReplicationId === held.replicationId;
-  return (isIts || goesOn) && (offset >= held.offset || held.offset === noOffset);
+  const hasSameId = replicationId === expected.replicationId;
+  const continuesId = view.role === 'primary' && previousReplicationId === expected.replicationId;
+  return (hasSameId || continuesId) && (offset >= expected.offset || expected.offset === noOffset);
 }
 
 /** Whether the replica heard from its primary in the last second or so: we make primaries ping every second. */
@@ -93,13 +93,13 @@ function hearsItsPrimary(view: RedisView): boolean {
   return view.lastIoSeconds !== undefined && view.lastIoSeconds <= 1;
 }
 
-const refusedAsHeard = (node: GroupNode): Outcome =>
+const primaryAlive = (node: GroupNode): Outcome =>
   refused(Reason.PrimaryNotAnswering, `${node.name} is connected to its primary, so the primary is alive.`);
 
 /** Lifts the write fence. A newly promoted node has no replicas, so it would refuse all writes. */
 export async function openToWrites(node: GroupNode, view: RedisView): Promise<Outcome> {
-  const shut = view.state === 'answers' && hasWriteFence(view);
-  return shut ? node.redis.setConfig(fenceOff) : done;
+  const isFenced = view.state === 'answers' && hasWriteFence(view);
+  return isFenced ? node.redis.setConfig(fenceOff) : done;
 }
 
 /** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
@@ -131,16 +131,16 @@ export async function repoint(
 ): Promise<Outcome> {
   const claimed = await node.redis.claim(options.epoch);
   if (claimed.kind !== 'done') return claimed;
-  const leading = await to.redis.position();
+  const target = await to.redis.position();
   if (options.whileDown === true) {
-    if (leading.kind === 'done') return refused(Reason.RoleChanged, `${to.name} is back.`);
-  } else if (leading.kind !== 'done') return leading;
+    if (target.kind === 'done') return refused(Reason.RoleChanged, `${to.name} is back.`);
+  } else if (target.kind !== 'done') return target;
   else if (options.beforePromotion === true) {
-    if (hearsItsPrimary(await node.redis.observe())) return refusedAsHeard(node);
-  } else if (leading.value.role !== 'primary')
+    if (hearsItsPrimary(await node.redis.observe())) return primaryAlive(node);
+  } else if (target.value.role !== 'primary')
     return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
-  const unseen = await holdsUnseen(node, leading.kind === 'done' ? leading.value : undefined, options);
-  if (unseen.kind !== 'done') return unseen;
+  const checked = await pauseAndRecheck(node, target.kind === 'done' ? target.value : undefined, options);
+  if (checked.kind !== 'done') return checked;
   const followed = await inOrder([
     ...(options.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
     ...(options.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
@@ -168,9 +168,9 @@ async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
  * Refuses when the node was promoted since the last probe, or has new data that its new primary lacks: that data would
  * be lost without a snapshot. A primary's writes stay paused from here until its demotion.
  */
-async function holdsUnseen(
+async function pauseAndRecheck(
   node: GroupNode,
-  leading: ReplicationPosition | undefined,
+  target: ReplicationPosition | undefined,
   options: Pick<EffectOf<'repoint'>, 'expectedOffset' | 'expectedChanges' | 'wasPrimary' | 'closed'>,
 ): Promise<Outcome> {
   const { expectedOffset, wasPrimary, closed } = options;
@@ -185,7 +185,7 @@ async function holdsUnseen(
   const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : seen;
   if (position.kind !== 'done') return position;
   const { replicationId, offset } = position.value;
-  if (replicationId === leading?.replicationId || offset <= expectedOffset) return done;
+  if (replicationId === target?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, probeAgeMs)) return done;
   if (await hasAcceptedNoWrite(node, options)) return done;
   // A closed node's snapshot was preserved, so its writes stay paused: new ones would not be in the snapshot.

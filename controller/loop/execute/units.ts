@@ -13,15 +13,15 @@ export async function startUnits(
   node: GroupNode,
   { start, epoch, done }: { start: Start; epoch: number; done: readonly Effect[] },
 ): Promise<Outcome> {
-  const unproved: Promise<Outcome>[] = [];
+  const stops: Promise<Outcome>[] = [];
   for (const other of reach.nodes.values()) {
     if (other.name === node.name) continue;
     const proof = start.proofs.find((candidate) => candidate.node === other.name)?.proof;
     // safeguard: stop-recheck
     if (proof === 'Stopped' && !isJustStopped(other.name, start, done))
-      unproved.push(stopUnits(other, start.units, epoch));
+      stops.push(stopUnits(other, start.units, epoch));
   }
-  const failure = (await Promise.all(unproved)).find((outcome) => outcome.kind !== 'done');
+  const failure = (await Promise.all(stops)).find((outcome) => outcome.kind !== 'done');
   // safeguard: failed-stop
   if (failure !== undefined) return failure;
   if (node.host === undefined) return noHost(node);

@@ -19,7 +19,7 @@ const hostCommandMs = 3_000;
  * The nodes of a group as a leader may use them. A call that changes something is sent only while the leader's lease has
  * enough time left, and is refused as NotLeading otherwise. Probes are always allowed, but then they renew no node's lease.
  */
-export function guarded(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
+export function guardedConnect(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));
 }
 
@@ -34,7 +34,7 @@ function guardedNode(node: GroupNode, leadership: Leadership): GroupNode {
 }
 
 /** The refusal of a call that takes `neededMs`, if too little time is left for it. */
-export function barred(leadership: Leadership, neededMs: number): Failure | undefined {
+export function leaseRefusal(leadership: Leadership, neededMs: number): Failure | undefined {
   if (leadership.leftMs() >= neededMs) return undefined;
   const message = 'Nothing was sent: this controller no longer leads, or its term ends too soon.';
   return refused(Reason.NotLeading, message);
@@ -43,13 +43,13 @@ export function barred(leadership: Leadership, neededMs: number): Failure | unde
 function guardedRedis(inner: RedisNodePort, leadership: Leadership): RedisNodePort {
   return wrapPort(inner, {
     direct: redisReads,
-    intercept: async (send) => barred(leadership, commandMs) ?? send(),
+    intercept: async (send) => leaseRefusal(leadership, commandMs) ?? send(),
     replaced: {},
   });
 }
 
 function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
-  const refusal = (): Failure | undefined => barred(leadership, hostCommandMs);
+  const refusal = (): Failure | undefined => leaseRefusal(leadership, hostCommandMs);
   return wrapPort(inner, {
     direct: hostReads,
     intercept: async (send) => refusal() ?? send(),
@@ -67,7 +67,7 @@ function guardedHost(inner: HostPort, leadership: Leadership): HostPort {
 }
 
 function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
-  const refusal = (): Failure | undefined => barred(leadership, hostCommandMs);
+  const refusal = (): Failure | undefined => leaseRefusal(leadership, hostCommandMs);
   return wrapPort(inner, {
     direct: fenceReads,
     intercept: async (send) => refusal() ?? send(),

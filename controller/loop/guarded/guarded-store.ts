@@ -1,6 +1,6 @@
 import { type Leadership, writeMs } from '../../adapters/leadership/leadership.ts';
 import type { StorePort } from '../../ports/store.ts';
-import { barred } from './guarded-nodes.ts';
+import { leaseRefusal } from './guarded-nodes.ts';
 
 /**
  * The store as a leader may use it: it writes only while the leader's lease has time left. The version alone is not
@@ -15,9 +15,9 @@ export function guardedStore(inner: StorePort, leadership: Leadership): StorePor
     rejected: (key) => inner.rejected(key),
     /** Not guarded: the next leader would claim the group in the same way. */
     claim: (key) => inner.claim(key),
-    letGo: async (key) => barred(leadership, writeMs) ?? inner.letGo(key),
+    letGo: async (key) => leaseRefusal(leadership, writeMs) ?? inner.letGo(key),
     writeStatus: async (key, status, version) =>
-      barred(leadership, writeMs) ?? inner.writeStatus(key, status, version),
+      leaseRefusal(leadership, writeMs) ?? inner.writeStatus(key, status, version),
     stop: () => inner.stop(),
   };
 }

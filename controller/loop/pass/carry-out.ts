@@ -6,10 +6,10 @@ import { hasTrait, withoutDependents } from '../../../reconcilers/plan/action-or
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import type { Reach } from '../../ports/group-nodes.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
-import { type Course, executeAction } from '../execute/execute-action.ts';
+import { executeAction, type PlanContext } from '../execute/execute-action.ts';
 import { recheckAhead } from '../execute/roles.ts';
 import type { FailingActions } from './failing-actions.ts';
-import type { Begun, Finished, SlowActions } from './slow-actions.ts';
+import type { FinishedAction, SlowActions, StartedAction } from './slow-actions.ts';
 
 /** The ports and trackers that the actions of a pass use. */
 export interface ActionDependencies extends Reach {
@@ -21,7 +21,7 @@ export interface ActionDependencies extends Reach {
   readonly emit: (event: ActionEvent) => void;
 }
 
-interface Acting extends ActionDependencies {
+interface ActContext extends ActionDependencies {
   /** The nodes whose Redis answered this pass's probe. */
   readonly answering: readonly string[];
   /** When that probe ended (ms). */
@@ -48,14 +48,14 @@ export type ActionEvent =
     };
 
 /** Maximum age (ms) of the probe for a further action: if this process was frozen, everything may have changed. */
-const longestRestMs = 2_000;
+const maxProbeAgeMs = 2_000;
 
 /**
  * Carries out the actions in order. Skips those that depend on one that was not done. Once the probe is too old, the
  * rest waits for the next pass, and an action that is still waiting for an answer is suspended.
  */
 export async function carryOut(
-  dependencies: Acting,
+  dependencies: ActContext,
   stored: StoredGroup,
   decision: Decision,
 ): Promise<{ remembered: Memory; failed: readonly Action[] }> {
@@ -65,18 +65,18 @@ export async function carryOut(
   let remembered = decision.memory;
   const failed: Action[] = [];
   const done: Effect[] = [];
-  let recheck: Course['recheck'];
+  let recheck: PlanContext['recheck'];
   for (let rest: readonly Action[] = decision.actions; rest.length > 0; ) {
     const [action, ...later] = rest;
     if (action === undefined) break;
     const begun = { action, epoch, begunAt: clock.now() };
-    const leftMs = probedAt + longestRestMs - begun.begunAt;
+    const leftMs = probedAt + maxProbeAgeMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
     const course = { epoch, done, recheck };
     recheck = recheckAhead(reach, rest);
     const work = (): Promise<Outcome> => act(reach, stored, action, course);
     if (hasTrait(action, 'background')) {
-      remembered = await begin(dependencies, remembered, begun, work);
+      remembered = await startInBackground(dependencies, remembered, begun, work);
       rest = later;
       continue;
     }
@@ -84,7 +84,7 @@ export async function carryOut(
     const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
     const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
     if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };
-    remembered = concluded(dependencies, remembered, { ...begun, outcome });
+    remembered = reportOutcome(dependencies, remembered, { ...begun, outcome });
     // safeguard: unknown-is-failed
     if (outcome.kind !== 'done') failed.push(action);
     else if (action.kind !== 'record') done.push(action);
@@ -97,23 +97,23 @@ export async function carryOut(
 }
 
 /** Starts a background action. If it fails, the pass does not count as failed, and keeps its own deadlines. */
-async function begin(
-  dependencies: Acting,
+async function startInBackground(
+  dependencies: ActContext,
   memory: Memory,
-  begun: Begun,
+  begun: StartedAction,
   work: () => Promise<Outcome>,
 ): Promise<Memory> {
   const outcome = await (dependencies.slow?.run(begun, 0, work) ?? work());
   return outcome === undefined
     ? noteSent(memory, begun.action)
-    : concluded(dependencies, memory, { ...begun, outcome });
+    : reportOutcome(dependencies, memory, { ...begun, outcome });
 }
 
 /** Reports the outcome of an action, and records it in memory. */
-export function concluded(
+export function reportOutcome(
   { clock, emit, failing }: ActionDependencies,
   memory: Memory,
-  { action, epoch, begunAt, outcome }: Finished,
+  { action, epoch, begunAt, outcome }: FinishedAction,
 ): Memory {
   const endedAt = clock.now();
   failing?.note(action, outcome, endedAt);
@@ -122,10 +122,10 @@ export function concluded(
 }
 
 async function act(
-  dependencies: Acting,
+  dependencies: ActContext,
   stored: StoredGroup,
   action: Action,
-  course: Course,
+  course: PlanContext,
 ): Promise<Outcome> {
   const { epoch } = course;
   if (action.kind !== 'record') {
@@ -134,7 +134,7 @@ async function act(
   }
   const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);
   const outcome = await (dependencies.slow?.wait(write) ?? write);
-  if (outcome.kind === 'done' && epoch > epochOf(stored.status)) await announce(dependencies, epoch);
+  if (outcome.kind === 'done' && epoch > epochOf(stored.status)) await claimEpoch(dependencies, epoch);
   return outcome;
 }
 
@@ -142,6 +142,6 @@ async function act(
  * Claims a new epoch at every Redis that answered, even if there is nothing to do there. That kills the connections of
  * an older controller that was frozen in the middle of its work. Failed claims are ignored.
  */
-async function announce({ nodes, answering }: Acting, epoch: number): Promise<void> {
+async function claimEpoch({ nodes, answering }: ActContext, epoch: number): Promise<void> {
   await Promise.all(answering.map((name) => nodes.get(name)?.redis.claim(epoch)));
 }

@@ -10,7 +10,7 @@ interface Server {
   readonly access: UserAccessPort;
 }
 
-const amended = (servers: readonly Server[], read: (server: Server) => Promise<ClientView | undefined>) =>
+const addToViews = (servers: readonly Server[], read: (server: Server) => Promise<ClientView | undefined>) =>
   Promise.all(servers.map(async (one) => ({ ...one, view: { ...one.view, ...(await read(one)) } })));
 
 /**
@@ -23,15 +23,15 @@ export async function withClientNeeds(nodes: readonly GroupNode[], seen: Observa
     return view.state === 'answers' && view.users !== undefined && access ? [{ name, view, access }] : [];
   });
   if (servers.length < 2) return seen;
-  servers = await amended(servers, ({ access }) => access.users().then((users) => users && { users }));
+  servers = await addToViews(servers, ({ access }) => access.users().then((users) => users && { users }));
   const primaries = servers.filter(({ view }) => view.role === 'primary');
   if (primaries.some((from) => servers.some((to) => needsCategories(from.view, to.view))))
-    servers = await amended(servers, ({ access }) =>
+    servers = await addToViews(servers, ({ access }) =>
       access.categories().then((categories) => categories && { categories }),
     );
-  const offered = servers.map(({ view }) => view);
-  servers = await amended(servers, async ({ view, access }) => {
-    const gaps = view.role === 'primary' ? offered.flatMap((to) => userGaps(view, to)) : [];
+  const views = servers.map(({ view }) => view);
+  servers = await addToViews(servers, async ({ view, access }) => {
+    const gaps = view.role === 'primary' ? views.flatMap((to) => userGaps(view, to)) : [];
     const users = [...new Set(gaps.map(({ user }) => user))];
     return users.length === 0 ? undefined : { connectedUsers: await access.connectedAmong(users) };
   });

@@ -6,7 +6,7 @@ import type { RoleAtStart } from '../../ports/host.ts';
 import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
 /** How often (ms) each host is asked. */
-const askAgainMs = 60_000;
+const pollMs = 60_000;
 
 /**
  * Asks the hosts which roles their Redis servers would have after a restart. A person may have changed roles while no
@@ -34,31 +34,31 @@ export class ConfigFileRoles {
     const file = redis.state === 'answers' ? redis.configFile : undefined;
     let reading: Reading;
     if (file !== undefined && host?.roleAtStart !== undefined)
-      job.every(askAgainMs, async () => {
+      job.every(pollMs, async () => {
         if (!this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
         reading = host.roleAtStart?.(file);
         const start = await reading;
         this.#keepalives.set(name, start?.keepalive);
         return start && { startsAs: start.replicaOf };
       });
-    const isOld = redis.state === 'answers' && isOfEarlierRelease(redis.config);
-    const ownKeepalive = isOld ? this.#keepalives.get(name) : undefined;
+    const hasOldConfig = redis.state === 'answers' && isOfEarlierRelease(redis.config);
+    const ownKeepalive = hasOldConfig ? this.#keepalives.get(name) : undefined;
     const view = this.#admissions.take(node, redis, reading);
     return { ...answer, ...(ownKeepalive && { ownKeepalive }), ...(view !== redis && { redis: view }) };
   }
 }
 
 /** How often (ms) an ACL file is read where Redis counts saves, and so shows most changes itself. */
-const rarelyMs = 60_000;
+const slowPollMs = 60_000;
 /** How often (ms) the files are read on Redis 6.2, and while one admits a replica. */
-const oftenMs = 5_000;
+const fastPollMs = 5_000;
 
 type Reading = Promise<RoleAtStart | undefined> | undefined;
 
-type Found = NonNullable<GuardView['admittingFiles']>;
+type AdmittingFiles = NonNullable<GuardView['admittingFiles']>;
 
 interface Check {
-  readonly found: Found;
+  readonly found: AdmittingFiles;
   /** No probe has carried this answer yet. */
   isNew: boolean;
 }
@@ -87,10 +87,10 @@ class SavedAdmissions {
     const admitting = typeof found === 'string' ? [] : found;
     // Other files are not overwritten on this evidence: they may have edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
-    const isOften = guard.hidesSaves === true || admitting.length > 0;
+    const pollsFast = guard.hidesSaves === true || admitting.length > 0;
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
-    const routineMs = guard.aclFile === undefined ? withConfigMs : rarelyMs;
-    job.every(isOften ? Math.min(oftenMs, routineMs) : routineMs, async () => {
+    const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
+    job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {
       const answer = await admittingFiles(node, view, reading);
       if (answer !== undefined) return { found: answer, isNew: true };
       // A host that is unreachable for a moment does not change the verdict.
@@ -107,7 +107,7 @@ async function admittingFiles(
   { host }: GroupNode,
   { configFile, guard }: ServerView,
   reading: Reading,
-): Promise<Found | undefined> {
+): Promise<AdmittingFiles | undefined> {
   // Redis keeps its users in only one of the two files.
   const file = guard?.aclFile ?? configFile;
   if (file === undefined) return [];

@@ -33,16 +33,16 @@ import type { Lifetime } from './pollers/jobs.ts';
 import { LoginPoller } from './pollers/login-poller.ts';
 import { ProgramPoller } from './pollers/program-poller.ts';
 import { RestorePoller, storedBackups } from './pollers/restore-poller.ts';
-import { type SnapshotNews, SnapshotPoller } from './pollers/snapshot-poller.ts';
+import { type SnapshotEvent, SnapshotPoller } from './pollers/snapshot-poller.ts';
 import { phaseOf } from './probe-phase.ts';
 import { releaseNode } from './release-nodes.ts';
-import { dismissWatchdog, nodesTakenOut } from './retire.ts';
+import { removedNodes, removeIdleWatchdog } from './retire.ts';
 import { SlowActions } from './slow-actions.ts';
 
 /** Creates the connections to every node of a group. May reject, for example when a secret cannot be read. */
 export type ConnectGroup = (group: FailoverGroup, status: Status) => Promise<readonly GroupNode[]>;
 
-export interface Connecting {
+export interface ConnectOptions {
   readonly store: StorePort;
   readonly connect: ConnectGroup;
   /** Where the groups' secrets come from, if they can change while the controller runs. */
@@ -64,13 +64,13 @@ export interface GroupClocks {
   readonly clocksOf: (key: string) => Clocks;
 }
 
-interface ConnectedGroupsOptions extends Connecting, GroupClocks {
+interface ConnectedGroupsOptions extends ConnectOptions, GroupClocks {
   readonly timers: Timers;
   /** Called when a node or background job has a change to report, to request a pass. */
   readonly onNews: (key: string) => void;
   /** Called before `onNews` when the connection to a node's Redis was lost. */
   readonly onLost: (key: string, node: string) => void;
-  readonly onSnapshot?: (key: string, news: SnapshotNews) => void;
+  readonly onSnapshot?: (key: string, news: SnapshotEvent) => void;
 }
 
 /** The background work that goes on across a reconnect. */
@@ -120,7 +120,7 @@ const rereadMs = 5_000;
 export class ConnectedGroups {
   readonly loads: SerialQueue = serialQueue();
   readonly #options: ConnectedGroupsOptions;
-  readonly #held = new Map<string, ConnectedGroup>();
+  readonly #live = new Map<string, ConnectedGroup>();
   readonly #lifetimes = new Map<string, AbortController>();
   /** Groups whose connections are being made. Their hosts count as taken already. */
   readonly #connecting = new Map<string, { readonly group: FailoverGroup }>();
@@ -130,11 +130,11 @@ export class ConnectedGroups {
   }
 
   get count(): number {
-    return this.#held.size;
+    return this.#live.size;
   }
 
   get(key: string): ConnectedGroup | undefined {
-    return this.#held.get(key);
+    return this.#live.get(key);
   }
 
   /** The connections for the present document. If they cannot be made: the last good ones, and the problem. */
@@ -143,10 +143,10 @@ export class ConnectedGroups {
     stored: StoredGroup,
   ): Promise<{ held: ConnectedGroup; group: FailoverGroup; problem?: Finding }> {
     try {
-      return { held: await this.#hold(key, stored), group: stored.group };
+      return { held: await this.#connect(key, stored), group: stored.group };
     } catch (cause) {
-      const problem = unconnected(cause);
-      const known = this.#held.get(key);
+      const problem = unconnectedFinding(cause);
+      const known = this.#live.get(key);
       if (known !== undefined) return { held: known, group: known.group, problem };
       await recordUnconnected(this.#options, stored, problem);
       throw cause;
@@ -173,23 +173,23 @@ export class ConnectedGroups {
   }
 
   releaseAll(): void {
-    for (const key of [...this.#held.keys()]) this.release(key);
+    for (const key of [...this.#live.keys()]) this.release(key);
   }
 
-  /** Aborts the background work and closes the connections, except those to the nodes `but`. */
-  release(key: string, but: readonly string[] = []): void {
+  /** Aborts the background work and closes the connections, except those to the nodes `except`. */
+  release(key: string, except: readonly string[] = []): void {
     this.abort(key);
-    this.#disconnect(key, but);
+    this.#disconnect(key, except);
   }
 
-  #disconnect(key: string, but: readonly string[]): void {
-    for (const node of this.#held.get(key)?.nodes.values() ?? [])
-      if (!but.includes(node.name)) closeNode(node);
-    this.#held.delete(key);
+  #disconnect(key: string, except: readonly string[]): void {
+    for (const node of this.#live.get(key)?.nodes.values() ?? [])
+      if (!except.includes(node.name)) closeNode(node);
+    this.#live.delete(key);
   }
 
   /** Groups of the same name that already have a primary. They take precedence over a new group, in any order. */
-  #seniors(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
+  #namesakes(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
     if (status.currentPrimary !== undefined) return [];
     const { store } = this.#options;
     return store.keys().flatMap((other) => {
@@ -199,10 +199,10 @@ export class ConnectedGroups {
     });
   }
 
-  async #hold(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
+  async #connect(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
     const { group } = stored;
     const { secrets, clock, readHeartbeat, probeMs, timers } = this.#options;
-    const known = this.#held.get(key);
+    const known = this.#live.get(key);
     const wiring = known?.group.spec === group.spec ? known.wiring : wiringOf(group);
     if (known?.wiring === wiring) await this.#readRefusedPassword(known);
     // The version is taken before the secrets are read, so that a secret that changes meanwhile is read again.
@@ -213,12 +213,12 @@ export class ConnectedGroups {
     }
     // The previous document's secrets are no longer watched, so they are read again if the edit is undone.
     if (known !== undefined) known.secretsVersion = undefined;
-    refuseSharedHosts(key, group, [...this.#held, ...this.#connecting, ...this.#seniors(key, stored)]);
+    refuseSharedHosts(key, group, [...this.#live, ...this.#connecting, ...this.#namesakes(key, stored)]);
     this.#connecting.set(key, { group });
     const nodes = await this.#options.connect(group, stored.status);
-    const leaving = known === undefined ? [] : nodesTakenOut(known.group, group);
+    const leaving = known === undefined ? [] : removedNodes(known.group, group);
     this.#disconnect(key, leaving);
-    if (known !== undefined) for (const name of leaving) this.#dismiss(name, known, stored.status);
+    if (known !== undefined) for (const name of leaving) this.#releaseNode(name, known, stored.status);
     const wake = (): void => this.#options.onNews(key);
     const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
     const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
@@ -236,7 +236,7 @@ export class ConnectedGroups {
         ...lifetime,
         probeMs,
         phase: phaseOf(key),
-        all: () => [...this.#held.values()].map(({ logins }) => logins),
+        all: () => [...this.#live.values()].map(({ logins }) => logins),
       }),
       pollers: known?.pollers ?? {
         programs: new ProgramPoller(lifetime, readHeartbeat),
@@ -271,7 +271,7 @@ export class ConnectedGroups {
         this.#options.onNews(key);
       });
     }
-    this.#held.set(key, held);
+    this.#live.set(key, held);
     return held;
   }
 
@@ -287,15 +287,15 @@ export class ConnectedGroups {
   }
 
   /** Releases a removed node, in the background: a node is often removed because it is dead. */
-  #dismiss(name: string, { nodes, group }: ConnectedGroup, status: Status): void {
+  #releaseNode(name: string, { nodes, group }: ConnectedGroup, status: Status): void {
     const node = nodes.get(name);
     if (node === undefined) return;
     const released = releaseNode(node, { group, status }, this.#options.clock.now());
-    void Promise.all([dismissWatchdog(node, status.epoch ?? 0), released]).finally(() => closeNode(node));
+    void Promise.all([removeIdleWatchdog(node, status.epoch ?? 0), released]).finally(() => closeNode(node));
   }
 }
 
-function unconnected(cause: unknown): Finding {
+function unconnectedFinding(cause: unknown): Finding {
   const unexpected = 'The controller cannot connect to the nodes. See its log for the reason.';
   return {
     reason: Reason.Unconnected,
@@ -351,7 +351,7 @@ function hostsOf({ spec }: FailoverGroup): string[] {
 
 /** Writes into status why the controller makes no pass, since operators look there. Resolves with whether status says so. */
 export async function recordUnconnected(
-  { store, clocksOf, notifier }: Pick<Connecting, 'store' | 'notifier'> & GroupClocks,
+  { store, clocksOf, notifier }: Pick<ConnectOptions, 'store' | 'notifier'> & GroupClocks,
   stored: StoredGroup,
   problem: Finding,
 ): Promise<boolean> {

@@ -25,17 +25,17 @@ import type { TaskRunner } from '../tasks/task-runner.ts';
 import {
   type ConnectedGroup,
   ConnectedGroups,
-  type Connecting,
+  type ConnectOptions,
   type GroupClocks,
   recordUnconnected,
 } from './connected-groups.ts';
 import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
-import { impatient } from './impatient-store.ts';
+import { withWriteTimeout } from './impatient-store.ts';
 import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
-import type { SnapshotNews } from './pollers/snapshot-poller.ts';
-import { batchedPhase, periodOf, untilPhase, yieldOf } from './probe-phase.ts';
+import type { SnapshotEvent } from './pollers/snapshot-poller.ts';
+import { batchedPhase, maxYieldMs, periodOf, untilPhase } from './probe-phase.ts';
 import { type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
 import { Retirement } from './retirement.ts';
 import { taskRunnerFor } from './task-wiring.ts';
@@ -43,7 +43,7 @@ import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
 import { WallTracker } from './wall-tracker.ts';
 import { WorkQueue } from './work-queue.ts';
 
-export interface ControllerOptions extends Connecting {
+export interface ControllerOptions extends ConnectOptions {
   /** Absent: those of this process. */
   readonly timers?: Timers;
   readonly masker?: Masker;
@@ -70,7 +70,7 @@ export type ControllerEvent =
   | { readonly kind: 'lost'; readonly key: string; readonly node: string }
   /** A handover is about to disconnect the primary's clients. The next primary follows in a moment. */
   | { readonly kind: 'demoting'; readonly key: string; readonly node: string }
-  | ({ readonly kind: 'snapshot'; readonly key: string } & SnapshotNews)
+  | ({ readonly kind: 'snapshot'; readonly key: string } & SnapshotEvent)
   /** Another controller manages the group's servers. */
   | { readonly kind: 'waiting'; readonly key: string }
   /** The group's document is invalid. */
@@ -92,7 +92,7 @@ export type ControllerEvent =
 
 const retireAgainMs = 500;
 /** No change needs more passes in a row than this. After that, something is undoing our actions, so the loop slows down. */
-const mostBusy = 20;
+const maxBusyPasses = 20;
 
 /** The loop. Every event enqueues a group's key, and every pass probes once and acts on the result. */
 export class Controller {
@@ -135,7 +135,7 @@ export class Controller {
       },
     });
     this.#retirement = new Retirement(options, this.#groups, this.#owners);
-    this.#betweenPasses = impatient(options.store, {
+    this.#betweenPasses = withWriteTimeout(options.store, {
       timers: this.#timers,
       patienceMs: options.probeMs,
       isRecording: (key) => this.#groups.get(key)?.slow.isRecording === true,
@@ -195,18 +195,18 @@ export class Controller {
   }
 
   async #pass(key: string): Promise<void> {
-    const stored = await this.#claimed(key);
+    const stored = await this.#claim(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
     // The group was replaced between two passes, and the new one must not inherit aborted pollers.
     if (stored.retiring !== true && this.#retirement.hasBegun(key)) this.#release(key);
     this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
-    return this.#owners.of(stored).isWaiting ? this.#wait(key, stored) : this.#manage(key, stored);
+    return this.#owners.of(stored).isWaiting ? this.#waitForRival(key, stored) : this.#manage(key, stored);
   }
 
   /** Reports the other controller, and checks whether it has left. */
-  async #wait(key: string, stored: StoredGroup): Promise<void> {
+  async #waitForRival(key: string, stored: StoredGroup): Promise<void> {
     const { held } = await this.#groups.reach(key, stored);
     const ownership = this.#owners.of(stored);
     await ownership.poll([...held.nodes.values()]);
@@ -248,7 +248,7 @@ export class Controller {
         tracker.decided = event.decision;
         const { verdict, plan } = event.decision;
         deadline = clock.now() + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
-        held.passwordRefused = isRefused(event.situation.observation);
+        held.passwordRefused = isPasswordRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
         programs.rehearsals.noteStarts(group.spec, event.decision.memory);
         this.#warmUp.after(event.decision, event.situation);
@@ -268,14 +268,14 @@ export class Controller {
         ...snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
         ...held.fences.take(nodes, seen),
         ...held.logins.take(nodes, seen, stored.status.transition !== undefined),
-        ...contributions(this.#options, stored),
+        ...externalReports(this.#options, stored),
         ...programs.take(group, nodes, stored.status),
         ...drills.take(group.spec, stored.status, nodes, wall),
         ...backups.take(group, stored.status, nodes, wall),
         ...restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
-        ...reported(notifier?.take({ ...stored, group })),
+        ...sinksField(notifier?.take({ ...stored, group })),
       }),
-      problem: problem ?? invalid(stored),
+      problem: problem ?? specFinding(stored),
       keepLeases: leaseKeeper(this.#options.probeMs, this.#timers),
       wall,
       masker: this.#options.masker,
@@ -308,7 +308,7 @@ export class Controller {
     held.memory = memory;
     await this.#flushEvents(key, result);
     held.busy = result === 'idle' ? 0 : held.busy + 1;
-    held.failures = result === 'failed' || held.busy > mostBusy ? held.failures + 1 : 0;
+    held.failures = result === 'failed' || held.busy > maxBusyPasses ? held.failures + 1 : 0;
     if (held.failures > 0 && !owesRenewal) this.#scheduleRetry(key, held, lookAgainInMs);
     else if (result === 'acted' || owesRenewal) this.#queue.add(key);
     else this.#scheduleProbe(key, held, deadline - clock.now(), lookAgainInMs);
@@ -355,11 +355,11 @@ export class Controller {
     const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
     if (probeAgainInMs !== undefined)
       this.#queue.addPoll(key, probeAgainInMs, Math.min(Math.max(probeAgainInMs, deadlineInMs), dueInMs));
-    else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), yieldOf(count, probeMs));
+    else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), maxYieldMs(count, probeMs));
   }
 
   /** Claims the group, so that it cannot be deleted unnoticed. That must come before we leave anything on its nodes. */
-  async #claimed(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
+  async #claim(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
     const { store, emit } = this.#options;
     if (store.get(key) === undefined) return undefined;
     const outcome = await store.claim(key);
@@ -388,7 +388,7 @@ export class Controller {
     }
     const { status, version, generation, problem } = rejected;
     // Without a valid document the nodes are unknown, so a watchdog from an earlier document stays there.
-    if (rejected.retiring === true) return this.#vanish(key, []);
+    if (rejected.retiring === true) return this.#letGo(key, []);
     const wall = this.#trackerOf(key).read(status);
     const updated = unconnectedStatus(
       status,
@@ -403,10 +403,10 @@ export class Controller {
 
   async #retire(key: string, stored: StoredGroup): Promise<void> {
     const unreached = await this.#retirement.retire(key, stored);
-    return unreached === undefined ? this.#queue.addAfter(key, retireAgainMs) : this.#vanish(key, unreached);
+    return unreached === undefined ? this.#queue.addAfter(key, retireAgainMs) : this.#letGo(key, unreached);
   }
 
-  async #vanish(key: string, unreached: readonly string[]): Promise<void> {
+  async #letGo(key: string, unreached: readonly string[]): Promise<void> {
     const outcome = await this.#options.store.letGo(key);
     if (outcome.kind !== 'done') {
       this.#queue.addAfter(key, retireAgainMs);
@@ -427,7 +427,7 @@ export class Controller {
   }
 }
 
-function contributions(
+function externalReports(
   { findingSources = [], specSource, podsOf, namesOf }: ControllerOptions,
   stored: StoredGroup,
 ): Pick<Observation, 'findings' | 'source' | 'pods' | 'nameOwners'> {
@@ -442,17 +442,17 @@ function contributions(
   };
 }
 
-function invalid({ problem, unknownToCrd }: StoredGroup): Finding | undefined {
+function specFinding({ problem, unknownToCrd }: StoredGroup): Finding | undefined {
   if (problem !== undefined) return { reason: Reason.SpecInvalid, message: problem };
   if (unknownToCrd === undefined) return undefined;
   const advice = say`The CRD in this cluster is older than the controller and drops ${unknownToCrd}. To update it, run in a clone of this version of Understudy: ${runOn(theController, 'kubectl', 'apply', '-f', 'deploy/kubernetes/base/failovergroups.understudy.dev.yaml')}`;
   return { reason: Reason.CrdTooOld, ...advice };
 }
 
-const reported = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> =>
+const sinksField = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> =>
   Object.keys(sinks).length === 0 ? {} : { sinks };
 
-function isRefused({ nodes }: Observation): boolean {
+function isPasswordRefused({ nodes }: Observation): boolean {
   return nodes.some((node) => node.redis.state === 'unauthorised');
 }
 

@@ -15,7 +15,7 @@ const stillWriting = unknown('The store has not answered yet.');
  * The store for the writes between two passes, which must not delay the next one. A write that takes longer than
  * `patienceMs` has an unknown outcome, and the group gets no other until it has ended.
  */
-export function impatient(
+export function withWriteTimeout(
   store: StorePort,
   { timers, patienceMs, isRecording }: Options,
 ): Pick<StorePort, 'get' | 'writeStatus'> {

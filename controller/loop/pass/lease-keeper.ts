@@ -13,7 +13,7 @@ export type KeepLeases = <T>(
  * Renews every `everyMs` until the work is done. A host that fails to answer once gets no further renewal. When the
  * call resolves, no renewal is still in progress, so the next probe's renewal is the newest.
  */
-export function leaseKeeper(everyMs: number, timing: Timers): KeepLeases {
+export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
   return async (nodes, leases, work) => {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
@@ -23,11 +23,11 @@ export function leaseKeeper(everyMs: number, timing: Timers): KeepLeases {
       if (view?.state !== 'answers') due.delete(name);
       renewals.delete(name);
     };
-    const again = (): void => {
-      disarm = timing.after(everyMs, again);
+    const renewAll = (): void => {
+      disarm = timers.after(everyMs, renewAll);
       for (const [name, options] of due) if (!renewals.has(name)) renewals.set(name, renew(name, options));
     };
-    let disarm = timing.after(everyMs, again);
+    let disarm = timers.after(everyMs, renewAll);
     try {
       return await work();
     } finally {

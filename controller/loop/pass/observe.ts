@@ -15,11 +15,11 @@ import type { PathProbes } from './path-probes.ts';
 const unreachableGraceMs = 20;
 
 /** One probe in this many asks each Redis for everything. All nodes get it together, since their settings are compared. */
-const completeEvery = 5;
+const fullProbeEvery = 5;
 
 /** Answers are stale if this process was frozen for `absence` ms, or its delays stretched a timeout to `timeout` ms. */
-const oldAfterMs = { absence: 1_500, timeout: 5_000 };
-const mostAttempts = 3;
+const staleAfterMs = { absence: 1_500, timeout: 5_000 };
+const maxAttempts = 3;
 
 /** Probes every Redis and host in parallel. One that was unreachable last time gets only a short time to answer. */
 export class Observer {
@@ -54,14 +54,14 @@ export class Observer {
       const since = Math.min(now, ...Array.from(this.#probes.values(), (probe) => probe.pendingSince ?? now));
       const seen = await this.#observeOnce(all, leases);
       const absences = this.#clock.absences?.() ?? [];
-      const isLate = seen.nodes.some(
+      const hasTimeout = seen.nodes.some(
         ({ redis, host }) => redis.state === 'silent' || host.state === 'silent',
       );
-      const isStretched = isLate && this.#clock.now() - now > oldAfterMs.timeout;
-      const isOld = isStretched || absentMs(absences, since, Infinity) > oldAfterMs.absence;
-      if (attempt === 1 && isLate && absentMs(absences, now, Infinity) > 0)
+      const isStretched = hasTimeout && this.#clock.now() - now > staleAfterMs.timeout;
+      const isStale = isStretched || absentMs(absences, since, Infinity) > staleAfterMs.absence;
+      if (attempt === 1 && hasTimeout && absentMs(absences, now, Infinity) > 0)
         for (const probe of this.#probes.values()) probe.wasUnreachable = false;
-      else if (!isOld || attempt === mostAttempts)
+      else if (!isStale || attempt === maxAttempts)
         return absences.length === 0 ? seen : { ...seen, absences };
     }
   }
@@ -76,15 +76,15 @@ export class Observer {
     leases: ReadonlyMap<string, LeaseOptions>,
   ): Promise<Observation> {
     const begunAt = this.#clock.now();
-    const mayRecall = this.#count % completeEvery !== 0;
+    const mayRecall = this.#count % fullProbeEvery !== 0;
     this.#count += 1;
-    const probes = all.map((node) => this.#node(node, { mayRecall, lease: leases.get(node.name) }));
+    const probes = all.map((node) => this.#probeNode(node, { mayRecall, lease: leases.get(node.name) }));
     const askedAt = this.#clock.now();
     const seen = await Promise.all(probes);
-    return { begunAt, askedAt, nodes: eachServerOnce(this.#paths?.take(all, seen) ?? seen) };
+    return { begunAt, askedAt, nodes: markDuplicates(this.#paths?.take(all, seen) ?? seen) };
   }
 
-  async #node(
+  async #probeNode(
     node: GroupNode,
     { mayRecall, lease }: { readonly mayRecall: boolean; readonly lease: LeaseOptions | undefined },
   ): Promise<NodeObservation> {
@@ -131,13 +131,13 @@ export class Observer {
  * IP. The later node is marked unusable: as a replica of the first, the server would replicate from itself and refuse
  * writes.
  */
-function eachServerOnce(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
-  const runs = new Map<string, string>();
+function markDuplicates(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
+  const nodeByRunId = new Map<string, string>();
   return nodes.map((node) => {
     const { name, redis } = node;
     if (redis.state !== 'answers') return node;
-    const first = runs.get(redis.runId);
-    if (first === undefined) runs.set(redis.runId, name);
+    const first = nodeByRunId.get(redis.runId);
+    if (first === undefined) nodeByRunId.set(redis.runId, name);
     const detail = `it is the same server as ${first}`;
     return first === undefined
       ? node

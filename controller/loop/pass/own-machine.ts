@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 
 /** How long (ms) a name server that does not answer may hold up the connections of a group. */
-const longestLookUpMs = 500;
+const dnsTimeoutMs = 500;
 
 export const loopback = /^(127\.|::1$|::ffff:127\.)/;
 
@@ -31,9 +31,9 @@ function isOwnAddress(address: string): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const family = isIP(address) === 6 ? 'ipv6' : 'ipv4';
   const socket = createSocket(family === 'ipv6' ? 'udp6' : 'udp4');
-  const asWritten = (ip: string): string => new SocketAddress({ address: ip, family }).address;
+  const canonical = (ip: string): string => new SocketAddress({ address: ip, family }).address;
   socket.once('error', () => resolve(false));
-  socket.connect(9, address, () => resolve(asWritten(socket.address().address) === asWritten(address)));
+  socket.connect(9, address, () => resolve(canonical(socket.address().address) === canonical(address)));
   return promise.finally(() => socket.close());
 }
 
@@ -42,7 +42,7 @@ function addressesOf(host: string): Promise<readonly string[]> {
     (answers) => answers.map(({ address }) => address),
     () => [],
   );
-  return Promise.race([found, delay(longestLookUpMs, [], { ref: false })]);
+  return Promise.race([found, delay(dnsTimeoutMs, [], { ref: false })]);
 }
 
 export const isOwnNode = async ({ redis, ssh }: NodeSpec): Promise<boolean> =>

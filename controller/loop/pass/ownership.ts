@@ -12,7 +12,7 @@ import {
 import type { StoredGroup } from '../../ports/store.ts';
 
 /** How often we reset our connections' idle time, so they never look expired during a long action, backoff or interval. */
-const touchMs = 2_500;
+const touchEveryMs = 2_500;
 /** A pass that is stuck for longer than this gives up the servers. */
 const maxTouchMs = 60_000;
 /** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
@@ -92,7 +92,7 @@ export class Ownership {
     const absent = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
     const isDue = absent.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
     const hasArrived = absent.length === nodes.length;
-    const rival = isDue ? await this.#check(nodes, hasArrived) : undefined;
+    const rival = isDue ? await this.#findRival(nodes, hasArrived) : undefined;
     if (rival !== undefined) {
       this.#wait = { since: now, until: now, rival, isConfirmed: false };
       this.#contactAt.clear();
@@ -128,7 +128,7 @@ export class Ownership {
   }
 
   /** The controller to give way to: any at all if we have just arrived, otherwise one that connected before us. */
-  async #check(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
+  async #findRival(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();
     const lists = await Promise.all(
@@ -158,7 +158,7 @@ export class Ownership {
       else reachable.delete(node);
     };
     const arm = (): void => {
-      this.#stopTouching = this.#timers.after(touchMs, () => {
+      this.#stopTouching = this.#timers.after(touchEveryMs, () => {
         for (const node of reachable) void touch(node);
         if (this.#timers.now() < until) arm();
       });

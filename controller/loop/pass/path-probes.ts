@@ -8,7 +8,7 @@ import { Jobs, type Lifetime } from './pollers/jobs.ts';
 /** How long (ms) a successful probe counts. */
 const freshMs = 1_500;
 /** The least time (ms) between the starts of two probes from one host. Some fail at once, and each costs an SSH session. */
-const apartMs = 500;
+const minIntervalMs = 500;
 
 /**
  * Asks the host of a replica whose link has stalled whether it can connect to the primary. No probe waits for the answer:
@@ -33,7 +33,7 @@ export class PathProbes {
       const isSame = reached?.peer.host === peer.host && reached.peer.port === peer.port;
       if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...seen, reachesPrimary: true };
       const host = nodes.find(({ name }) => name === seen.name)?.host;
-      probe.every(apartMs, async () =>
+      probe.every(minIntervalMs, async () =>
         (await host?.reaches?.(peer)) ? { peer, at: this.#clock.now() } : undefined,
       );
       return seen;

@@ -5,11 +5,11 @@
 export function phaseOf(key: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < key.length; at += 1) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
-  return mixed(hash) / 2 ** 32;
+  return mixBits(hash) / 2 ** 32;
 }
 
 /** The finalizer of MurmurHash3. Without it, keys that differ only in their last letters would get similar phases. */
-function mixed(hash: number): number {
+function mixBits(hash: number): number {
   const once = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
   return (twice ^ (twice >>> 16)) >>> 0;
@@ -38,7 +38,7 @@ export function batchedPhase(phase: number, groups: number): number {
  * How long (ms) a routine probe waits for groups that have just failed: not at all among a few groups, whose probes delay
  * nothing, and at most a second, so that even the shortest lease is renewed in time.
  */
-export function yieldOf(groups: number, probeMs: number): number {
+export function maxYieldMs(groups: number, probeMs: number): number {
   return groups <= batchSize ? 0 : Math.min(probeMs, 1_000) * Math.min(1, groups / 1_000);
 }
 

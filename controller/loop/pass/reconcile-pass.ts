@@ -14,7 +14,7 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseOptions } from '../../ports/host.ts';
 import type { Masker } from '../../ports/secret.ts';
 import type { StoredGroup } from '../../ports/store.ts';
-import { type ActionDependencies, type ActionEvent, carryOut, concluded } from './carry-out.ts';
+import { type ActionDependencies, type ActionEvent, carryOut, reportOutcome } from './carry-out.ts';
 import { withClientNeeds } from './client-needs.ts';
 import type { KeepLeases } from './lease-keeper.ts';
 import type { Observer } from './observe.ts';
@@ -62,7 +62,7 @@ export async function reconcilePass(
   // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
     return {
-      memory: finished.reduce((noted, one) => concluded(dependencies, noted, one), memory),
+      memory: finished.reduce((noted, one) => reportOutcome(dependencies, noted, one), memory),
       result: 'acted',
     };
   for (const node of nodes.values()) node.noteRecord?.(stored.status);
@@ -108,14 +108,14 @@ export async function reconcilePass(
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
   // The record comes first, so a new group's servers get their guard and their mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
-  const keep: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
+  const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
   const backedOff = dependencies.failing?.backedOff(decision.actions, probedAt) ?? [];
   const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
-  await renewLate(nodes, { leases: accepted(leases, observation), kept }, actions);
+  await renewBeforeStart(nodes, { leases: acceptedLeases(leases, observation), kept }, actions);
   const { remembered, failed } = await (actions.length === 0
     ? { remembered: decision.memory, failed: [] }
-    : keep(nodes, kept, () =>
+    : whileRenewing(nodes, kept, () =>
         carryOut({ ...dependencies, answering, probedAt }, stored, { ...decision, actions }),
       ));
   const hasFailed = failed.length > 0 || backedOff.length > 0;
@@ -129,7 +129,7 @@ export async function reconcilePass(
 }
 
 /** The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows. */
-function accepted(
+function acceptedLeases(
   leases: ReadonlyMap<string, LeaseOptions>,
   { nodes }: Observation,
 ): ReadonlyMap<string, LeaseOptions> {
@@ -143,7 +143,7 @@ function accepted(
  * Renews the lease of a node before units start there, if this pass's probe did not: a controller that has just started
  * renews nothing with its first probe. If the lease had expired, the node's watchdog would soon stop the new units.
  */
-async function renewLate(
+async function renewBeforeStart(
   nodes: ReadonlyMap<string, GroupNode>,
   { leases, kept }: Readonly<Record<'leases' | 'kept', ReadonlyMap<string, LeaseOptions>>>,
   actions: readonly Action[],

@@ -14,14 +14,14 @@ import { restoredSettings } from '../../../reconcilers/plan/settings/apply-overr
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { admitReplicas, applyConfig, setGuard } from '../execute/roles.ts';
 
-interface Released {
+interface ReleasedGroup {
   readonly group: Pick<FailoverGroup, 'spec'>;
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly status: Status;
   readonly memory?: Memory;
 }
 
-export async function probeForRelease(released: Released, now: number): Promise<GroupFacts> {
+export async function probeForRelease(released: ReleasedGroup, now: number): Promise<GroupFacts> {
   const { group, nodes, status, memory = emptyMemory } = released;
   const seen = await Promise.all(
     [...nodes].map(async ([name, { redis }]) => ({
@@ -38,13 +38,13 @@ export async function probeForRelease(released: Released, now: number): Promise<
 /** Restores the Redis settings that the controller overrode. Resolves with a message for each node that may keep ours. */
 export async function restoreSettings(
   group: GroupFacts,
-  nodes: Released['nodes'],
+  nodes: ReleasedGroup['nodes'],
   state: 'managed' | 'released',
 ): Promise<string[]> {
   const { currentPrimary, configNotSaved = [], epoch = 0 } = group.status;
   // A group that never had a primary has changed nothing.
   if (currentPrimary === undefined) return [];
-  const left = group.nodes.map(async (facts): Promise<string[]> => {
+  const warnings = group.nodes.map(async (facts): Promise<string[]> => {
     const [node, settings] = [nodes.get(facts.name), restoredSettings(group, facts, state)];
     if (node === undefined) return [];
     const isDue =
@@ -60,7 +60,7 @@ export async function restoreSettings(
     const advice = say`Redis on ${node.name} ${why}, so it may keep the controller's settings. Check them in redis.conf. To restore the earlier ones${redisCommands(group.spec, facts, commands)}`;
     return [advice.message];
   });
-  return (await Promise.all(left)).flat();
+  return (await Promise.all(warnings)).flat();
 }
 
 /** True also for an unreachable host. Call this after lifting the write fence, which must not wait for a host. */
@@ -76,29 +76,29 @@ async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
  * unreachable, the verb `release` of the node's script lifts the write fence and the guard.
  */
 export async function releaseNodes(
-  released: Released,
+  released: ReleasedGroup,
   why: 'paused' | 'deleted',
   now: number,
 ): Promise<string[]> {
   const { nodes, status } = released;
   if (status.currentPrimary === undefined) return [];
   const group = await probeForRelease(released, now);
-  const left = await restoreSettings(group, nodes, why === 'paused' ? 'managed' : 'released');
+  const warnings = await restoreSettings(group, nodes, why === 'paused' ? 'managed' : 'released');
   if (why === 'paused' && (await Promise.all([...nodes.values()].map(mayHaveStartHook))).includes(true))
-    return left;
+    return warnings;
   const { epoch = 0 } = status;
   for (const action of releaseGuard(group, why)) {
     const node = nodes.get(action.node);
     if (node === undefined) continue;
     await (action.kind === 'setGuard' ? setGuard(node, action, epoch) : admitReplicas(node, action, epoch));
   }
-  return left;
+  return warnings;
 }
 
 /** Restores a removed node's settings, and its ordinary replication user, since no node admits its guard user any more. */
 export async function releaseNode(
   node: GroupNode,
-  { group, status }: Pick<Released, 'group' | 'status'>,
+  { group, status }: Pick<ReleasedGroup, 'group' | 'status'>,
   now: number,
 ): Promise<void> {
   const nodes = new Map([[node.name, node]]);

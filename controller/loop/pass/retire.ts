@@ -5,8 +5,8 @@ import { mayRun } from '../../../reconcilers/fencing/units-set-up.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
 /** Removes the watchdog from every host. Returns the names of the nodes that did not confirm it. */
-export async function withoutLeases(nodes: Iterable<GroupNode>, epoch: number): Promise<string[]> {
-  const left = await Promise.all(
+export async function removeAllWatchdogs(nodes: Iterable<GroupNode>, epoch: number): Promise<string[]> {
+  const unconfirmed = await Promise.all(
     [...nodes].map(async ({ name, host }) => {
       if (host === undefined) return undefined;
       await host.observe({ seconds: 0, epoch });
@@ -16,11 +16,11 @@ export async function withoutLeases(nodes: Iterable<GroupNode>, epoch: number): 
       return gone ? undefined : name;
     }),
   );
-  return left.filter((name) => name !== undefined);
+  return unconfirmed.filter((name) => name !== undefined);
 }
 
 /** Nodes that were taken out of the group: neither their name nor their address is in the present spec. */
-export function nodesTakenOut(earlier: FailoverGroup, present: FailoverGroup): string[] {
+export function removedNodes(earlier: FailoverGroup, present: FailoverGroup): string[] {
   const { nodes } = present.spec;
   return earlier.spec.nodes
     .filter((node) => nodes.every((one) => one.name !== node.name && !isSameMachine(one, node)))
@@ -32,7 +32,7 @@ export function nodesTakenOut(earlier: FailoverGroup, present: FailoverGroup): s
  * make its Redis refuse writes, whatever it is used for then. If a unit of the group still runs there, the watchdog stays:
  * nothing else would ever stop that unit. Units behind their gate are stopped, or they would wait forever.
  */
-export async function dismissWatchdog({ host }: GroupNode, epoch: number): Promise<void> {
+export async function removeIdleWatchdog({ host }: GroupNode, epoch: number): Promise<void> {
   const view = await host?.observe();
   if (view?.state !== 'answers') return;
   const waiting = view.units.filter(isBehindGate);

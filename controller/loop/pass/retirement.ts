@@ -3,18 +3,18 @@ import { statusAtExit } from '../../../reconcilers/report/primary-observation.ts
 import type { Timers } from '../../ports/clock.ts';
 import { closeNode } from '../../ports/group-nodes.ts';
 import type { StoredGroup } from '../../ports/store.ts';
-import type { ConnectedGroup, ConnectedGroups, Connecting } from './connected-groups.ts';
+import type { ConnectedGroup, ConnectedGroups, ConnectOptions } from './connected-groups.ts';
 import type { GroupOwners } from './ownership.ts';
 import { releaseNodes } from './release-nodes.ts';
-import { hasSameRedis, removeWatchdog, withoutLeases } from './retire.ts';
+import { hasSameRedis, removeAllWatchdogs, removeWatchdog } from './retire.ts';
 
 /** How long an unreachable node may delay the deletion of its group (ms). */
-const longestRetirementMs = 60_000;
+const retireTimeoutMs = 60_000;
 
 /** How long unreachable nodes or the store may delay the controller's exit (ms). */
-const longestReleaseMs = 5_000;
+const exitTimeoutMs = 5_000;
 
-interface Options extends Pick<Connecting, 'store' | 'clock'> {
+interface Options extends Pick<ConnectOptions, 'store' | 'clock'> {
   readonly emit: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
 }
 
@@ -47,10 +47,12 @@ export class Retirement {
     // Hosts keep leases by group name, so these may be the other controller's.
     if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
-    const touched = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
+    const managed = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
     const unreached =
-      reached === undefined ? touched : await withoutLeases(reached.held.nodes.values(), status.epoch ?? 0);
-    if (unreached.length > 0 && clock.now() - since < longestRetirementMs) return undefined;
+      reached === undefined
+        ? managed
+        : await removeAllWatchdogs(reached.held.nodes.values(), status.epoch ?? 0);
+    if (unreached.length > 0 && clock.now() - since < retireTimeoutMs) return undefined;
     if (isWaiting) return unreached;
     if (reached !== undefined) await this.#release(key, { ...reached.held, status });
     return unreached;
@@ -88,7 +90,7 @@ export class Retirement {
     });
     if (releases.length === 0) return;
     const { promise: timeout, resolve } = Promise.withResolvers<void>();
-    const cancel = timers.after(longestReleaseMs, resolve);
+    const cancel = timers.after(exitTimeoutMs, resolve);
     await Promise.race([Promise.allSettled(releases), timeout]);
     cancel();
   }

@@ -3,13 +3,13 @@ import type { Timers } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
 /** An action under its epoch, and when it began (ms). */
-export interface Begun {
+export interface StartedAction {
   readonly action: Action;
   readonly epoch: number;
   readonly begunAt: number;
 }
 
-export interface Finished extends Begun {
+export interface FinishedAction extends StartedAction {
   readonly outcome: Outcome;
 }
 
@@ -22,8 +22,8 @@ export class SlowActions {
   readonly #timers: Timers;
   readonly #onReady: () => void;
   readonly #nodes = new WeakMap<GroupNode, GroupNode>();
-  #suspended: readonly Job[] = [];
-  #running: Job | undefined;
+  #suspended: readonly Run[] = [];
+  #running: Run | undefined;
 
   /** `onReady`: the call of a suspended action has returned. */
   constructor(timers: Timers, onReady: () => void) {
@@ -38,7 +38,7 @@ export class SlowActions {
 
   /** The nodes as an action must use them: it can be suspended in every call to a host or a fence. */
   suspendable(nodes: ReadonlyMap<string, GroupNode>): ReadonlyMap<string, GroupNode> {
-    return new Map([...nodes].map(([name, node]) => [name, this.#nodes.get(node) ?? this.#wrap(node)]));
+    return new Map([...nodes].map(([name, node]) => [name, this.#nodes.get(node) ?? this.#wrapNode(node)]));
   }
 
   /** Lets the running action be suspended while it waits for this call. */
@@ -47,8 +47,8 @@ export class SlowActions {
   }
 
   /** Runs an action. undefined: it was suspended, after `patienceMs` or an interruption. */
-  run(begun: Begun, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
-    return this.#turn(new Job(begun, work, this.#onReady), patienceMs);
+  run(begun: StartedAction, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
+    return this.#runTurn(new Run(begun, work, this.#onReady), patienceMs);
   }
 
   /** A node needs a probe now: the running action is suspended in its present call, or in its next. */
@@ -57,12 +57,12 @@ export class SlowActions {
   }
 
   /** Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on record. */
-  async resume(epoch: number): Promise<readonly Finished[]> {
+  async resume(epoch: number): Promise<readonly FinishedAction[]> {
     const ready = this.#suspended.filter(({ isReady }) => isReady);
     this.#suspended = this.#suspended.filter((job) => !ready.includes(job));
-    const finished: Finished[] = [];
+    const finished: FinishedAction[] = [];
     for (const job of ready) {
-      const outcome = job.begun.epoch < epoch ? superseded : await this.#turn(job, 0);
+      const outcome = job.begun.epoch < epoch ? superseded : await this.#runTurn(job, 0);
       if (outcome !== undefined) finished.push({ ...job.begun, outcome });
     }
     return finished;
@@ -70,11 +70,11 @@ export class SlowActions {
 
   /** The suspended actions that can still continue under this epoch. */
   under(epoch: number): readonly Action[] {
-    const isCurrent = ({ begun }: Job): boolean => begun.epoch >= epoch || begun.action.kind === 'record';
+    const isCurrent = ({ begun }: Run): boolean => begun.epoch >= epoch || begun.action.kind === 'record';
     return this.#suspended.filter(isCurrent).map(({ begun }) => begun.action);
   }
 
-  async #turn(job: Job, patienceMs: number): Promise<Outcome | undefined> {
+  async #runTurn(job: Run, patienceMs: number): Promise<Outcome | undefined> {
     this.#running = job;
     const disarm = this.#timers.after(Math.max(0, patienceMs), () => job.hurry());
     try {
@@ -87,28 +87,28 @@ export class SlowActions {
     }
   }
 
-  #wrap(node: GroupNode): GroupNode {
+  #wrapNode(node: GroupNode): GroupNode {
     const { host, fence } = node;
     const wrapped = {
       ...node,
-      ...(host === undefined ? {} : { host: this.#port(host) }),
-      ...(fence === undefined ? {} : { fence: this.#port(fence) }),
+      ...(host === undefined ? {} : { host: this.#wrapPort(host) }),
+      ...(fence === undefined ? {} : { fence: this.#wrapPort(fence) }),
     };
     this.#nodes.set(node, wrapped);
     return wrapped;
   }
 
   /** Covers every method, and the ports that methods return, so that a new one cannot be forgotten. */
-  #port<Port extends object>(port: Port): Port {
-    const waited = (result: unknown): unknown => {
+  #wrapPort<Port extends object>(port: Port): Port {
+    const wrapResult = (result: unknown): unknown => {
       if (result instanceof Promise) return this.wait(result);
-      return typeof result === 'object' && result !== null ? this.#port(result) : result;
+      return typeof result === 'object' && result !== null ? this.#wrapPort(result) : result;
     };
     return new Proxy(port, {
       get: (target, name) => {
         const member: unknown = Reflect.get(target, name);
         return typeof member === 'function'
-          ? (...given: unknown[]) => waited(member.apply(target, given))
+          ? (...given: unknown[]) => wrapResult(member.apply(target, given))
           : member;
       },
     });
@@ -118,30 +118,30 @@ export class SlowActions {
 const superseded = unknown('A newer epoch began while it waited for an answer.');
 
 /** One action, which runs only during its turns. */
-class Job {
-  readonly begun: Begun;
+class Run {
+  readonly begun: StartedAction;
   readonly #work: () => Promise<Outcome>;
   readonly #onReady: () => void;
   #outcome: Promise<Outcome> | undefined;
-  #calls = 0;
-  #isHurried = false;
+  #pendingCalls = 0;
+  #mustSuspend = false;
   /** undefined between turns. */
   #endTurn: (() => void) | undefined;
   #continuations: (() => void)[] = [];
 
-  constructor(begun: Begun, work: () => Promise<Outcome>, onReady: () => void) {
+  constructor(begun: StartedAction, work: () => Promise<Outcome>, onReady: () => void) {
     this.begun = begun;
     this.#work = work;
     this.#onReady = onReady;
   }
 
   get isReady(): boolean {
-    return this.#calls === 0;
+    return this.#pendingCalls === 0;
   }
 
   /** undefined: the turn ended before the action did. */
   turn(): Promise<Outcome | undefined> {
-    this.#isHurried = false;
+    this.#mustSuspend = false;
     const ended = new Promise<undefined>((resolve) => {
       this.#endTurn = () => resolve(undefined);
     });
@@ -151,19 +151,19 @@ class Job {
   }
 
   hurry(): void {
-    this.#isHurried = true;
-    if (this.#calls === 0) return;
+    this.#mustSuspend = true;
+    if (this.#pendingCalls === 0) return;
     this.#endTurn?.();
     this.#endTurn = undefined;
   }
 
   async wait<T>(call: Promise<T>): Promise<T> {
-    this.#calls += 1;
-    if (this.#isHurried) this.hurry();
+    this.#pendingCalls += 1;
+    if (this.#mustSuspend) this.hurry();
     try {
       return await call;
     } finally {
-      this.#calls -= 1;
+      this.#pendingCalls -= 1;
       if (this.#endTurn === undefined) await this.#nextTurn();
     }
   }

@@ -2,9 +2,9 @@ import type { BackupResult } from '../../adapters/backup/manual-backup.ts';
 import type { SpecSource, StorePort } from '../../ports/store.ts';
 import type { PerformTask } from '../../ports/task.ts';
 import { TaskRunner } from '../tasks/task-runner.ts';
-import type { ConnectedGroups, Connecting } from './connected-groups.ts';
+import type { ConnectedGroups, ConnectOptions } from './connected-groups.ts';
 
-interface TaskOptions extends Pick<Connecting, 'clock' | 'secrets'> {
+interface TaskOptions extends Pick<ConnectOptions, 'clock' | 'secrets'> {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly performTask?: PerformTask | undefined;
   readonly specSource?: SpecSource | undefined;

@@ -32,9 +32,9 @@ interface Write {
 }
 
 /** An event that cannot be written at once waits this long (ms) for another write, and then gets its own. */
-const waitMs = 10_000;
+const flushMs = 10_000;
 /** Actions whose success is not an event: they recur at rest, or while the controller waits, and change nothing. */
-const routine: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
+const routineActions: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
 /** Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles both. */
 const transient: readonly string[] = [Reason.NotLeading, 'Conflict'];
 
@@ -45,14 +45,14 @@ export class TimelineRecorder {
   /** Events that no record of status implies, until they are written. */
   #pending: readonly GroupEvent[] = [];
   /** Writes with an unknown outcome. */
-  #doubtful: readonly Write[] = [];
+  #unconfirmed: readonly Write[] = [];
   /** The last reported failure of each action, and what it has postponed. */
   readonly #failing = new Map<string, string>();
   #firstSeen: ReadonlyMap<string, number> = new Map();
   #edit: EventContext['edit'];
   /** The last pass, with the status that it decided on. */
   #last: Pick<Situation, 'spec' | 'generation' | 'now' | 'status'> | undefined;
-  #isCalm = false;
+  #isSteady = false;
   #flushedAt = Number.NEGATIVE_INFINITY;
   #isWritable = true;
 
@@ -70,7 +70,7 @@ export class TimelineRecorder {
     const id = `${action.kind} ${'node' in action ? action.node : ''}`;
     if (outcome.kind === 'done') {
       for (const kind of ['acted', 'leftOut']) this.#failing.delete(`${kind} ${id}`);
-      if (!routine.includes(action.kind)) this.#add(actionEvent(action, outcome), now);
+      if (!routineActions.includes(action.kind)) this.#add(actionEvent(action, outcome), now);
       return;
     }
     const { reason } = outcome;
@@ -86,7 +86,7 @@ export class TimelineRecorder {
     { now, wall }: Clocks,
     send: (status: Status) => Promise<Outcome>,
   ): Promise<Outcome> {
-    this.#settle(before);
+    this.#confirmIfStored(before);
     const pending = this.#pending;
     const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#edit, wall });
     const decidedAt = this.#last?.status === after ? this.#last.now : now;
@@ -95,7 +95,7 @@ export class TimelineRecorder {
     const outcome = await send(events.length === 0 ? after : { ...after, events });
     this.#isWritable = outcome.kind === 'done';
     if (outcome.kind === 'done') this.#confirm(write);
-    if (outcome.kind === 'unknown') this.#doubtful = [...this.#doubtful.slice(-10), write];
+    if (outcome.kind === 'unknown') this.#unconfirmed = [...this.#unconfirmed.slice(-10), write];
     return outcome;
   }
 
@@ -106,15 +106,15 @@ export class TimelineRecorder {
   takeFlush({ status, unknownToCrd }: StoredGroup, result: PassResult['result'], now: number): boolean {
     // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.
     const isPruned = unknownToCrd !== undefined && status.events === undefined;
-    if (isPruned && this.#pending.length === 0 && now - this.#flushedAt >= waitMs)
+    if (isPruned && this.#pending.length === 0 && now - this.#flushedAt >= flushMs)
       this.#pending = [this.#start];
     const since = this.#pending[0]?.at;
     if (since === undefined || result === 'acted') return false;
-    const isNews = this.#pending.some((event) => foldedInto(status.events ?? [], event) === undefined);
+    const hasNew = this.#pending.some((event) => foldedInto(status.events ?? [], event) === undefined);
     const isDue =
-      this.#isCalm && this.#isWritable && result === 'idle'
-        ? isNews || now - this.#flushedAt >= waitMs
-        : now - Math.max(since, this.#flushedAt) >= waitMs;
+      this.#isSteady && this.#isWritable && result === 'idle'
+        ? hasNew || now - this.#flushedAt >= flushMs
+        : now - Math.max(since, this.#flushedAt) >= flushMs;
     if (isDue) this.#flushedAt = now;
     return isDue;
   }
@@ -122,7 +122,7 @@ export class TimelineRecorder {
   #noteDecision({ situation, decision }: Extract<PassEvent, { kind: 'decided' }>): void {
     const { spec, generation, now } = situation;
     const { findings = [], transition } = decision.status;
-    this.#settle(situation.status);
+    this.#confirmIfStored(situation.status);
     if (this.#last === undefined) {
       this.#start = { ...this.#start, at: now };
       for (const event of [this.#start, ...interruptions(situation.status)]) this.#add(event, now);
@@ -132,7 +132,7 @@ export class TimelineRecorder {
     if (this.#last?.generation !== generation)
       this.#edit = { at: now, fields: changedFields(this.#last?.spec ?? spec, spec) };
     this.#last = { spec, generation, now, status: decision.status };
-    this.#isCalm = transition === undefined && decision.verdict.analysis?.verdict === 'alive';
+    this.#isSteady = transition === undefined && decision.verdict.analysis?.verdict === 'alive';
     this.#firstSeen = new Map(findings.map(findingId).map((id) => [id, this.#firstSeen.get(id) ?? now]));
   }
 
@@ -142,14 +142,14 @@ export class TimelineRecorder {
   }
 
   /** Confirms a write with an unknown outcome, if the stored status ends with its newest event. */
-  #settle({ events }: Status): void {
-    const arrived = this.#doubtful.findLast(({ newest }) => isSame(newest, events?.at(-1)));
+  #confirmIfStored({ events }: Status): void {
+    const arrived = this.#unconfirmed.findLast(({ newest }) => isSame(newest, events?.at(-1)));
     if (arrived !== undefined) this.#confirm(arrived);
   }
 
   #confirm({ pending, derived }: Write): void {
     this.#pending = this.#pending.filter((event) => !pending.includes(event));
-    this.#doubtful = [];
+    this.#unconfirmed = [];
     if (derived.some(({ reason }) => reason === Reason.SpecChanged)) this.#edit = undefined;
     for (const event of derived) this.#emit(event);
   }

@@ -14,7 +14,7 @@ const fullRatePolls = 2;
 export class WorkQueue {
   readonly #work: (key: string) => Promise<void>;
   readonly #admission: AdmissionControl;
-  readonly #again = new Set<string>();
+  readonly #requeued = new Set<string>();
   readonly #timers = new Map<string, { readonly disarm: () => void; readonly due: number }>();
   readonly #running = new Map<string, Promise<void>>();
   /** When the failure of a key began (ms). */
@@ -33,7 +33,7 @@ export class WorkQueue {
   add(key: string): void {
     if (this.#closed) return;
     this.#disarm(key);
-    if (this.#running.has(key)) this.#again.add(key);
+    if (this.#running.has(key)) this.#requeued.add(key);
     else this.#admission.request(key, this.#failing.has(key));
   }
 
@@ -70,7 +70,7 @@ export class WorkQueue {
   forget(key: string): void {
     this.#disarm(key);
     this.#admission.withdraw(key);
-    this.#again.delete(key);
+    this.#requeued.delete(key);
     this.#polling.delete(key);
     this.#failing.delete(key);
   }
@@ -80,7 +80,7 @@ export class WorkQueue {
     this.#closed = true;
     for (const key of [...this.#timers.keys()]) this.#disarm(key);
     this.#admission.withdrawAll();
-    this.#again.clear();
+    this.#requeued.clear();
     await Promise.all(this.#running.values());
   }
 
@@ -88,9 +88,9 @@ export class WorkQueue {
     // Work never begins inside the call of add(): the caller goes on first.
     await Promise.resolve();
     do {
-      this.#again.delete(key);
+      this.#requeued.delete(key);
       await this.#work(key);
-    } while (this.#again.has(key) && !this.#closed);
+    } while (this.#requeued.has(key) && !this.#closed);
     this.#running.delete(key);
     this.#admission.ended(key);
   }
@@ -124,7 +124,7 @@ const batchSize = 16;
 /** Work that takes longer than this (ms) is waiting for a node, and no longer counts. */
 const turnMs = 5;
 /** After this many urgent keys an ordinary one gets a turn, since only its probe can show that it is urgent too. */
-const mostUrgentInARow = 3;
+const maxUrgentInARow = 3;
 
 /**
  * Starts work in batches, urgent keys first. Without a limit, the answers to a thousand probes fill one turn of the event
@@ -172,7 +172,7 @@ class AdmissionControl {
   #admit(): void {
     for (;;) {
       const [[urgent], [waiting]] = [this.#urgent, this.#waiting];
-      const key = this.#urgentInARow < mostUrgentInARow ? (urgent ?? waiting) : (waiting ?? urgent);
+      const key = this.#urgentInARow < maxUrgentInARow ? (urgent ?? waiting) : (waiting ?? urgent);
       if (key === undefined) return;
       if (this.#batch.size >= batchSize) {
         this.#disarm ??= this.#timers.after(turnMs, this.#nextTurn.bind(this, this.#timers.now()));
@@ -188,8 +188,8 @@ class AdmissionControl {
   /** A late turn frees fewer places: its work has waited for the processor, and more work would delay every answer. */
   #nextTurn(since: number): void {
     this.#disarm = undefined;
-    const places = Math.ceil((batchSize * turnMs) / Math.max(turnMs, this.#timers.now() - since));
-    for (const key of [...this.#batch].slice(0, places)) this.#batch.delete(key);
+    const slots = Math.ceil((batchSize * turnMs) / Math.max(turnMs, this.#timers.now() - since));
+    for (const key of [...this.#batch].slice(0, slots)) this.#batch.delete(key);
     this.#admit();
   }
 }

@@ -16,7 +16,7 @@ export type TaskReply =
   | { readonly value: unknown }
   | { readonly code: UnderstudyErrorCode; readonly message: string };
 
-export function replyKeys(): { readonly replyKey: string; readonly privateKey: KeyObject } {
+export function newReplyKeys(): { readonly replyKey: string; readonly privateKey: KeyObject } {
   const { publicKey, privateKey } = generateKeyPairSync('x25519');
   const raw = publicKey.export({ format: 'der', type: 'spki' }).subarray(-32);
   return { replyKey: raw.toString('base64url'), privateKey };
@@ -33,7 +33,7 @@ function keyAndNonce(privateKey: KeyObject, x: string): [Buffer, Buffer] {
 /** Compresses the reply and encrypts it for `replyKey`. undefined if the key is invalid. */
 export function seal(reply: TaskReply, replyKey: string): string | undefined {
   try {
-    const own = replyKeys();
+    const own = newReplyKeys();
     const cipher = createCipheriv('aes-256-gcm', ...keyAndNonce(own.privateKey, replyKey));
     const body = Buffer.concat([
       cipher.update(deflateSync(JSON.stringify(reply))),

@@ -18,9 +18,9 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { seal, type TaskReply } from './sealed-reply.ts';
 
 /** The limit for each group. Further requests wait for a free slot. */
-const mostTasks = 8;
+const maxTasks = 8;
 /** Keeps status far below the size that an API server accepts. */
-const longestResult = 65_536;
+const maxResultLength = 65_536;
 const checkMs = 120_000;
 const backupMs = 21_600_000;
 
@@ -30,8 +30,8 @@ export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? back
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const running = blocker(group, kind, 'refused');
   // 0.2.0 refused this one with exit code 1.
-  const isReleased = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
-  return running && new UnderstudyError(isReleased ? 'BackupFailed' : 'AlreadyRunning', running.message);
+  const hasOldCode = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
+  return running && new UnderstudyError(hasOldCode ? 'BackupFailed' : 'AlreadyRunning', running.message);
 }
 
 interface RunnerOptions {
@@ -76,7 +76,7 @@ export class TaskRunner {
   async sync(key: string): Promise<void> {
     const { store } = this.#options;
     const stored = store.get(key);
-    const runs = stored === undefined ? new Map<string, Run>() : this.#wanted(stored);
+    const runs = stored === undefined ? new Map<string, Run>() : this.#wantedRuns(stored);
     for (const [id, run] of this.#runs.get(key) ?? []) if (!runs.has(id)) run.stopper.abort();
     if (runs.size === 0) this.#runs.delete(key);
     else this.#runs.set(key, runs);
@@ -95,7 +95,7 @@ export class TaskRunner {
     for (const run of runs.values()) if (!run.isStarted) void this.#start(run, stored);
   }
 
-  #wanted({ key, group, status }: StoredGroup): ReadonlyMap<string, Run> {
+  #wantedRuns({ key, group, status }: StoredGroup): ReadonlyMap<string, Run> {
     const { clock } = this.#options;
     const runs = [...taskRequestsIn(group.metadata.annotations)].map(
       ([id, request]) =>
@@ -114,7 +114,7 @@ export class TaskRunner {
     const waiting = runs.filter(
       ({ isStarted, request }) => !isStarted && !isExpired(request, wallNow(clock)),
     );
-    return new Map([...started, ...waiting].slice(0, mostTasks).map((run) => [run.entry.id, run]));
+    return new Map([...started, ...waiting].slice(0, maxTasks).map((run) => [run.entry.id, run]));
   }
 
   /** `recorded`: what a previous controller wrote about this request. */
@@ -151,13 +151,13 @@ export class TaskRunner {
     const signal = AbortSignal.any([signalOf(stored.key), stopper.signal]);
     run.isStarted = true;
     const limitMs = timeLimitMs(request);
-    const late = new UnderstudyError(
+    const timeout = new UnderstudyError(
       'TaskFailed',
       `The task timed out in the controller after ${limitMs / 1000} s.`,
     );
-    const timer = setTimeout(() => stopper.abort(late), limitMs);
+    const timer = setTimeout(() => stopper.abort(timeout), limitMs);
     const aborted = new Promise((_resolve, reject) =>
-      signal.addEventListener('abort', () => reject(signal.reason === late ? late : cancelled()), {
+      signal.addEventListener('abort', () => reject(signal.reason === timeout ? timeout : cancelled()), {
         once: true,
       }),
     );
@@ -183,7 +183,7 @@ export class TaskRunner {
     const result = seal(reply, run.request.replyKey) ?? '';
     const { clock } = this.#options;
     run.endedAt = clock.now();
-    if (result.length > longestResult) this.#end(run, failure('The result is too large for status.'));
+    if (result.length > maxResultLength) this.#end(run, failure('The result is too large for status.'));
     else run.entry = { ...run.entry, endTime: isoTime(wallNow(clock)), result };
   }
 }

@@ -6,7 +6,7 @@ import { newestListed, oldestListed } from '../../../reconcilers/facts/replicati
  * Parses a line of a host's index of preserved snapshots. deploy/understudy-node writes the same format:
  * `BYTES EPOCH REPLID OFFSET TIME NAME`. REPLID and TIME are `-` for snapshots that are older than the index.
  */
-export function copyOfLine(line: string, folder = ''): HostCopy | undefined {
+export function parseIndexLine(line: string, folder = ''): HostCopy | undefined {
   const [, bytes, epoch, history, offset, time, name = ''] =
     /^(\d+) (\d+) (\S+) (\d+) (\S+) (\S.*)$/.exec(line) ?? [];
   if (history === undefined || time === undefined) return undefined;
@@ -31,7 +31,7 @@ export function listedCopies(index: readonly HostCopy[]): {
 }
 
 /** Splits snapshots into kept and surplus. The new one replaces those that it contains; then the newest `keep` stay. */
-export function divide(
+export function splitByRetention(
   made: HostCopy,
   older: readonly HostCopy[],
   keep: number,

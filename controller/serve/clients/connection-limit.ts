@@ -21,7 +21,7 @@ export function limitConnections(server: Server, most: number): void {
   server.on('connection', (socket: Socket) => {
     // In batches, so that a flood does not cost a scan for each connection.
     if (open.size >= limit)
-      for (const victim of expendable(open, Math.ceil(limit / 16))) {
+      for (const victim of socketsToEvict(open, Math.ceil(limit / 16))) {
         open.delete(victim);
         victim.destroy();
       }
@@ -39,7 +39,7 @@ function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: 
   if (socket.setKeepAlive.length > 2) socket.setKeepAlive(true, 60_000, 30_000, 30);
 }
 
-function expendable(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
+function socketsToEvict(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
   const sockets = [...open.keys()];
   const unused = sockets.filter(({ bytesRead }) => bytesRead === 0);
   // The newest of those are probably about to send their first request.

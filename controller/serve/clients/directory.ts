@@ -6,7 +6,7 @@ import { type Knowledge, type RedisProbe, rolesOf } from '../../../reconcilers/r
 import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/routing/routes.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
-import { Doubt } from './doubt.ts';
+import { CrashSuspicion } from './doubt.ts';
 import { GroupNames } from './group-names.ts';
 
 /** A group as its clients need to know it. */
@@ -31,7 +31,7 @@ export interface ReplicaChange {
 }
 
 interface Entry {
-  readonly doubt: Doubt;
+  readonly doubt: CrashSuspicion;
   routes?: Routes;
   /** The last pass of this controller, while it leads. */
   pass?: Knowledge | undefined;
@@ -54,7 +54,7 @@ interface DirectoryOptions {
 }
 
 /** How long (ms) a query waits for a primary. */
-export interface Patience {
+export interface WaitLimits {
   /** Applies while there is a fallback, such as the outgoing primary. */
   readonly briefMs: number;
   readonly longestMs: number;
@@ -89,9 +89,9 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       entry.pass = { spec, status: event.decision.status, probe: observation.nodes };
       entry.routes = routesOf(entry.pass, entry.routes);
       this.refresh(key);
-    } else if (event.kind === 'promoted') this.#moved(key, event.node, event.epoch);
+    } else if (event.kind === 'promoted') this.#noteMove(key, event.node, event.epoch);
     else if (event.kind === 'acted' && event.action.kind === 'promote' && event.outcome.kind === 'done')
-      this.#moved(key, event.action.node, event.epoch);
+      this.#noteMove(key, event.action.node, event.epoch);
     else if (event.kind === 'lost' || event.kind === 'demoting') this.#entry(key).doubt.raise(event.node);
     else if (event.kind === 'waiting') this.#entry(key).pass = undefined;
     else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
@@ -115,11 +115,11 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   groups(): readonly ListedGroup[] {
-    return this.#options.store.keys().flatMap((key) => this.#listed(key) ?? []);
+    return this.#options.store.keys().flatMap((key) => this.#listedGroup(key) ?? []);
   }
 
   find(name: string): ListedGroup | undefined {
-    const group = this.#listed(this.names.ownerOf(name) ?? name);
+    const group = this.#listedGroup(this.names.ownerOf(name) ?? name);
     return group?.name === name || group?.aliases.includes(name) ? group : undefined;
   }
 
@@ -130,7 +130,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       const { from, completionTime = '' } =
         this.#entry(key).lastMove ?? store.get(key)?.status.lastTransition ?? {};
       const at = Date.parse(completionTime);
-      const group = start < at && at <= end ? this.#listed(key) : undefined;
+      const group = start < at && at <= end ? this.#listedGroup(key) : undefined;
       return from && group?.primary && from !== group.primary ? [{ group, from, to: group.primary }] : [];
     });
   }
@@ -149,7 +149,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
    * Like `find`, but waits while the group has no primary, or its primary is in doubt. A client that is given a crashed
    * primary backs off before it asks again: node-redis for a second.
    */
-  async findWithPrimary(name: string, { briefMs, longestMs }: Patience): Promise<ListedGroup | undefined> {
+  async findWithPrimary(name: string, { briefMs, longestMs }: WaitLimits): Promise<ListedGroup | undefined> {
     const askedAt = performance.now();
     for (let turn = 0; turn < closingTurns; turn += 1) await nextTurn();
     for (;;) {
@@ -171,26 +171,26 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   /** The role in which a node answered the last probe. */
   roleOf(key: string, node: string): NodeStatus['role'] {
     const stored = this.#options.store.get(key);
-    const known = stored && (this.#entry(key).pass ?? this.#recorded(stored));
+    const known = stored && (this.#entry(key).pass ?? this.#fromStatus(stored));
     const { view, recorded } = (known && rolesOf(known).find(({ name }) => name === node)) ?? {};
     return (view ?? recorded)?.role ?? 'unknown';
   }
 
-  #listed(key: string): ListedGroup | undefined {
+  #listedGroup(key: string): ListedGroup | undefined {
     const stored = this.#options.store.get(key);
     if (stored === undefined) return undefined;
     const entry = this.#entry(key);
     if (entry.pass === undefined || entry.routes === undefined)
-      entry.routes = routesOf(this.#recorded(stored), entry.routes);
+      entry.routes = routesOf(this.#fromStatus(stored), entry.routes);
     const [name = key, ...aliases] = this.names.of(stored);
     return { ...entry.routes, key, name, aliases };
   }
 
   /** What a follower knows. A probe from before the last change of primary is dropped, since it would undo the change. */
-  #recorded({ key, group, status }: StoredGroup): Knowledge {
+  #fromStatus({ key, group, status }: StoredGroup): Knowledge {
     const entry = this.#entry(key);
-    const then = entry.probed?.status;
-    const isSameTerm = then?.epoch === status.epoch && then?.currentPrimary === status.currentPrimary;
+    const atProbe = entry.probed?.status;
+    const isSameTerm = atProbe?.epoch === status.epoch && atProbe?.currentPrimary === status.currentPrimary;
     if (!isSameTerm || !this.#mayBeBehind(status)) entry.probed = undefined;
     return {
       spec: group.spec,
@@ -207,12 +207,12 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   #entry(key: string): Entry {
-    const entry = this.#entries.get(key) ?? { doubt: new Doubt(), down: [] };
+    const entry = this.#entries.get(key) ?? { doubt: new CrashSuspicion(), down: [] };
     this.#entries.set(key, entry);
     return entry;
   }
 
-  #moved(key: string, primary: string, epoch: number): void {
+  #noteMove(key: string, primary: string, epoch: number): void {
     const entry = this.#entry(key);
     if (entry.routes === undefined) return;
     entry.routes = promotedRoutes(entry.routes, primary, epoch);
@@ -221,7 +221,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   /** Reports the group's changes. A follower calls this when the group changes in its store. */
   refresh(key: string): void {
-    const group = this.#listed(key);
+    const group = this.#listedGroup(key);
     if (group === undefined) return;
     const entry = this.#entry(key);
     const status = this.#options.store.get(key)?.status;
@@ -242,7 +242,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
 
   #emitReplicas(key: string, entry: Entry): void {
     entry.replicaTimer = undefined;
-    const [group, primary] = [this.#listed(key), entry.announced];
+    const [group, primary] = [this.#listedGroup(key), entry.announced];
     if (group === undefined || primary === undefined) return;
     for (const { name: node, hasData } of changedReplicas(group, entry)) {
       entry.down = hasData ? entry.down.filter((name) => name !== node) : [...entry.down, node];

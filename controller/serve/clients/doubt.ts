@@ -1,10 +1,10 @@
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
 /** A sign of a crash counts for this long (ms). By then a probe has confirmed it, or it was about this controller alone. */
-const longestMs = 2_000;
+const expiryMs = 2_000;
 
 /** Tracks nodes that may have just gone down, which clients notice before the next probe. This only delays an answer. */
-export class Doubt {
+export class CrashSuspicion {
   /** When (ms) the controller lost its connection, by node. */
   readonly #lostAt = new Map<string, number>();
 
@@ -23,6 +23,6 @@ export class Doubt {
   }
 
   isAbout(node: string): boolean {
-    return performance.now() - (this.#lostAt.get(node) ?? Number.NEGATIVE_INFINITY) < longestMs;
+    return performance.now() - (this.#lostAt.get(node) ?? Number.NEGATIVE_INFINITY) < expiryMs;
   }
 }

@@ -3,15 +3,15 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 
 /** Bounds the memory for the names of deleted groups. */
-const mostRemembered = 10_000;
+const maxOwners = 10_000;
 
 const masterNameOf = ({ group }: StoredGroup): string => group.spec.redis.masterName ?? group.metadata.name;
-const wantedBy = (one: StoredGroup): string[] => [...new Set([masterNameOf(one), one.group.metadata.name])];
+const namesOf = (one: StoredGroup): string[] => [...new Set([masterNameOf(one), one.group.metadata.name])];
 const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/') + 1);
 const recordedOwner = ({ status }: StoredGroup, name: string): string | undefined =>
   status.internal?.nameOwners?.find((one) => one.name === name)?.owner;
-const holds = (one: StoredGroup, name: string): boolean =>
-  recordedOwner(one, name) === one.key && wantedBy(one).includes(name);
+const ownsName = (one: StoredGroup, name: string): boolean =>
+  recordedOwner(one, name) === one.key && namesOf(one).includes(name);
 
 /** Decides which group a name means, on the Sentinel port and in HTTP checks (docs/design/clients.md#names). */
 export class GroupNames {
@@ -25,7 +25,7 @@ export class GroupNames {
 
   /** Every name that leads to the group, the preferred one first. */
   of(stored: StoredGroup): readonly string[] {
-    const owned = wantedBy(stored).filter((name) => this.ownerOf(name) === stored.key);
+    const owned = namesOf(stored).filter((name) => this.ownerOf(name) === stored.key);
     return [...new Set([...owned, stored.key])];
   }
 
@@ -33,24 +33,24 @@ export class GroupNames {
   ownerOf(name: string): string | undefined {
     if (this.#store.get(name)?.key === name) return name;
     const holder = this.#store.get(this.#owners.get(name) ?? name);
-    if (holder !== undefined && holds(holder, name)) return holder.key;
+    if (holder !== undefined && ownsName(holder, name)) return holder.key;
     const rank = (one: StoredGroup): string =>
-      [!holds(one, name), one.group.metadata.name !== name, one.creationTime, one.key].join();
+      [!ownsName(one, name), one.group.metadata.name !== name, one.creationTime, one.key].join();
     const all = this.#store.keys().flatMap((key) => this.#store.get(key) ?? []);
-    const rivals = all.filter((one) => wantedBy(one).includes(name));
+    const rivals = all.filter((one) => namesOf(one).includes(name));
     rivals.sort((one, other) => (rank(one) < rank(other) ? -1 : 1));
     const owner = rivals.flatMap((one) => recordedOwner(one, name) ?? [])[0] ?? this.#owners.get(name);
     if (owner === undefined) return rivals[0]?.key;
     this.#owners.set(name, owner);
-    if (this.#owners.size > mostRemembered) this.#owners.delete(this.#owners.keys().next().value ?? '');
-    const heirs = rivals.map(({ key }) => key).filter((key) => namespaceOf(key) === namespaceOf(owner));
-    return heirs.includes(owner) ? owner : (heirs[0] ?? owner);
+    if (this.#owners.size > maxOwners) this.#owners.delete(this.#owners.keys().next().value ?? '');
+    const eligible = rivals.map(({ key }) => key).filter((key) => namespaceOf(key) === namespaceOf(owner));
+    return eligible.includes(owner) ? owner : (eligible[0] ?? owner);
   }
 
   report(stored: StoredGroup, severity: 'info' | 'warning'): Pick<Observation, 'nameOwners' | 'findings'> {
     const { key } = stored;
-    const bare = wantedBy(stored).filter((name) => name !== key);
-    const nameOwners = bare.map((name) => ({ name, owner: this.ownerOf(name) ?? key }));
+    const shortNames = namesOf(stored).filter((name) => name !== key);
+    const nameOwners = shortNames.map((name) => ({ name, owner: this.ownerOf(name) ?? key }));
     const lost = nameOwners.find(({ name, owner }) => name === masterNameOf(stored) && owner !== key);
     if (lost === undefined) return { nameOwners, findings: [] };
     const message = `The name ${lost.name} is reserved for ${lost.owner}, so Sentinel clients and HTTP checks that use it do not reach this group. Give them the name ${key}, or choose another spec.redis.masterName.`;

@@ -3,7 +3,7 @@ import type { NodeStatus } from '../../../crd/status.ts';
 import type { WriteObstacle } from '../../../reconcilers/routing/routes.ts';
 import type { Directory, ListedGroup } from './directory.ts';
 
-interface Question {
+interface CheckInput {
   readonly group: ListedGroup;
   readonly node: string;
   readonly role: NodeStatus['role'];
@@ -15,12 +15,12 @@ interface Question {
  * Why the node fails the check, if so. Anyone may ask, so a reason quotes nothing from Redis or status. Scripts search
  * the answer for a role, so a reason names neither a role nor a node.
  */
-type Check = (question: Question) => string | undefined;
+type Check = (question: CheckInput) => string | undefined;
 
 const unreachable = 'Its Redis does not answer the controller.';
 const noPrimary = 'No node takes the writes at the moment.';
 
-const isPrimary: Check = ({ group: { primary, isKnown }, node }) => {
+const checkPrimary: Check = ({ group: { primary, isKnown }, node }) => {
   if (primary === node) return undefined;
   if (primary !== undefined) return 'Writes go to another node.';
   return isKnown ? noPrimary : 'This controller cannot tell which node takes the writes.';
@@ -38,8 +38,8 @@ const replicaCheck =
       ? `It is ${plural(reader.lagBytes, 'byte')} behind, and the limit is ${lag}.`
       : undefined;
   };
-const isReplica = replicaCheck(false);
-const hasLink = replicaCheck(true);
+const checkReplica = replicaCheck(false);
+const checkLinked = replicaCheck(true);
 
 const writeObstacles: Readonly<Record<WriteObstacle, string>> = {
   disk: 'It refuses writes, because it cannot save to disk (MISCONF).',
@@ -52,9 +52,9 @@ const writeObstacles: Readonly<Record<WriteObstacle, string>> = {
   unavailable: 'It does not answer, or status reports that it accepts no writes.',
 };
 
-const isWritable: Check = (question) => {
+const checkWritable: Check = (question) => {
   const { writeObstacle } = question.group;
-  return isPrimary(question) ?? (writeObstacle && writeObstacles[writeObstacle]);
+  return checkPrimary(question) ?? (writeObstacle && writeObstacles[writeObstacle]);
 };
 
 const byRole =
@@ -64,16 +64,16 @@ const byRole =
 
 /** What a proxy may ask about a node. The checks of its role have the names that Patroni gave them. */
 const checks: Readonly<Record<string, Check>> = {
-  primary: isPrimary,
-  'read-write': isPrimary,
-  replica: isReplica,
-  'read-only': byRole(isPrimary, isReplica),
+  primary: checkPrimary,
+  'read-write': checkPrimary,
+  replica: checkReplica,
+  'read-only': byRole(checkPrimary, checkReplica),
   health: ({ role }) => (role === 'unknown' ? unreachable : undefined),
-  writable: isWritable,
-  linked: hasLink,
-  working: byRole(isWritable, hasLink),
+  writable: checkWritable,
+  linked: checkLinked,
+  working: byRole(checkWritable, checkLinked),
   // HAProxy's agent-check, whose last answer holds while the controller is down.
-  agent: isPrimary,
+  agent: checkPrimary,
 };
 
 export interface HealthAnswer {
@@ -84,7 +84,7 @@ export interface HealthAnswer {
 }
 
 /** Parses a size such as `10MB` into bytes. Infinity if none is given, undefined if parsing fails. */
-function bytesIn(text: string | null): number | undefined {
+function parseBytes(text: string | null): number | undefined {
   if (text === null) return Number.POSITIVE_INFINITY;
   const [, count, unit = ''] = /^(\d+)\s*([kmg]?)b?$/i.exec(text) ?? [];
   return count === undefined
@@ -115,7 +115,7 @@ export async function healthAnswer(directory: Directory, url: string): Promise<H
       status: 404,
       text: `${name} has no node ${node}: ${group.spec.nodes.map((one) => one.name).join(', ')}`,
     };
-  const lag = bytesIn(searchParams.get('lag'));
+  const lag = parseBytes(searchParams.get('lag'));
   if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
   const role = directory.roleOf(group.key, node);
   const why = check({ group, node, role, lag });

@@ -1,7 +1,7 @@
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { type Leadership, writeMs } from '../../adapters/leadership/leadership.ts';
 import type { KubernetesStore } from '../../adapters/stores/kubernetes/kubernetes-store.ts';
-import { barred } from '../../loop/guarded/guarded-nodes.ts';
+import { leaseRefusal } from '../../loop/guarded/guarded-nodes.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 
 /** How old (ms) `status.lastCheckTime` gets while passes confirm the status. */
@@ -56,7 +56,7 @@ export class CheckTimes {
   async #refreshAll(): Promise<void> {
     this.#isBusy = true;
     for (const [key, checkedAt] of this.#waiting) {
-      if (barred(this.#leadership, writeMs) !== undefined) break;
+      if (leaseRefusal(this.#leadership, writeMs) !== undefined) break;
       this.#waiting.delete(key);
       this.#pauses.set(key, { from: checkedAt, ms: retryMs });
       const { kind } = await this.#store.refreshCheck(key, checkedAt);

@@ -22,7 +22,7 @@ interface PublisherOptions {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** Emits a Kubernetes Event, once for as long as its cause lasts. */
-  readonly emit: (key: string, news: KubeEvent) => void;
+  readonly emit: (key: string, kubeEvent: KubeEvent) => void;
   readonly onFault?: (fault: ApiFault) => void;
   readonly onWrite?: (write: Write) => void;
   /** Absent: names are resolved as this machine does it. */
@@ -33,7 +33,7 @@ const noLeadership: Leadership = { leftMs: () => 0 };
 /** How often names are resolved again, and everything is compared (ms). */
 const resyncMs = 60_000;
 /** How many objects are written at the same time. Urgent writes do not count. */
-const places = 8;
+const maxConcurrentWrites = 8;
 
 /**
  * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published as soon as it is
@@ -69,7 +69,7 @@ export class EndpointPublisher {
       access,
       mirror: this.#mirror,
       hosts: this.#hosts,
-      queue: new PQueue({ concurrency: places }),
+      queue: new PQueue({ concurrency: maxConcurrentWrites }),
       emit: options.emit,
       onWrite: (write) => options.onWrite?.(write),
     };
@@ -123,14 +123,14 @@ export class EndpointPublisher {
   note(event: ControllerEvent): void {
     switch (event.kind) {
       case 'decided':
-        this.#decided(event);
+        this.#onDecided(event);
         break;
       case 'acted':
         if (event.outcome.kind !== 'done') break;
-        if (event.action.kind === 'promote') this.#moved(event.key, event.action.node, event.epoch);
+        if (event.action.kind === 'promote') this.#onMove(event.key, event.action.node, event.epoch);
         break;
       case 'promoted':
-        this.#moved(event.key, event.node, event.epoch);
+        this.#onMove(event.key, event.node, event.epoch);
         break;
       case 'retired':
       case 'gone':
@@ -139,7 +139,7 @@ export class EndpointPublisher {
     }
   }
 
-  #decided({ key, situation, decision, isSkipped }: Extract<ControllerEvent, { kind: 'decided' }>): void {
+  #onDecided({ key, situation, decision, isSkipped }: Extract<ControllerEvent, { kind: 'decided' }>): void {
     const { spec, observation } = situation;
     const stored = this.#options.store.get(key);
     const uid = stored?.group.metadata.uid;
@@ -160,14 +160,14 @@ export class EndpointPublisher {
     }
     const [namespace = '', name = ''] = key.split('/');
     const identity = { namespace, name, uid };
-    const group = new PublishedGroup(identity, { endpoints, on }, this.#rightTo(key, uid), this.#context);
+    const group = new PublishedGroup(identity, { endpoints, on }, this.#termFor(key, uid), this.#context);
     this.#groups.set(key, group);
     group.noteReached(observation);
     this.#publish(key, group, false);
   }
 
   /** Publishes a new primary before all other writes: the old one's clients are already looking for it. */
-  #moved(key: string, primary: string, epoch: number): void {
+  #onMove(key: string, primary: string, epoch: number): void {
     const group = this.#groups.get(key);
     if (group === undefined) return;
     group.endpoints = promotedRoutes(group.endpoints, primary, epoch);
@@ -188,7 +188,7 @@ export class EndpointPublisher {
   }
 
   /** The leadership, ending with the group: the cluster deletes a deleted group's objects, and we must not recreate them. */
-  #rightTo(key: string, uid: string): Leadership {
+  #termFor(key: string, uid: string): Leadership {
     const leadership = this.#leadership;
     return {
       leftMs: () => {

@@ -15,7 +15,7 @@ interface Reported {
 }
 
 /** These stay in the timeline: they would use up the object's burst of Events before a failover has ended. */
-const details: readonly string[] = [
+const timelineOnly: readonly string[] = [
   Reason.ActionDone,
   Reason.FindingEnded,
   Reason.ControllerStarted,
@@ -34,22 +34,22 @@ export class GroupEvents {
   }
 
   note(event: ControllerEvent): void {
-    const news = newsIn(event, this.#of(event.key));
-    if (news !== undefined) this.emit(event.key, news);
+    const kubeEvent = kubeEventOf(event, this.#stateOf(event.key));
+    if (kubeEvent !== undefined) this.emit(event.key, kubeEvent);
     if (event.kind === 'gone' || event.kind === 'retired') this.#reported.delete(event.key);
   }
 
   /** Records an Event. The caller must avoid duplicates. */
-  emit(key: string, news: KubeEvent): void {
-    const { uid } = this.#of(key);
+  emit(key: string, kubeEvent: KubeEvent): void {
+    const { uid } = this.#stateOf(key);
     const [namespace, name] = key.split('/');
     // An Event needs the uid, and a group that was never seen in the cluster has none.
     if (namespace === undefined || name === undefined || uid === '') return;
-    this.#recorder.record({ namespace, name, uid }, news);
+    this.#recorder.record({ namespace, name, uid }, kubeEvent);
   }
 
   /** A group that is gone from the store keeps its last uid here. */
-  #of(key: string): Reported {
+  #stateOf(key: string): Reported {
     const reported = this.#reported.get(key) ?? { uid: '', problem: '' };
     this.#reported.set(key, reported);
     reported.uid = this.#groups.uid(key) ?? reported.uid;
@@ -57,13 +57,13 @@ export class GroupEvents {
   }
 }
 
-function newsIn(event: ControllerEvent, reported: Reported): KubeEvent | undefined {
+function kubeEventOf(event: ControllerEvent, reported: Reported): KubeEvent | undefined {
   switch (event.kind) {
     case 'event': {
       const { severity, reason, message } = event.event;
       if (reason === Reason.SpecInvalid || reason === Reason.Unconnected)
-        return problemNews(reason, message, reported);
-      return details.includes(reason)
+        return reportOnce(reason, message, reported);
+      return timelineOnly.includes(reason)
         ? undefined
         : { type: severity === 'info' ? 'Normal' : 'Warning', reason, message };
     }
@@ -71,27 +71,27 @@ function newsIn(event: ControllerEvent, reported: Reported): KubeEvent | undefin
       if (event.situation.problem === undefined) reported.problem = '';
       return undefined;
     case 'problem':
-      return problemNews(Reason.SpecInvalid, event.message, reported);
+      return reportOnce(Reason.SpecInvalid, event.message, reported);
     case 'notClaimed':
-      return problemNews(Reason.StoreUnavailable, event.message, reported);
+      return reportOnce(Reason.StoreUnavailable, event.message, reported);
     case 'fault':
       return event.cause instanceof UnderstudyError
-        ? problemNews(Reason.Unconnected, event.cause.message, reported)
+        ? reportOnce(Reason.Unconnected, event.cause.message, reported)
         : undefined;
     case 'retired':
-      return event.unreached.length === 0 ? undefined : leftBehind(event.key, event.unreached);
+      return event.unreached.length === 0 ? undefined : leasesLeftEvent(event.key, event.unreached);
     default:
       return undefined;
   }
 }
 
-function problemNews(reason: Reason, message: string, reported: Reported): KubeEvent | undefined {
+function reportOnce(reason: Reason, message: string, reported: Reported): KubeEvent | undefined {
   if (reported.problem === message) return undefined;
   reported.problem = message;
   return { type: 'Warning', reason, message };
 }
 
-function leftBehind(key: string, unreached: readonly string[]): KubeEvent {
+function leasesLeftEvent(key: string, unreached: readonly string[]): KubeEvent {
   const message = `Deleted, but ${unreached.join(', ')} could not be reached, so the lease there was not removed. It may stop the programs and make Redis refuse writes. Once the node is back, run there as root: ${releaseNode(key)}`;
   return { type: 'Warning', reason: Reason.LeasesLeftBehind, message };
 }

@@ -5,7 +5,7 @@ import { isReady } from '../render/conditions.ts';
 import type { GroupDocument, GroupView } from '../render/group-view.ts';
 import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
-import { type PageView, pageView, problem } from './page-view.ts';
+import { type PageView, pageView, problemRow } from './page-view.ts';
 
 /** Finds a group by its key; undefined if it no longer exists. */
 export type FindDocument = (key: string) => GroupDocument | undefined;
@@ -15,7 +15,7 @@ interface Fault {
   readonly findings: readonly ReportedFinding[];
 }
 
-interface Seen {
+interface LatestView {
   readonly groupView: GroupView;
   readonly lag: LagHistory;
 }
@@ -30,7 +30,7 @@ export interface ListedGroup {
 /** Holds the latest view of each group for the web UI, and notifies listeners of changes. */
 export class GroupFeed {
   readonly #find: FindDocument;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, LatestView>();
   /** Groups that the controller cannot probe, and why. */
   readonly #faults = new Map<string, Fault>();
   /** The records of all groups, while this replica is a standby. */
@@ -44,14 +44,14 @@ export class GroupFeed {
 
   note(event: ControllerEvent): void {
     const { key } = event;
-    if (event.kind === 'decided') this.#decided(event);
+    if (event.kind === 'decided') this.#onDecided(event);
     else if (event.kind === 'fault')
       this.#faults.set(key, {
         message: describeFault(event.cause).split('\n')[0] ?? '',
         findings: event.findings ?? [],
       });
     else if (event.kind === 'acted' && event.action.kind === 'record' && event.outcome.kind === 'done')
-      this.#recorded(key, event.action.status);
+      this.#onRecorded(key, event.action.status);
     else if (event.kind === 'gone' || event.kind === 'retired') this.#forget(key);
     else return;
     for (const listener of this.#listeners.keys()) listener(key);
@@ -70,7 +70,7 @@ export class GroupFeed {
 
   /** Shows a standby's own probe. */
   show(key: string, groupView: GroupView): void {
-    this.#keep(key, groupView);
+    this.#storeView(key, groupView);
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
@@ -117,15 +117,15 @@ export class GroupFeed {
       .sort((one, other) => Number(one.isReady) - Number(other.isReady) || (one.key < other.key ? -1 : 1));
   }
 
-  #decided({ key, decision, situation }: Extract<ControllerEvent, { kind: 'decided' }>): void {
+  #onDecided({ key, decision, situation }: Extract<ControllerEvent, { kind: 'decided' }>): void {
     const document = this.#find(key);
     if (document === undefined) return;
     const recorded = situation.status;
     const own = { controllerRunning: true, controllers: [], isOwnPass: true };
-    this.#keep(key, { ...own, document, recorded, situation, decision });
+    this.#storeView(key, { ...own, document, recorded, situation, decision });
   }
 
-  #keep(key: string, groupView: GroupView): void {
+  #storeView(key: string, groupView: GroupView): void {
     const { situation, decision } = groupView;
     const lag = this.#seen.get(key)?.lag ?? new LagHistory();
     for (const { name, redis } of situation.observation.nodes) {
@@ -137,7 +137,7 @@ export class GroupFeed {
     this.#faults.delete(key);
   }
 
-  #recorded(key: string, status: Status): void {
+  #onRecorded(key: string, status: Status): void {
     const seen = this.#seen.get(key);
     if (seen !== undefined)
       this.#seen.set(key, { ...seen, groupView: { ...seen.groupView, recorded: status } });
@@ -157,7 +157,7 @@ const faultView = (group: string, fault: Fault, known: PageView | undefined): Pa
   sections: [],
   others: [],
   ...known,
-  problems: fault.findings.map(problem),
+  problems: fault.findings.map(problemRow),
   group,
   headlines: [
     { level: 'bad', words: [{ text: `The controller cannot probe this group: ${fault.message}` }] },

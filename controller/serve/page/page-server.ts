@@ -40,7 +40,7 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-const guards = {
+const safeHeaders = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   'x-content-type-options': 'nosniff',
@@ -50,7 +50,7 @@ const guards = {
 
 /** The minimum interval (ms) between updates to a browser. */
 const pushMs = 150;
-const longestBody = 10_000;
+const maxBodyLength = 10_000;
 const cookieName = 'understudy';
 
 /** Serves the web UI: its files, its event stream and its actions. */
@@ -74,8 +74,8 @@ export class PageServer {
       return true;
     }
     if (request.method !== 'POST' || !url.pathname.startsWith('/ask/')) return false;
-    const { status, body } = await this.#asked(request, response, url.pathname.slice('/ask/'.length));
-    response.writeHead(status, { ...guards, 'content-type': 'application/json' }).end(this.#json(body));
+    const { status, body } = await this.#onPost(request, response, url.pathname.slice('/ask/'.length));
+    response.writeHead(status, { ...safeHeaders, 'content-type': 'application/json' }).end(this.#json(body));
     return true;
   }
 
@@ -89,7 +89,7 @@ export class PageServer {
   #stream(request: IncomingMessage, response: ServerResponse, group: string | undefined): void {
     const { feed, control } = this.#options;
     response.writeHead(200, {
-      ...guards,
+      ...safeHeaders,
       'content-type': 'text/event-stream; charset=utf-8',
       'x-accel-buffering': 'no',
     });
@@ -104,17 +104,17 @@ export class PageServer {
         control === undefined ? 'readOnly' : control.sessions.isOpen(cookieOf(request)) ? 'in' : 'out';
       response.write(`data: ${this.#json({ view, groups, mode })}\n\n`);
     };
-    const end = feed.listen((key) => {
+    const unsubscribe = feed.listen((key) => {
       if (group === undefined || key === group) timer ??= setTimeout(push, pushMs);
     }, group);
     request.on('close', () => {
-      end();
+      unsubscribe();
       clearTimeout(timer);
     });
     push();
   }
 
-  async #asked(request: IncomingMessage, response: ServerResponse, what: string): Promise<Reply> {
+  async #onPost(request: IncomingMessage, response: ServerResponse, action: string): Promise<Reply> {
     const { control } = this.#options;
     if (control === undefined)
       return refusal(
@@ -122,23 +122,23 @@ export class PageServer {
         'The web UI is read-only. To enable actions, start the controller with --http-token-from FILE; in Kubernetes, use kubectl.',
       );
     // CSRF check: another site cannot send JSON here without a CORS preflight, nor hide its origin.
-    if (!isOwnPage(request)) return refusal(403, 'Cross-origin requests are not allowed.');
+    if (!isSameOriginJson(request)) return refusal(403, 'Cross-origin requests are not allowed.');
     const body = await bodyOf(request);
     if (body === undefined) return refusal(400, 'The request is malformed.');
     const id = cookieOf(request);
     const { sessions, requests } = control;
     try {
-      if (what === 'login') {
+      if (action === 'login') {
         const from = request.socket.remoteAddress ?? '';
         return this.#login(response, await sessions.open(String(body.token ?? ''), from));
       }
       if (!(await sessions.mayAsk(id)))
         return refusal(401, 'You are not logged in, or your session has expired.');
-      if (what === 'logout') {
+      if (action === 'logout') {
         sessions.close(id);
         return accepted;
       }
-      return await carryOut(requests, what, body);
+      return await runAction(requests, action, body);
     } catch (cause) {
       if (cause instanceof UnderstudyError) return refusal(409, cause.message);
       throw cause;
@@ -162,24 +162,24 @@ type Reply = { readonly status: number; readonly body: object };
 const accepted: Reply = { status: 200, body: { ok: true } };
 const refusal = (status: number, message: string): Reply => ({ status, body: { ok: false, message } });
 
-async function carryOut(
+async function runAction(
   requests: PageRequests,
-  what: string,
+  action: string,
   { group, to, confirm, paused }: Readonly<Record<string, unknown>>,
 ): Promise<Reply> {
   const key = String(group ?? '');
-  if (what === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
-  if (what === 'switchover') {
+  if (action === 'plan') return { status: 200, body: requests.plan(key, String(to ?? '')) };
+  if (action === 'switchover') {
     if (to !== confirm) return refusal(400, `To confirm, type the name of the node: ${to}.`);
     await requests.switchover(key, String(to ?? ''));
-  } else if (what === 'pause') await requests.pause(key, paused === true);
+  } else if (action === 'pause') await requests.pause(key, paused === true);
   else return refusal(404, 'Unknown action.');
   return accepted;
 }
 
 async function sendFile(response: ServerResponse, name: string): Promise<void> {
   const text = await readFile(shippedFile('controller/serve/page/assets', name));
-  response.writeHead(200, { ...guards, 'content-type': types[extname(name)] ?? 'text/plain' }).end(text);
+  response.writeHead(200, { ...safeHeaders, 'content-type': types[extname(name)] ?? 'text/plain' }).end(text);
 }
 
 function cookieOf({ headers }: IncomingMessage): string | undefined {
@@ -188,7 +188,7 @@ function cookieOf({ headers }: IncomingMessage): string | undefined {
 }
 
 /** Whether this is a same-origin JSON request. Sec-Fetch-Site also works behind a proxy that rewrites the host name. */
-function isOwnPage({ headers }: IncomingMessage): boolean {
+function isSameOriginJson({ headers }: IncomingMessage): boolean {
   const { origin = '', host = '', 'sec-fetch-site': site } = headers;
   const isOwn = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';
   return isOwn && headers['content-type'] === 'application/json';
@@ -198,7 +198,7 @@ async function bodyOf(request: IncomingMessage): Promise<Readonly<Record<string,
   let text = '';
   for await (const chunk of request) {
     text += String(chunk);
-    if (text.length > longestBody) return undefined;
+    if (text.length > maxBodyLength) return undefined;
   }
   const body: unknown = attempt(() => JSON.parse(text));
   return typeof body === 'object' && body !== null ? (body as Readonly<Record<string, unknown>>) : undefined;

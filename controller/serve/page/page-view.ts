@@ -9,7 +9,7 @@ import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { describeChange, downtimeFigure } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
 import { isPlanned } from '../../../reconcilers/transition/change.ts';
-import { accountOf } from '../render/conditions.ts';
+import { healthOf } from '../render/conditions.ts';
 import { fenceSections, fenceViewOf } from '../render/fence-section.ts';
 import type { GroupView } from '../render/group-view.ts';
 import { type Headline, headlines } from '../render/headline.ts';
@@ -74,7 +74,7 @@ const shownEvents = 30;
 export function pageView(groupView: GroupView, key: string, history: LagHistory): PageView {
   const { recorded, situation, decision } = groupView;
   const { epoch, lastTransition: last, events = [] } = recorded;
-  const account = accountOf(groupView);
+  const account = healthOf(groupView);
   const now = onWall(situation.wall, situation.now);
   const top = headlines(account, situation.spec, now);
   const current = decision.verdict.current;
@@ -92,15 +92,15 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
     nodes: situation.observation.nodes.map((node) => nodeCard(groupView, node, history)),
     problems: underCauses(account.findings)
       .filter((one) => !top.some(({ text }) => text === one))
-      .map(problem),
+      .map(problemRow),
     ...(last === undefined ? {} : { change: lastChange(last) }),
     events: events.slice(-shownEvents).toReversed().map(eventRow),
-    sections: sections.filter(({ title }) => title !== 'Last change').map(inParts),
+    sections: sections.filter(({ title }) => title !== 'Last change').map(sectionParts),
     others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== current),
   };
 }
 
-const inParts = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
+const sectionParts = ({ title, lines }: Section) => ({ title, lines: lines.map(partsOf) });
 
 const eventRow = ({ time, kind, severity, message, count }: RecordedEvent): PageView['events'][number] => ({
   time: formatTime(time),
@@ -111,7 +111,7 @@ const eventRow = ({ time, kind, severity, message, count }: RecordedEvent): Page
 
 const labels = { critical: 'Critical', warning: 'Warning', info: 'Note' } as const;
 
-export const problem = (finding: ReportedFinding): PageView['problems'][number] => ({
+export const problemRow = (finding: ReportedFinding): PageView['problems'][number] => ({
   ...finding,
   title: finding.acknowledged === true ? 'Acknowledged' : labels[finding.severity],
   words: partsOf(finding),
@@ -188,21 +188,21 @@ function heartbeatAge({ decision, situation }: GroupView, unit: string): string 
   return `heartbeat ${formatSeconds(Math.max(0, known.goodAt - at) / 1000)} old`;
 }
 
-const whyShorter =
+const plannedChangeNote =
   'The bars count from the start of the change. Redis took writes until just before the promotion.';
 
 function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
   const { timeline } = describeChange(record);
-  const whole = timeline.at(-1)?.seconds || 1;
+  const totalSeconds = timeline.at(-1)?.seconds || 1;
   return {
     steps: timeline.map(({ name, seconds }) => ({
       name,
-      share: seconds / whole,
+      share: seconds / totalSeconds,
       text: downtimeFigure(record.outage, seconds),
     })),
     lines: [
       ...lastChangeLines(record),
-      ...(isPlanned(record) && timeline.length > 0 ? [whyShorter] : []),
+      ...(isPlanned(record) && timeline.length > 0 ? [plannedChangeNote] : []),
     ].map(partsOf),
   };
 }

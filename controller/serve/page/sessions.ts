@@ -1,9 +1,9 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
-const lastsMs = 12 * 3_600_000;
-/** Rate limit: this many login attempts per address within `guessMs`. */
-const mostGuesses = 10;
-const guessMs = 60_000;
+const sessionMs = 12 * 3_600_000;
+/** Rate limit: this many login attempts per address within `rateWindowMs`. */
+const maxAttempts = 10;
+const rateWindowMs = 60_000;
 
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -22,15 +22,15 @@ export class Sessions {
   /** Returns a new session's ID, `wrong` for an invalid token, or `tooMany` if the address is rate-limited. */
   async open(token: string, from: string): Promise<{ readonly id: string } | 'wrong' | 'tooMany'> {
     const now = performance.now();
-    this.#tries = this.#tries.filter(({ at }) => now - at < guessMs);
-    if (this.#tries.filter((one) => one.from === from).length >= mostGuesses) return 'tooMany';
+    this.#tries = this.#tries.filter(({ at }) => now - at < rateWindowMs);
+    if (this.#tries.filter((one) => one.from === from).length >= maxAttempts) return 'tooMany';
     // Counted before the token is read: attempts may be concurrent.
     this.#tries = [...this.#tries, { at: now, from }];
-    const right = digest(await this.#token());
-    if (!timingSafeEqual(digest(token.trim()), right)) return 'wrong';
+    const expected = digest(await this.#token());
+    if (!timingSafeEqual(digest(token.trim()), expected)) return 'wrong';
     const id = randomBytes(32).toString('base64url');
     for (const [known, { until }] of this.#open) if (until < now) this.#open.delete(known);
-    this.#open.set(id, { until: now + lastsMs, token: right });
+    this.#open.set(id, { until: now + sessionMs, token: expected });
     return { id };
   }
 
@@ -40,8 +40,8 @@ export class Sessions {
 
   /** Whether the session is open, and the token has not changed since its login. */
   async mayAsk(id: string | undefined): Promise<boolean> {
-    const shown = id === undefined ? undefined : this.#open.get(id)?.token;
-    return this.isOpen(id) && shown !== undefined && timingSafeEqual(shown, digest(await this.#token()));
+    const saved = id === undefined ? undefined : this.#open.get(id)?.token;
+    return this.isOpen(id) && saved !== undefined && timingSafeEqual(saved, digest(await this.#token()));
   }
 
   close(id: string | undefined): void {

@@ -10,27 +10,27 @@ import type { RecordedStatus } from '../../ports/group-access.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
 
 /** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
-export interface Account extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
+export interface GroupHealth extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
   readonly findings: readonly ReportedFinding[];
   /** Those of `findings` that no controller can record, because they are about the controller or its record. */
   readonly unrecorded: readonly ReportedFinding[];
 }
 
-export function accountOf(view: GroupView): Account {
+export function healthOf(view: GroupView): GroupHealth {
   const { recorded, decision, situation, controllerRunning, isOwnPass } = view;
   const now = onWall(situation.wall, situation.now);
   const isRecordNeeded = controllerRunning && isOwnPass !== true;
   const status = isRecordNeeded ? currentStatus(recorded, decision.status, now) : decision.status;
   const unrecorded = [...controllerFindings(view), ...storeFindings(view.recordProblem, view.leaderProblem)];
   // A command's decision may open a change of primary that nobody carries out.
-  return { ...account(status, unrecorded, now), transition: recorded.transition };
+  return { ...healthFrom(status, unrecorded, now), transition: recorded.transition };
 }
 
-/** Like `accountOf`, but from the recorded status alone, without a probe. */
-export const recordedAccount = (record: LastRecord, now: number): Account =>
-  account(record.status, record.controllerRunning ? [] : [absence(record.controllerAdvice)], now);
+/** Like `healthOf`, but from the recorded status alone, without a probe. */
+export const recordedHealth = (record: LastRecord, now: number): GroupHealth =>
+  healthFrom(record.status, record.controllerRunning ? [] : [noController(record.controllerAdvice)], now);
 
-function account(status: Status, unrecorded: readonly ReportedFinding[], now: number): Account {
+function healthFrom(status: Status, unrecorded: readonly ReportedFinding[], now: number): GroupHealth {
   const conditions = (status.conditions ?? []).map((condition) => {
     const cause = unrecorded.find((one) => one.condition === condition.type);
     return cause === undefined || condition.status !== 'True'
@@ -42,22 +42,22 @@ function account(status: Status, unrecorded: readonly ReportedFinding[], now: nu
 }
 
 /** Whether the group is Ready and has no critical finding. This decides the exit code of `status`. */
-export const isReady = ({ conditions, findings = [] }: Partial<Account> | Status): boolean =>
+export const isReady = ({ conditions, findings = [] }: Partial<GroupHealth> | Status): boolean =>
   isTrue({ conditions }, 'Ready') && findings.every(({ severity }) => severity !== 'critical');
 
 /** Why a condition is not True: its finding, or its own message where that sums up several. */
-export function causeOf(account: Account, type: ConditionType): ReportedFinding | Advice | undefined {
-  const condition = conditionOf(account, type);
+export function causeOf(health: GroupHealth, type: ConditionType): ReportedFinding | Advice | undefined {
+  const condition = conditionOf(health, type);
   if (condition === undefined || condition.status === 'True') return undefined;
-  const cause = account.findings.find(({ reason }) => reason === condition.reason);
+  const cause = health.findings.find(({ reason }) => reason === condition.reason);
   if (cause !== undefined && cause.cause === undefined) return cause;
-  return { message: condition.message, remedies: joined(account.findings).remedies };
+  return { message: condition.message, remedies: joined(health.findings).remedies };
 }
 
 const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critical'): ReportedFinding =>
   reported({}, { reason, severity, condition: 'FailoverReady', ...advice });
 
-const absence = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
+const noController = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
   noFailover(
     isStuck === true ? Reason.ControllerStuck : Reason.NoController,
     say`${absent}, so there is no failover. ${start}`,
@@ -82,7 +82,7 @@ export function controllerFindings(view: GroupView): ReportedFinding[] {
   const { absent, start, isStuck } = document.controllerAdvice;
   // A controller on another machine is seen by its connections to Redis.
   if (isStuck === true || situation.observation.nodes.some(({ redis }) => redis.state === 'answers'))
-    return [absence(document.controllerAdvice)];
+    return [noController(document.controllerAdvice)];
   const advice = say`${absent}. One may run elsewhere, but no Redis answers, so this command cannot tell. ${start}`;
   return [noFailover(Reason.NoController, advice)];
 }

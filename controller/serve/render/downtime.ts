@@ -1,11 +1,11 @@
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type WorstDowntime, worstDowntime } from '../../../reconcilers/fencing/watchdog-times.ts';
-import { accountOf } from './conditions.ts';
+import { healthOf } from './conditions.ts';
 import type { GroupView } from './group-view.ts';
 
 /** The worst-case downtime. undefined unless a failover would succeed, since there is no bound otherwise. */
 export function downtimeOf(view: GroupView): WorstDowntime | undefined {
-  return view.controllerRunning && isTrue(accountOf(view), 'FailoverReady')
+  return view.controllerRunning && isTrue(healthOf(view), 'FailoverReady')
     ? worstDowntime(view.document.group.spec, view.recorded)
     : undefined;
 }

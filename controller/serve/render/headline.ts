@@ -6,7 +6,7 @@ import { joined, say } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { type Advice, hasMoved, Reason } from '../../../reconcilers/reasons.ts';
 import { formatAgo } from '../../../reconcilers/report/quantities.ts';
-import { type Account, causeOf } from './conditions.ts';
+import { causeOf, type GroupHealth } from './conditions.ts';
 
 export interface Headline {
   readonly level: 'good' | 'warn' | 'bad';
@@ -15,15 +15,15 @@ export interface Headline {
 }
 
 /** The state of the group in a sentence or two. Anything that keeps the controller from acting comes first. */
-export function headlines(account: Account, spec: FailoverGroupSpec, now: number): readonly Headline[] {
-  const leading = account.findings.filter(
-    (one) => account.unrecorded.includes(one) || one.reason === Reason.Paused,
+export function headlines(health: GroupHealth, spec: FailoverGroupSpec, now: number): readonly Headline[] {
+  const leading = health.findings.filter(
+    (one) => health.unrecorded.includes(one) || one.reason === Reason.Paused,
   );
-  const critical = account.findings.filter((one) => isCritical(one) && !leading.includes(one));
+  const critical = health.findings.filter((one) => isCritical(one) && !leading.includes(one));
   // Two are enough for a fault and for what blocks its repair.
-  const problem = problemOf(account, spec, now, critical.slice(0, 2));
-  const summary = summaryOf(account, spec);
-  const caveat = leading.length > 0 ? '' : caveatOf(account);
+  const problem = problemOf(health, spec, now, critical.slice(0, 2));
+  const summary = summaryOf(health, spec);
+  const caveat = leading.length > 0 ? '' : caveatOf(health);
   const state: Headline =
     problem !== undefined
       ? { level: critical.length > 0 ? 'bad' : 'warn', text: problem }
@@ -37,33 +37,32 @@ const isCritical = ({ severity }: ReportedFinding): boolean => severity === 'cri
 
 /** The group's main problem. undefined: the requested primary works, its standbys are in sync, and its programs run. */
 function problemOf(
-  account: Account,
+  health: GroupHealth,
   spec: FailoverGroupSpec,
   now: number,
   critical: readonly ReportedFinding[],
 ): Advice | undefined {
-  const { currentPrimary: primary, transition, findings, unrecorded } = account;
+  const { currentPrimary: primary, transition, findings, unrecorded } = health;
   const faults = critical.length === 0 ? undefined : joined(critical, '\n');
   if (transition !== undefined) {
     const { kind, from, to, startTime } = transition;
     const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAgo(startTime, now)}.`;
-    const waits =
+    const blocker =
       faults ??
       findings.find(({ severity, condition, until }) => severity === 'warning' && !condition && !until);
-    return waits === undefined ? say`${change}` : say`${change} ${waits}`;
+    return blocker === undefined ? say`${change}` : say`${change} ${blocker}`;
   }
-  const cause = faults ?? causeOf(account, 'Ready');
-  if (primary === undefined || !isTrue(account, 'PrimaryAvailable'))
-    return cause ?? say`No primary is known.`;
+  const cause = faults ?? causeOf(health, 'Ready');
+  if (primary === undefined || !isTrue(health, 'PrimaryAvailable')) return cause ?? say`No primary is known.`;
   if (cause !== undefined && !unrecorded.some((one) => one === cause))
     return say`${primary} is primary. ${cause}`;
-  const unmet = causeOf(account, 'PrimaryAsRequested');
+  const unmet = causeOf(health, 'PrimaryAsRequested');
   if (unmet === undefined || findings.some((one) => one === unmet && one.acknowledged)) return undefined;
   if ('reason' in unmet && hasMoved(unmet.reason)) return unmet;
   return say`${primary} is primary${spec.primary === primary ? '' : `, but ${spec.primary} was requested`}. ${unmet}`;
 }
 
-function summaryOf({ currentPrimary: primary, findings }: Account, spec: FailoverGroupSpec): string {
+function summaryOf({ currentPrimary: primary, findings }: GroupHealth, spec: FailoverGroupSpec): string {
   const standbys = spec.nodes.map(({ name }) => name).filter((name) => name !== primary);
   const sync = `${standbys.join(', ')} ${forCount(standbys.length, 'is', 'are')} in sync`;
   const programs = spec.units.filter(({ name }) => !isAddressUnit(name));
@@ -74,12 +73,12 @@ function summaryOf({ currentPrimary: primary, findings }: Account, spec: Failove
     programs.length === 0
       ? ''
       : `, ${plural(running, 'program')} ${forCount(running, 'runs', 'run')} on ${primary}`;
-  const leads = spec.address === undefined ? '' : ` ${spec.address.ip.replace(/\/.*/, '')} leads there.`;
-  return `${primary} is primary, ${sync}${units}.${leads}`;
+  const vip = spec.address === undefined ? '' : ` ${spec.address.ip.replace(/\/.*/, '')} leads there.`;
+  return `${primary} is primary, ${sync}${units}.${vip}`;
 }
 
 /** Why a group that works is not called healthy. */
-function caveatOf({ findings }: Account): Advice | undefined {
+function caveatOf({ findings }: GroupHealth): Advice | undefined {
   // A node that may go off at any moment is not healthy, whatever was acknowledged.
   const open = findings.filter(
     ({ acknowledged, reason }) => acknowledged !== true || reason === Reason.PowerOffPending,

@@ -32,7 +32,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   const isPrimary = groupView.decision.verdict.current === node.name;
   const lag = groupView.decision.status.nodes?.find((one) => one.name === node.name)?.lagBytes;
   const name: Cell = isPrimary ? { text: node.name, tone: 'strong' } : { text: node.name };
-  const tail = [units(groupView, node.host, isPrimary), host(groupView, node)];
+  const tail = [unitsCell(groupView, node.host, isPrimary), hostCell(groupView, node)];
   if (redis.state !== 'answers') return [name, none, bad(redis.state), none, none, none, none, ...tail];
   const replica = redis.role === 'replica' ? redis : undefined;
   const link = replica === undefined ? none : replica.link === 'up' ? { text: 'up' } : bad(replica.link);
@@ -51,30 +51,30 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   ];
 }
 
-function units(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
+function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
   const all = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
   if (all.length === 0) return none;
   const held = heldUnits(groupView.situation);
   const wanted = all.length - held.length;
   if (view.state !== 'answers') return { text: '?' };
-  const mine = new Set(all.map((unit) => unit.name));
-  const seen = view.units.filter((unit) => mine.has(unit.name));
+  const unitNames = new Set(all.map((unit) => unit.name));
+  const seen = view.units.filter((unit) => unitNames.has(unit.name));
   const waiting = seen.filter(isBehindGate).length;
   const running = seen.filter((unit) => unit.state === 'running' && !isBehindGate(unit)).length;
-  const moving = seen.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
-  if (moving !== undefined) return { text: moving.state, tone: 'warn' };
+  const changing = seen.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
+  if (changing !== undefined) return { text: changing.state, tone: 'warn' };
   if (!isPrimary && waiting > 0 && running === 0) {
     const isLoaded = seen.every((unit) => unit.gate !== 'closed');
     return { text: `${waiting} ${isLoaded ? 'waiting' : 'loading'}` };
   }
   const text =
     running === 0 ? 'stopped' : running === wanted ? `${running} running` : `${running}/${wanted} run`;
-  const isRight = isPrimary ? running === wanted : running === 0;
-  const kept = isPrimary && held.length > 0 ? `, ${held.length} held` : '';
-  return isRight ? { text: `${text}${kept}` } : bad(`${text}${kept}`);
+  const isExpected = isPrimary ? running === wanted : running === 0;
+  const heldNote = isPrimary && held.length > 0 ? `, ${held.length} held` : '';
+  return isExpected ? { text: `${text}${heldNote}` } : bad(`${text}${heldNote}`);
 }
 
-function host(groupView: GroupView, node: NodeObservation): Cell {
+function hostCell(groupView: GroupView, node: NodeObservation): Cell {
   const isUp =
     node.host.state === 'answers' || (node.host.state === 'none' && node.redis.state === 'answers');
   const fence = groupView.decision.status.powerFences?.find((one) => one.node === node.name);

@@ -19,7 +19,7 @@ export function planText(view: GroupView, page: Page): string {
   const name = page.paint.bold(view.document.group.metadata.name);
   const analysis =
     verdict.analysis === undefined ? [] : [say`${verdict.analysis.reason}: ${verdict.analysis}`];
-  const what =
+  const changeLines =
     verdict.change === undefined
       ? []
       : [
@@ -30,7 +30,7 @@ export function planText(view: GroupView, page: Page): string {
   const group = derive(view.situation);
   const lines = [
     name,
-    ...[...analysis, ...what].flatMap((text) => wrap(text, page.columns)),
+    ...[...analysis, ...changeLines].flatMap((text) => wrap(text, page.columns)),
     '',
     ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
     ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
@@ -40,18 +40,18 @@ export function planText(view: GroupView, page: Page): string {
     ...(verdict.decidesInMs === undefined
       ? []
       : [`This may change in ${formatSeconds(verdict.decidesInMs / 1000)}.`]),
-    ...[...advice(view), ...whyNothingHappens(view)].flatMap((text) => ['', ...wrap(text, page.columns)]),
+    ...[...aofWarning(view), ...whyNothingHappens(view)].flatMap((text) => ['', ...wrap(text, page.columns)]),
   ];
   return `${lines.join('\n')}\n`;
 }
 
 /** Warns if the primary has no append-only file, which costs writes when the whole site loses power. */
-function advice({ situation, decision }: GroupView): string[] {
+function aofWarning({ situation, decision }: GroupView): string[] {
   const { spec } = situation;
   const current = decision.verdict.current ?? '';
   const primary = nodeOf(derive(situation), current).primary;
-  const keepsFile = primary?.aofBytes !== undefined || spec.redis.config.appendonly === 'yes';
-  if (spec.units.length === 0 || primary === undefined || keepsFile) return [];
+  const hasAof = primary?.aofBytes !== undefined || spec.redis.config.appendonly === 'yes';
+  if (spec.units.length === 0 || primary === undefined || hasAof) return [];
   return [
     `Redis on ${current} keeps no append-only file. If all nodes lose power at once, every write since its last snapshot is lost. To prevent that, set appendonly: "yes" under spec.redis.config.`,
   ];

@@ -39,7 +39,7 @@ export interface Section {
   readonly lines: readonly (Advice | string)[];
 }
 
-type Moment = Pick<Situation, 'now' | 'commandOptions'>;
+type RenderContext = Pick<Situation, 'now' | 'commandOptions'>;
 
 /** How many changes before the last one are shown. */
 const shownHistory = 5;
@@ -54,8 +54,8 @@ const titled = (title: string, lines: Section['lines']): Section[] =>
 
 /** Lists hangs even if a restart fixed them, since they may recur. */
 function hungLines({ hungUnits = [] }: Status): string[] {
-  const acted = hungUnits.filter(({ restarts }) => restarts > 0);
-  return acted.map(({ name, since, restarts, moved }) => {
+  const restarted = hungUnits.filter(({ restarts }) => restarts > 0);
+  return restarted.map(({ name, since, restarts, moved }) => {
     const times = forCount(restarts, 'once', `${restarts} times`);
     return `${name}, no heartbeat since ${formatTime(since)}: restarted ${times}${moved === true ? ', then the primary moved' : ''}`;
   });
@@ -98,8 +98,8 @@ function snapshotLines(
   { preserved = [], findings = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
 ): Section['lines'] {
-  const named = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
-  const others = preserved.filter((snapshot) => !named.includes(keptId(snapshot)));
+  const remedyArgs = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
+  const others = preserved.filter((snapshot) => !remedyArgs.includes(keptId(snapshot)));
   const more = others.length - shownSnapshots;
   return [
     ...others
@@ -157,7 +157,7 @@ function outageLines(recorded: Status, now: number): string[] {
 }
 
 /** The age and size of the last good backup. A failed one is shown as a finding instead. */
-function backupLines({ backups }: Status, situation: Moment): string[] {
+function backupLines({ backups }: Status, situation: RenderContext): string[] {
   const { last, lastGoodTime: time } = backups ?? {};
   if (time === undefined) return [];
   const size = last?.time === time && last.bytes !== undefined ? `, ${formatBytes(last.bytes)}` : '';
@@ -181,7 +181,7 @@ function inProgressLine(open: Transition, now: number): string {
   return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAgo(open.startTime, now)}`;
 }
 
-function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
+function attemptLines(attempt: FailedAttempt, situation: RenderContext): Advice[] {
   const { now } = situation;
   const times = forCount(attempt.count, '', ` (attempt ${attempt.count})`);
   const due = waitsForPerson(attempt)
@@ -198,7 +198,7 @@ function attemptLines(attempt: FailedAttempt, situation: Moment): Advice[] {
 /** How long clients may still use the old password. */
 function passwordLine(
   { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
-  { now, ...target }: Moment,
+  { now, ...target }: RenderContext,
 ): Advice | string {
   return formerUntil === undefined
     ? `Started ${formatAgo(startTime, now)}. The old password works too, until every node uses the new one`
@@ -212,7 +212,7 @@ export const unrecordedStops = ({ recorded, decision, situation }: GroupView): r
 /** The change of primary in progress, the last ones, and the snapshots that they preserved. */
 export function changeSections(
   recorded: Status,
-  situation: Moment,
+  situation: RenderContext,
   newStops: readonly TransitionRecord[] = [],
 ): Section[] {
   const { now } = situation;

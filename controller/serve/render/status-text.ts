@@ -3,7 +3,7 @@ import type { NodeStatus } from '../../../crd/status.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
-import { type Account, accountOf, recordedAccount } from './conditions.ts';
+import { type GroupHealth, healthOf, recordedHealth } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
 import { fenceSections, fenceViewOf } from './fence-section.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
@@ -29,10 +29,10 @@ export function statusText(view: GroupView, page: Page): string {
   const epoch = recorded.epoch === undefined ? '' : `, epoch ${recorded.epoch}`;
   const leader = view.leader === undefined ? '' : `, leader ${view.leader}`;
   const title = `${paint.bold(document.group.metadata.name)}${paint.dim(`  ${document.location}${epoch}${leader}`)}`;
-  const account = accountOf(view);
+  const health = healthOf(view);
   const now = onWall(situation.wall, situation.now);
-  const top = headlines(account, situation.spec, now);
-  const findings = account.findings.filter((one) => !top.some(({ text }) => text === one));
+  const top = headlines(health, situation.spec, now);
+  const findings = health.findings.filter((one) => !top.some(({ text }) => text === one));
   return paragraphs([
     [
       title,
@@ -41,12 +41,12 @@ export function statusText(view: GroupView, page: Page): string {
     nodeTable(view, paint),
     downtimeText(view).flatMap((text) => wrap(text, columns).map((line) => paint.dim(line))),
     findingLines(findings, page),
-    conditionLines(account, page),
+    conditionLines(health, page),
     sectionLines(fenceSections(fenceViewOf(view)), page),
     ...programSections(recorded).map((section) => sectionLines([section], page)),
     sectionLines(
       changeSections(
-        { ...recorded, findings: [...account.findings] },
+        { ...recorded, findings: [...health.findings] },
         { ...situation, now },
         unrecordedStops(view),
       ),
@@ -59,17 +59,17 @@ export function statusText(view: GroupView, page: Page): string {
 export function recordText(record: LastRecord, now: number, page: Page): string {
   const { location, commandOptions, controllerRunning, status } = record;
   const { epoch, currentPrimary, nodes = [] } = status;
-  const account = recordedAccount(record, now);
+  const health = recordedHealth(record, now);
   const situation = { now, ...(commandOptions === undefined ? {} : { commandOptions }) };
   return paragraphs([
     [
       `${page.paint.bold(location)}${page.paint.dim(epoch === undefined ? '' : `  epoch ${epoch}`)}`,
-      ...wrap(sourceOf(record), page.columns).map(controllerRunning ? page.paint.yellow : page.paint.red),
+      ...wrap(caveatOf(record), page.columns).map(controllerRunning ? page.paint.yellow : page.paint.red),
       currentPrimary === undefined ? 'No primary is recorded.' : `Recorded primary: ${currentPrimary}.`,
     ],
     nodes.map(nodeLine),
-    findingLines(account.findings, page),
-    conditionLines(account, page),
+    findingLines(health.findings, page),
+    conditionLines(health, page),
     sectionLines(fenceSections(record), page),
     sectionLines(changeSections(status, situation), page),
   ]);
@@ -81,7 +81,7 @@ const paragraphs = (blocks: readonly (readonly string[])[]): string =>
     .map((block) => block.join('\n'))
     .join('\n\n')}\n`;
 
-function sourceOf({ controllerRunning, controllerAdvice, status }: LastRecord): string {
+function caveatOf({ controllerRunning, controllerAdvice, status }: LastRecord): string {
   if (!controllerRunning)
     return `${controllerAdvice.absent}. This command cannot probe the nodes either: the reason is below. This is what the last controller recorded, and may be out of date.`;
   return status.conditions?.some(({ reason }) => reason === Reason.SpecInvalid)
@@ -108,7 +108,7 @@ const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: 
   });
 
 /** The conditions that are not met, grouped by reason. The findings have the messages. */
-function conditionLines({ conditions = [] }: Account, { paint }: Page): string[] {
+function conditionLines({ conditions = [] }: GroupHealth, { paint }: Page): string[] {
   const unmet = conditions.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
   const groups = Map.groupBy(unmet, ({ status, reason }) => `${status} ${reason}`);
   return [...groups.values()].map((all) => {

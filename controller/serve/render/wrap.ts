@@ -1,7 +1,7 @@
 import { printed, say } from '../../../reconcilers/facts/advice.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 
-const gap = '\u00a0';
+const nbsp = '\u00a0';
 
 /** A piece of a message. A command is shown so that it can be copied as a whole. */
 export interface TextPart {
@@ -16,18 +16,18 @@ export function partsOf(advice: Advice | string): readonly TextPart[] {
   const commands = remedies.map(printed).sort((one, other) => other.length - one.length);
   let parts: readonly TextPart[] = [{ text: message }];
   for (const command of commands)
-    parts = parts.flatMap((part) => (part.isCommand ? part : around(command, part.text)));
+    parts = parts.flatMap((part) => (part.isCommand ? part : splitOn(command, part.text)));
   return parts.filter(({ text }) => text !== '');
 }
 
-const around = (command: string, whole: string): TextPart[] =>
+const splitOn = (command: string, whole: string): TextPart[] =>
   whole
     .split(command)
     .flatMap((text): TextPart[] => [{ text: command, isCommand: true }, { text }])
     .slice(1);
 
 /** Findings with these reasons quote an error, which may have a command or a layout of its own. */
-const quoting: readonly (string | undefined)[] = [
+const unwrappedReasons: readonly (string | undefined)[] = [
   Reason.HostUnusable,
   Reason.Unconnected,
   Reason.SpecInvalid,
@@ -35,12 +35,12 @@ const quoting: readonly (string | undefined)[] = [
 
 /** Leaves the wrapping of a quoted error to the terminal. */
 export const widthFor = (reason: string | undefined, columns: number): number =>
-  quoting.includes(reason) ? Number.POSITIVE_INFINITY : columns;
+  unwrappedReasons.includes(reason) ? Number.POSITIVE_INFINITY : columns;
 
 /** Breaks a text at spaces; every line is indented and, where a word or a command allows it, at most `columns` long. */
 export function wrap(advice: Advice | string, columns: number, indent = ''): string[] {
   const lines: string[] = [];
-  const texts = partsOf(advice).map(({ text, isCommand }) => (isCommand ? text.replaceAll(' ', gap) : text));
+  const texts = partsOf(advice).map(({ text, isCommand }) => (isCommand ? text.replaceAll(' ', nbsp) : text));
   for (const paragraph of texts.join('').split('\n')) {
     let line = '';
     for (const word of paragraph.split(' ')) {
@@ -51,5 +51,5 @@ export function wrap(advice: Advice | string, columns: number, indent = ''): str
     }
     lines.push(indent + line);
   }
-  return lines.map((line) => line.replaceAll(gap, ' '));
+  return lines.map((line) => line.replaceAll(nbsp, ' '));
 }

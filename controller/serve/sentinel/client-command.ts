@@ -16,13 +16,13 @@ export interface SentinelClient {
   readonly patterns: Set<string>;
 }
 
-type Answer = (client: SentinelClient, argument: string | undefined) => Reply;
+type Handler = (client: SentinelClient, argument: string | undefined) => Reply;
 
 const ok: Reply = { plain: 'OK' };
 
 /** A subcommand whose first argument is a keyword that selects a change to the client's state. */
 const setting =
-  (changes: Readonly<Record<string, Partial<SentinelClient>>>): Answer =>
+  (changes: Readonly<Record<string, Partial<SentinelClient>>>): Handler =>
   (client, word = '') => {
     const change = changes[word.toUpperCase()];
     Object.assign(client, change);
@@ -35,10 +35,10 @@ const zeros = 'fd age idle db ssub qbuf qbuf-free argv-mem multi-mem rbs rbp obl
   '$&=0',
 );
 
-const info: Answer = ({ id, address, name = '', channels, patterns, protocol }) =>
+const info: Handler = ({ id, address, name = '', channels, patterns, protocol }) =>
   `id=${id} addr=${address} name=${name} flags=N sub=${channels.size} psub=${patterns.size} multi=-1 ${zeros} events=r cmd=client user=default redir=-1 resp=${protocol}\n`;
 
-const subcommands: Readonly<Record<string, Answer>> = {
+const subcommands: Readonly<Record<string, Handler>> = {
   ID: ({ id }) => id,
   GETNAME: ({ name }) => ({ optional: name }),
   SETNAME: (client, name) => {

@@ -1,7 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { Directory, ListedGroup, Patience } from '../clients/directory.ts';
+import type { Directory, ListedGroup, WaitLimits } from '../clients/directory.ts';
 import { answerClient, type SentinelClient } from './client-command.ts';
 import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
@@ -18,7 +18,7 @@ export interface SentinelBackend {
 }
 
 type Args = readonly string[];
-type Answer = (desk: SentinelBackend, client: SentinelClient, args: Args) => Reply | Promise<Reply>;
+type Handler = (backend: SentinelBackend, client: SentinelClient, args: Args) => Reply | Promise<Reply>;
 
 const ok: Reply = { plain: 'OK' };
 const error = (message: string): Reply => ({ error: message });
@@ -27,34 +27,34 @@ const noGroup = error('ERR No such master with that name');
 const noPrimary = error(
   'IDONTKNOW This controller knows of no primary that is safe to use. To see why, run on its machine: understudy status',
 );
-const notRead = error('IDONTKNOW This controller cannot read its store, so it may not know every group.');
+const storeError = error('IDONTKNOW This controller cannot read its store, so it may not know every group.');
 
-const unlisted = ({ isComplete }: Directory, denial: Reply): Reply => (isComplete ? denial : notRead);
+const notFound = ({ isComplete }: Directory, denial: Reply): Reply => (isComplete ? denial : storeError);
 
-const isSame = (one: string, other: string): boolean => {
+const isSamePassword = (one: string, other: string): boolean => {
   const [a, b] = [Buffer.from(idOf(one)), Buffer.from(idOf(other))];
   return timingSafeEqual(a, b);
 };
 
 /** AUTH [user] password. If none is configured, any is accepted, so clients set up for a real Sentinel keep working. */
-const logIn: Answer = async (desk, client, args) => {
-  const wanted = await desk.password();
-  if (wanted !== undefined && !isSame(args.at(-1) ?? '', wanted))
+const logIn: Handler = async (backend, client, args) => {
+  const wanted = await backend.password();
+  if (wanted !== undefined && !isSamePassword(args.at(-1) ?? '', wanted))
     return error('WRONGPASS invalid username-password pair or user is disabled.');
   client.hasPassword = true;
   return ok;
 };
 
 /** HELLO [2|3 [AUTH user password] [SETNAME name]] */
-const hello: Answer = async (desk, client, [version, ...more]) => {
+const hello: Handler = async (backend, client, [version, ...more]) => {
   if (version !== undefined && version !== '2' && version !== '3')
     return error('NOPROTO unsupported protocol version');
   const at = more.findIndex((word) => word.toUpperCase() === 'AUTH');
   if (at >= 0) {
-    const reply = await logIn(desk, client, more.slice(at + 1, at + 3));
+    const reply = await logIn(backend, client, more.slice(at + 1, at + 3));
     if (reply !== ok) return reply;
   }
-  if (await isLockedOut(desk, client))
+  if (await needsAuth(backend, client))
     return error('NOAUTH HELLO must be called with the client already authenticated.');
   const named = more.findLastIndex((word) => word.toUpperCase() === 'SETNAME');
   if (named >= 0) client.name = more[named + 1];
@@ -62,7 +62,7 @@ const hello: Answer = async (desk, client, [version, ...more]) => {
   return {
     fields: {
       server: 'redis',
-      version: desk.version,
+      version: backend.version,
       proto: client.protocol,
       id: client.id,
       mode: 'sentinel',
@@ -71,14 +71,14 @@ const hello: Answer = async (desk, client, [version, ...more]) => {
   };
 };
 
-export const isLockedOut = async (desk: SentinelBackend, client: SentinelClient): Promise<boolean> =>
-  !client.hasPassword && (await desk.password()) !== undefined;
+export const needsAuth = async (backend: SentinelBackend, client: SentinelClient): Promise<boolean> =>
+  !client.hasPassword && (await backend.password()) !== undefined;
 
 /** Whether INFO shows `odown`. The primary's flags do not, since clients would then avoid a node that may work for them. */
 const isDown = (directory: Directory, { key, primary, writeObstacle }: ListedGroup): boolean =>
   primary === undefined || (writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown');
 
-const info: Answer = async ({ directory, version, peers }) => {
+const info: Handler = async ({ directory, version, peers }) => {
   await directory.whenRead();
   const groups = directory.groups();
   const lines = groups.map((group, at) => {
@@ -108,54 +108,54 @@ const info: Answer = async ({ directory, version, peers }) => {
  * Most failovers take less than the brief wait. Each wait is shorter than a timeout that docs/clients.md gives a client: 1 s
  * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so a longer wait serves it better.
  */
-const patience: Patience = { briefMs: 800, longestMs: 8_000 };
+const waitLimits: WaitLimits = { briefMs: 800, longestMs: 8_000 };
 
-const about =
-  (respond: (desk: SentinelBackend, group: ListedGroup) => Reply | Promise<Reply>): Answer =>
-  (desk, _client, [name = '']) => {
-    const group = desk.directory.find(name);
-    return group === undefined ? unlisted(desk.directory, noGroup) : respond(desk, group);
+const forGroup =
+  (respond: (backend: SentinelBackend, group: ListedGroup) => Reply | Promise<Reply>): Handler =>
+  (backend, _client, [name = '']) => {
+    const group = backend.directory.find(name);
+    return group === undefined ? notFound(backend.directory, noGroup) : respond(backend, group);
   };
 
-const primaryAddress: Answer = async ({ directory }, _client, [name = '']) => {
-  const group = await directory.findWithPrimary(name, patience);
-  if (group === undefined) return unlisted(directory, null);
+const primaryAddress: Handler = async ({ directory }, _client, [name = '']) => {
+  const group = await directory.findWithPrimary(name, waitLimits);
+  if (group === undefined) return notFound(directory, null);
   const node = primaryOf(group);
   return node === undefined ? noPrimary : [node.redis.host, String(node.redis.port)];
 };
 
-const primary = (desk: SentinelBackend, group: ListedGroup): Reply => ({
-  fields: primaryFields(group, primaryOf(group), desk.peers().length),
+const primary = (backend: SentinelBackend, group: ListedGroup): Reply => ({
+  fields: primaryFields(group, primaryOf(group), backend.peers().length),
 });
 
-const oneOfAll: Answer = async (desk, _client, [name = '']) => {
-  const group = await desk.directory.findWithPrimary(name, patience);
-  if (group === undefined) return unlisted(desk.directory, noGroup);
-  return primaryOf(group) === undefined ? noPrimary : primary(desk, group);
+const namedPrimary: Handler = async (backend, _client, [name = '']) => {
+  const group = await backend.directory.findWithPrimary(name, waitLimits);
+  if (group === undefined) return notFound(backend.directory, noGroup);
+  return primaryOf(group) === undefined ? noPrimary : primary(backend, group);
 };
 
 /**
  * SENTINEL MASTERS names no group, so it waits for a primary only if there is just one group. It returns no error,
  * which redis-py would not retry, so the brief wait is enough.
  */
-const all: Answer = async (desk) => {
-  const [only, second] = desk.directory.groups();
+const allPrimaries: Handler = async (backend) => {
+  const [only, second] = backend.directory.groups();
   if (only !== undefined && second === undefined)
-    await desk.directory.findWithPrimary(only.key, { ...patience, longestMs: patience.briefMs });
-  const groups = desk.directory.groups();
+    await backend.directory.findWithPrimary(only.key, { ...waitLimits, longestMs: waitLimits.briefMs });
+  const groups = backend.directory.groups();
   const aliased = groups.flatMap((group) => group.aliases.map((name) => ({ ...group, name })));
-  return [...groups, ...aliased].map((group) => primary(desk, group));
+  return [...groups, ...aliased].map((group) => primary(backend, group));
 };
 
-const replicas = about((_desk, group) => listedReplicas(group).map((fields) => ({ fields })));
+const replicas = forGroup((_backend, group) => listedReplicas(group).map((fields) => ({ fields })));
 
-const failover = about(async (desk, group) => {
-  if ((await desk.password()) === undefined)
+const failover = forGroup(async (backend, group) => {
+  if ((await backend.password()) === undefined)
     return error(
       'NOPERM Anybody could ask for this. To allow it, run the controller with --sentinel-password-from.',
     );
   try {
-    await desk.failover(group);
+    await backend.failover(group);
     return ok;
   } catch (cause) {
     if (!(cause instanceof UnderstudyError)) throw cause;
@@ -163,31 +163,31 @@ const failover = about(async (desk, group) => {
   }
 });
 
-const ofSentinel: Readonly<Record<string, Answer>> = {
+const subcommands: Readonly<Record<string, Handler>> = {
   'GET-MASTER-ADDR-BY-NAME': primaryAddress,
   // Valkey's names.
   'GET-PRIMARY-ADDR-BY-NAME': primaryAddress,
-  PRIMARIES: all,
-  PRIMARY: oneOfAll,
-  MASTERS: all,
-  MASTER: oneOfAll,
+  PRIMARIES: allPrimaries,
+  PRIMARY: namedPrimary,
+  MASTERS: allPrimaries,
+  MASTER: namedPrimary,
   REPLICAS: replicas,
   SLAVES: replicas,
-  SENTINELS: about(({ peers }) => peers().map((peer) => ({ fields: peerFields(peer) }))),
+  SENTINELS: forGroup(({ peers }) => peers().map((peer) => ({ fields: peerFields(peer) }))),
   MYID: () => idOf('understudy'),
-  CKQUORUM: about(({ peers }) => ({
+  CKQUORUM: forGroup(({ peers }) => ({
     plain: `OK ${peers().length + 1} usable Sentinels. Quorum and failover authorization can be reached`,
   })),
   FAILOVER: failover,
 };
 
-const withoutAnswer = (args: Args, known: readonly string[]): Reply =>
+const unknownCommand = (args: Args, known: readonly string[]): Reply =>
   error(
     `ERR unknown command '${args.join(' ').slice(0, 64)}'. This is Understudy in the place of a Sentinel. It knows: ${known.join(', ')}`,
   );
 
-const commands: Readonly<Record<string, Answer>> = {
-  PING: (_desk, client, [word]) =>
+const commands: Readonly<Record<string, Handler>> = {
+  PING: (_backend, client, [word]) =>
     client.protocol === 2 && client.channels.size + client.patterns.size > 0
       ? ['pong', word ?? '']
       : (word ?? { plain: 'PONG' }),
@@ -199,34 +199,34 @@ const commands: Readonly<Record<string, Answer>> = {
     return ['sentinel', directory.groups().map(({ name }) => name)];
   },
   TIME: () => [String(Math.floor(Date.now() / 1000)), '0'],
-  COMMAND: (_desk, _client, [word = '', ...names]) =>
+  COMMAND: (_backend, _client, [word = '', ...names]) =>
     ({ COUNT: 0, DOCS: { fields: {} }, INFO: names.map(() => ({ optional: undefined })) })[
       word.toUpperCase()
     ] ?? [],
-  ACL: (_desk, _client, [word = '']) =>
-    word.toUpperCase() === 'WHOAMI' ? 'default' : withoutAnswer(['ACL', word], ['WHOAMI']),
-  CLIENT: (_desk, client, args) => answerClient(client, args),
-  SENTINEL: async (desk, client, [word = '', ...more]) => {
-    await desk.directory.whenRead();
-    const answer = ofSentinel[word.toUpperCase()];
+  ACL: (_backend, _client, [word = '']) =>
+    word.toUpperCase() === 'WHOAMI' ? 'default' : unknownCommand(['ACL', word], ['WHOAMI']),
+  CLIENT: (_backend, client, args) => answerClient(client, args),
+  SENTINEL: async (backend, client, [word = '', ...more]) => {
+    await backend.directory.whenRead();
+    const answer = subcommands[word.toUpperCase()];
     return answer === undefined
-      ? withoutAnswer(['SENTINEL', word], Object.keys(ofSentinel))
-      : answer(desk, client, more);
+      ? unknownCommand(['SENTINEL', word], Object.keys(subcommands))
+      : answer(backend, client, more);
   },
 };
 
 /** Commands that need no authentication. */
-const open: readonly string[] = ['AUTH', 'HELLO'];
+const preAuthCommands: readonly string[] = ['AUTH', 'HELLO'];
 
 /** Answers everything but the subscription commands. */
 export async function answerCommand(
-  desk: SentinelBackend,
+  backend: SentinelBackend,
   client: SentinelClient,
   [name = '', ...args]: Args,
 ): Promise<Reply> {
   const command = name.toUpperCase();
-  if (!open.includes(command) && (await isLockedOut(desk, client)))
+  if (!preAuthCommands.includes(command) && (await needsAuth(backend, client)))
     return error('NOAUTH Authentication required.');
   const answer = commands[command];
-  return answer === undefined ? withoutAnswer([name], Object.keys(commands)) : answer(desk, client, args);
+  return answer === undefined ? unknownCommand([name], Object.keys(commands)) : answer(backend, client, args);
 }

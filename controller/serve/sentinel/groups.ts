@@ -15,7 +15,7 @@ export const primaryOf = ({ spec, primary, outgoing }: ListedGroup): NodeSpec | 
   spec.nodes.find(({ name }) => name === (primary ?? outgoing));
 
 /** Stands in for a primary that must not be named. A client that ignores its flags reaches no server. */
-const nowhere: Endpoint = { host: '?', port: 0 };
+const noAddress: Endpoint = { host: '?', port: 0 };
 
 const redisOf = ({ spec }: ListedGroup, node: string): Endpoint | undefined =>
   spec.nodes.find(({ name }) => name === node)?.redis;
@@ -38,7 +38,7 @@ const instanceFields = (name: string, { host, port }: Endpoint, identity: string
 /** The fields that Sentinel reports for a primary. All values are strings, as clients expect. */
 export const primaryFields = (group: ListedGroup, node: NodeSpec | undefined, peers: number): Fields => ({
   ...(node === undefined
-    ? instanceFields(group.name, nowhere, group.key, 's_down,o_down,master,disconnected')
+    ? instanceFields(group.name, noAddress, group.key, 's_down,o_down,master,disconnected')
     : instanceFields(group.name, node.redis, `${group.key} ${node.name}`, 'master')),
   'info-refresh': '0',
   'role-reported': 'master',
@@ -85,7 +85,7 @@ export const peerFields = ({ host, port }: Endpoint): Fields => ({
 });
 
 /** A Pub/Sub message about a move of the primary, or a change of a replica. */
-export interface MoveNews {
+export interface PubSubEvent {
   readonly channel: string;
   readonly text: string;
   /** How long (ms) after the move. */
@@ -96,7 +96,7 @@ export interface MoveNews {
  * Only node-redis needs +slave, and only when its connection to the old primary is still open, or open again. Otherwise
  * it is already connecting to the new one: any event makes it start over while its writes wait. So +slave is delayed.
  */
-export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
+export function moveEvents({ group, from, to }: Move): readonly PubSubEvent[] {
   const [before, after] = [redisOf(group, from), redisOf(group, to)];
   if (before === undefined || after === undefined) return [];
   const [old, now] = [`${before.host} ${before.port}`, `${after.host} ${after.port}`];
@@ -109,9 +109,9 @@ export function moveNews({ group, from, to }: Move): readonly MoveNews[] {
 const replicaText = (name: string, { host, port }: Endpoint, primary: Endpoint): string =>
   `slave ${host}:${port} ${host} ${port} @ ${name} ${primary.host} ${primary.port}`;
 
-export function replicaNews({ group, node, primary, isDown }: ReplicaChange): readonly MoveNews[] {
-  const [replica, of] = [redisOf(group, node), redisOf(group, primary)];
-  if (replica === undefined || of === undefined) return [];
-  const texts = [group.name, ...group.aliases].map((name) => replicaText(name, replica, of));
+export function replicaEvents({ group, node, primary, isDown }: ReplicaChange): readonly PubSubEvent[] {
+  const [replica, source] = [redisOf(group, node), redisOf(group, primary)];
+  if (replica === undefined || source === undefined) return [];
+  const texts = [group.name, ...group.aliases].map((name) => replicaText(name, replica, source));
   return texts.map((text) => ({ channel: isDown ? '+sdown' : '-sdown', text, afterMs: 0 }));
 }

@@ -12,21 +12,21 @@ export class Peers {
   answering: readonly Endpoint[] = [];
   readonly #timer: NodeJS.Timeout | undefined;
 
-  constructor(named: readonly Endpoint[], own: Endpoint) {
-    if (named.length === 0) return;
-    this.#timer = setInterval(() => void this.#probe(named, own), probeMs).unref();
-    void this.#probe(named, own);
+  constructor(configured: readonly Endpoint[], own: Endpoint) {
+    if (configured.length === 0) return;
+    this.#timer = setInterval(() => void this.#probe(configured, own), probeMs).unref();
+    void this.#probe(configured, own);
   }
 
   close(): void {
     clearInterval(this.#timer);
   }
 
-  async #probe(named: readonly Endpoint[], own: Endpoint): Promise<void> {
-    const isOwn = await Promise.all(named.map((peer) => isServedAt(own, peer).catch(() => false)));
-    const others = named.filter((_peer, at) => !isOwn[at]);
-    const there = await Promise.all(others.map(acceptsConnection));
-    [this.others, this.answering] = [others, others.filter((_peer, at) => there[at])];
+  async #probe(configured: readonly Endpoint[], own: Endpoint): Promise<void> {
+    const isOwn = await Promise.all(configured.map((peer) => isServedAt(own, peer).catch(() => false)));
+    const others = configured.filter((_peer, at) => !isOwn[at]);
+    const isReachable = await Promise.all(others.map(acceptsConnection));
+    [this.others, this.answering] = [others, others.filter((_peer, at) => isReachable[at])];
   }
 }
 

@@ -19,19 +19,19 @@ export function encodeReply(reply: Reply, protocol: Protocol): string {
   if (reply === null) return protocol === 3 ? '_\r\n' : '*-1\r\n';
   if (typeof reply === 'number') return `:${reply}\r\n`;
   if (typeof reply === 'string') return `$${Buffer.byteLength(reply)}\r\n${reply}\r\n`;
-  const all = (replies: readonly Reply[]): string =>
+  const encode = (replies: readonly Reply[]): string =>
     replies.map((one) => encodeReply(one, protocol)).join('');
-  if (isList(reply)) return `*${reply.length}\r\n${all(reply)}`;
+  if (isList(reply)) return `*${reply.length}\r\n${encode(reply)}`;
   if ('plain' in reply) return `+${reply.plain}\r\n`;
   if ('optional' in reply)
     return reply.optional === undefined && protocol === 2
       ? '$-1\r\n'
       : encodeReply(reply.optional ?? null, protocol);
   if ('error' in reply) return `-${reply.error.replaceAll(/[\r\n]+/g, ' ')}\r\n`;
-  if ('push' in reply) return `${protocol === 3 ? '>' : '*'}${reply.push.length}\r\n${all(reply.push)}`;
+  if ('push' in reply) return `${protocol === 3 ? '>' : '*'}${reply.push.length}\r\n${encode(reply.push)}`;
   const fields = Object.entries(reply.fields);
   const head = protocol === 3 ? `%${fields.length}` : `*${fields.length * 2}`;
-  return `${head}\r\n${all(fields.flat())}`;
+  return `${head}\r\n${encode(fields.flat())}`;
 }
 
 /** Array.isArray does not narrow readonly arrays. */

@@ -9,13 +9,13 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { limitConnections } from '../clients/connection-limit.ts';
 import { closeGracefully, graceMs, type Listen, listenOn } from '../clients/listening.ts';
 import type { SentinelClient } from './client-command.ts';
-import { answerCommand, isLockedOut, type SentinelBackend } from './commands.ts';
-import { type MoveNews, moveNews, replicaNews } from './groups.ts';
+import { answerCommand, needsAuth, type SentinelBackend } from './commands.ts';
+import { moveEvents, type PubSubEvent, replicaEvents } from './groups.ts';
 import { encodeReply, type Reply } from './resp-reply.ts';
 
 /** Clients subscribe to a handful of channels with short names. More would slow down a change of primary. */
-const mostSubscriptions = 64;
-const longestChannel = 128;
+const maxSubscriptions = 64;
+const maxChannelLength = 128;
 
 /** The subscription commands: which of the client's sets each changes, and whether it adds or removes. */
 const subscriptions = {
@@ -28,14 +28,14 @@ const subscriptions = {
 /** Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it reconnects. */
 const reconnectMs = 1_500;
 /** So many such delays outlast the longest wait of a query. */
-const mostDelays = 7;
+const maxDelays = 7;
 
 /** For how long (ms) a new subscriber gets the last move. */
 const replayMs = { ioredis: 60_000, other: 900_000 };
 
-const isTooLong = (channel: string): boolean => channel.length > longestChannel;
+const isTooLong = (channel: string): boolean => channel.length > maxChannelLength;
 
-interface Connected extends SentinelClient {
+interface Connection extends SentinelClient {
   readonly socket: Socket;
   /** Monotonic, in ms. */
   readonly connectedAt: number;
@@ -46,19 +46,19 @@ interface Connected extends SentinelClient {
 
 /** Emulates a Redis Sentinel from the controller's state, so that Sentinel clients work without changes. */
 export class SentinelServer {
-  readonly #desk: SentinelBackend;
-  readonly #clients = new Set<Connected>();
+  readonly #backend: SentinelBackend;
+  readonly #clients = new Set<Connection>();
   readonly #listener: Listener;
   /** The hosts that know of the last move, for `replayMs.ioredis`. */
-  #informed: Set<string | undefined> | undefined;
-  readonly #informedTimer = setTimeout(() => {
-    this.#informed = undefined;
+  #notifiedHosts: Set<string | undefined> | undefined;
+  readonly #notifiedTimer = setTimeout(() => {
+    this.#notifiedHosts = undefined;
   }, replayMs.ioredis).unref();
   #lastId = 0;
   #isClosing = false;
 
-  constructor(desk: SentinelBackend, certificate?: Certificate) {
-    this.#desk = desk;
+  constructor(backend: SentinelBackend, certificate?: Certificate) {
+    this.#backend = backend;
     this.#listener = new Listener((socket) => void this.#serve(socket), certificate);
   }
 
@@ -66,8 +66,8 @@ export class SentinelServer {
   async listen(host: string, port: number, listen?: Listen): Promise<number> {
     try {
       const opened = await this.#listener.listen(host, port, listen);
-      this.#desk.directory.on('move', (move) => this.#announceMove(moveNews(move)));
-      this.#desk.directory.on('replica', (change) => this.#announce(replicaNews(change)));
+      this.#backend.directory.on('move', (move) => this.#announceMove(moveEvents(move)));
+      this.#backend.directory.on('replica', (change) => this.#announce(replicaEvents(change)));
       return opened;
     } catch (cause) {
       const message = `--sentinel ${host}:${port}: cannot listen there (${codeOf(cause)}). Choose another address or port; a real Sentinel has 26379.`;
@@ -78,17 +78,17 @@ export class SentinelServer {
   close(): Promise<void> {
     this.#isClosing = true;
     const closed = this.#listener.close();
-    for (const client of this.#clients) this.#leaveIfClosing(client);
+    for (const client of this.#clients) this.#endIfClosing(client);
     return closed;
   }
 
   /** At shutdown, closes an idle connection. Libraries replace such a one, but report one that closes before a reply. */
-  #leaveIfClosing({ socket, connectedAt, isAnswering }: Connected): void {
+  #endIfClosing({ socket, connectedAt, isAnswering }: Connection): void {
     if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }
 
   async #serve(socket: Socket): Promise<void> {
-    const client: Connected = {
+    const client: Connection = {
       id: ++this.#lastId,
       socket,
       connectedAt: performance.now(),
@@ -109,11 +109,11 @@ export class SentinelServer {
           return;
         }
         client.isAnswering = true;
-        for (const reply of await this.#answers(client, args))
+        for (const reply of await this.#execute(client, args))
           if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) this.#send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
         client.isAnswering = false;
-        this.#leaveIfClosing(client);
+        this.#endIfClosing(client);
         // Yield, or pipelined requests would starve the controller's own work.
         await nextTurn();
         // The client may also disconnect without reading everything.
@@ -128,19 +128,19 @@ export class SentinelServer {
     }
   }
 
-  async #answers(client: Connected, args: readonly string[]): Promise<readonly Reply[]> {
+  async #execute(client: Connection, args: readonly string[]): Promise<readonly Reply[]> {
     const [name = '', ...channels] = args;
     const change = subscriptions[name.toUpperCase() as keyof typeof subscriptions];
-    if (name.toUpperCase() === 'SENTINEL') this.#informed?.add(client.socket.remoteAddress);
-    if (change === undefined || (await isLockedOut(this.#desk, client)))
-      return [await answerCommand(this.#desk, client, args)];
+    if (name.toUpperCase() === 'SENTINEL') this.#notifiedHosts?.add(client.socket.remoteAddress);
+    if (change === undefined || (await needsAuth(this.#backend, client)))
+      return [await answerCommand(this.#backend, client, args)];
     const set = client[change.of];
     const named: readonly (string | null)[] =
       channels.length > 0 ? channels : change.adds ? [] : set.size > 0 ? [...set] : [null];
     if (named.length === 0) return [{ error: `ERR wrong number of arguments for '${name}' command` }];
     const count = client.channels.size + client.patterns.size;
-    if (change.adds && (count + named.length > mostSubscriptions || channels.some(isTooLong)))
-      return [{ error: `ERR at most ${mostSubscriptions} channels of ${longestChannel} letters` }];
+    if (change.adds && (count + named.length > maxSubscriptions || channels.some(isTooLong)))
+      return [{ error: `ERR at most ${maxSubscriptions} channels of ${maxChannelLength} letters` }];
     client.mayBeIoredis = count === 0 && args.join(' ') === 'subscribe +switch-master';
     if (change.adds && count === 0) void this.#replayMoves(client);
     return named.map((channel) => {
@@ -160,31 +160,31 @@ export class SentinelServer {
    * Sends recent moves to a new subscriber, since Lettuce does not ask then. ioredis reconnects and subscribes again at
    * each +switch-master, so it gets one only if its host has neither asked nor heard since the move.
    */
-  async #replayMoves(client: Connected): Promise<void> {
-    const [{ directory }, host, now] = [this.#desk, client.socket.remoteAddress, Date.now()];
+  async #replayMoves(client: Connection): Promise<void> {
+    const [{ directory }, host, now] = [this.#backend, client.socket.remoteAddress, Date.now()];
     // Wait briefly, since the client may subscribe to its channels one by one.
     await Promise.all([directory.whenRead(), delay(graceMs, undefined, { ref: false })]);
-    if (client.mayBeIoredis && this.#informed?.has(host) !== false) return;
-    if (client.mayBeIoredis) this.#informed?.add(host);
+    if (client.mayBeIoredis && this.#notifiedHosts?.has(host) !== false) return;
+    if (client.mayBeIoredis) this.#notifiedHosts?.add(host);
     const moves = directory.movesBetween(now - replayMs[client.mayBeIoredis ? 'ioredis' : 'other'], now);
-    for (const news of moves.flatMap(moveNews))
-      if (news.channel === '+switch-master') this.#publish(news, [client]);
+    for (const event of moves.flatMap(moveEvents))
+      if (event.channel === '+switch-master') this.#publish(event, [client]);
   }
 
-  #announceMove(events: readonly MoveNews[]): void {
-    this.#informed = new Set([...this.#clients].map(({ socket }) => socket.remoteAddress));
-    this.#informedTimer.refresh();
+  #announceMove(events: readonly PubSubEvent[]): void {
+    this.#notifiedHosts = new Set([...this.#clients].map(({ socket }) => socket.remoteAddress));
+    this.#notifiedTimer.refresh();
     this.#announce(events);
   }
 
-  #announce(events: readonly MoveNews[]): void {
-    for (const news of events) {
-      if (news.afterMs === 0) this.#publish(news);
-      else setTimeout(() => this.#publish(news), news.afterMs).unref();
+  #announce(events: readonly PubSubEvent[]): void {
+    for (const event of events) {
+      if (event.afterMs === 0) this.#publish(event);
+      else setTimeout(() => this.#publish(event), event.afterMs).unref();
     }
   }
 
-  #publish({ channel, text }: MoveNews, clients: Iterable<Connected> = this.#clients): void {
+  #publish({ channel, text }: PubSubEvent, clients: Iterable<Connection> = this.#clients): void {
     for (const client of clients) {
       const send = (): void => this.#send(client, { push: ['message', channel, text] });
       if (client.channels.has(channel) && client.mayBeIoredis) void this.#afterDiscovery(client).then(send);
@@ -196,19 +196,19 @@ export class SentinelServer {
   }
 
   /** Waits until the client's host has no query under way. ioredis opens a new connection for each discovery. */
-  async #afterDiscovery({ socket }: Connected): Promise<void> {
-    const isAsking = (other: Connected): boolean =>
+  async #afterDiscovery({ socket }: Connection): Promise<void> {
+    const isAsking = (other: Connection): boolean =>
       other.channels.size + other.patterns.size === 0 &&
       other.socket.remoteAddress === socket.remoteAddress &&
       (other.isAnswering || performance.now() - other.connectedAt < 2 * reconnectMs);
-    for (let left = mostDelays; left > 0; left -= 1) {
+    for (let left = maxDelays; left > 0; left -= 1) {
       await delay(reconnectMs, undefined, { ref: false });
       if (socket.destroyed || ![...this.#clients].some(isAsking)) return;
     }
   }
 
   /** Disconnects a client that does not read: its answers would fill the memory. */
-  #send({ socket, protocol }: Connected, reply: Reply): void {
+  #send({ socket, protocol }: Connection, reply: Reply): void {
     if (socket.writableLength > 1_048_576) socket.destroy();
     else socket.write(encodeReply(reply, protocol));
   }
@@ -225,14 +225,14 @@ function drainedOrClosed(socket: Socket): Promise<void> {
 }
 
 /** More connections than all programs of a group need. Each costs the controller memory. */
-const mostClients = 4_096;
+const maxClients = 4_096;
 
 /** The first byte of a TLS handshake. No command starts with it. */
 const handshake = 0x16;
 
-const speakTls =
+const tlsRequiredError =
   '-ERR This port speaks TLS, and you do not. With redis-cli, add: --tls --cacert FILE. Or start the controller without --sentinel-cert-from.\r\n';
-const speakPlainly =
+const noTlsError =
   '-ERR This port does not speak TLS. Start the controller with --sentinel-cert-from FILE, or connect without TLS.\r\n';
 
 /** Accepts connections, with TLS if there is a certificate. A client in the wrong mode gets an error, and does not hang. */
@@ -249,8 +249,8 @@ export class Listener {
       this.#secure = createTlsServer({ cert: pem, key: pem }, serve);
       this.#secure.on('tlsClientError', (_fault, socket) => socket.destroy());
     }
-    this.#server = createServer({ noDelay: true }, (socket) => this.#greet(socket, serve));
-    limitConnections(this.#server, mostClients);
+    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket, serve));
+    limitConnections(this.#server, maxClients);
   }
 
   /** Resolves with the port once it listens. */
@@ -267,14 +267,14 @@ export class Listener {
     });
   }
 
-  #greet(socket: Socket, serve: (socket: Socket) => void): void {
+  #accept(socket: Socket, serve: (socket: Socket) => void): void {
     this.#sockets.add(socket);
     socket.on('error', () => undefined).on('close', () => this.#sockets.delete(socket));
     socket.once('data', (first: Buffer) => {
       socket.pause();
       const isTls = first[0] === handshake;
       if (isTls !== (this.#secure !== undefined)) {
-        socket.end(isTls ? speakPlainly : speakTls).resume();
+        socket.end(isTls ? noTlsError : tlsRequiredError).resume();
         return;
       }
       socket.unshift(first);

@@ -43,10 +43,10 @@ export class EventLog {
         break;
       }
       case 'decided':
-        this.#decided(event.decision, { group, reconcileId: `${this.#process}-${event.pass}` });
+        this.#logDecision(event.decision, { group, reconcileId: `${this.#process}-${event.pass}` });
         break;
       case 'acted':
-        this.#acted(event, { group, reconcileId: `${this.#process}-${event.pass}` });
+        this.#logAction(event, { group, reconcileId: `${this.#process}-${event.pass}` });
         break;
       case 'leftOut':
         for (const action of event.actions)
@@ -74,10 +74,10 @@ export class EventLog {
         this.#log.write('warn', 'finalizer not added', { group, detail: event.message });
         break;
       case 'fault':
-        this.#fault(event.cause, group);
+        this.#logFault(event.cause, group);
         break;
       case 'retired':
-        this.#retired(group, event.unreached);
+        this.#logRetired(group, event.unreached);
         break;
       case 'settingsLeft':
         this.#log.write('warn', 'settings not restored', { group, detail: event.message });
@@ -89,7 +89,7 @@ export class EventLog {
     }
   }
 
-  #decided(decision: Decision, fields: LogFields & { readonly group: string }): void {
+  #logDecision(decision: Decision, fields: LogFields & { readonly group: string }): void {
     const { verdict, plan } = decision;
     const reported = this.#reported.get(fields.group) ?? nothingReported;
     const node = verdict.current === undefined ? {} : { node: verdict.current };
@@ -114,21 +114,21 @@ export class EventLog {
     if (this.#log.keeps('debug')) this.#log.write('debug', 'decided', { ...fields, ...node, reason });
   }
 
-  #acted(event: Extract<ControllerEvent, { kind: 'acted' }>, fields: LogFields): void {
+  #logAction(event: Extract<ControllerEvent, { kind: 'acted' }>, fields: LogFields): void {
     const { action, epoch, outcome } = event;
     const ms = Math.round(event.milliseconds * 10) / 10;
     const all = { ...fields, ...subject(action), epoch, outcome: outcome.kind, ms, ...failureOf(outcome) };
     this.#log.write(outcome.kind === 'done' ? 'info' : 'warn', 'acted', all);
   }
 
-  #retired(group: string, unreached: readonly string[]): void {
+  #logRetired(group: string, unreached: readonly string[]): void {
     this.#reported.delete(group);
     const detail = `${unreached.join(', ')} could not be reached: the lease there stays. It may stop the programs and make Redis refuse writes. Once the node is back, run there as root: ${releaseNode(group)}`;
     if (unreached.length === 0) this.#log.write('info', 'group retired', { group });
     else this.#log.write('warn', 'group retired, lease not removed', { group, detail });
   }
 
-  #fault(cause: unknown, group: string): void {
+  #logFault(cause: unknown, group: string): void {
     const reason = cause instanceof UnderstudyError ? cause.code : 'Unexpected';
     const detail = describeFault(cause);
     const reported = this.#reported.get(group) ?? nothingReported;

@@ -5,7 +5,7 @@ import type { Memory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, ServerView } from '../../../reconcilers/facts/observation.ts';
 
 /** What the last pass knew of a group. The gauges are computed from it when Prometheus asks. */
-export interface Known {
+export interface LastPass {
   readonly status: Status;
   readonly nodes: readonly NodeObservation[];
   readonly heartbeats: Memory['heartbeats'];
@@ -24,11 +24,11 @@ export interface Known {
 type Labels = Readonly<Record<string, string>>;
 type Sample = readonly [Labels, number];
 
-interface Figure {
+interface GaugeSpec {
   readonly name: string;
   readonly help: string;
   readonly labels: readonly string[];
-  readonly of: (known: Known, now: number) => readonly Sample[];
+  readonly of: (pass: LastPass, now: number) => readonly Sample[];
 }
 
 /** A value that is currently unknown. The series stays, so that no alert resolves because its series is gone. */
@@ -36,16 +36,17 @@ const unknown = Number.NaN;
 const flag = (is: boolean): number => (is ? 1 : 0);
 
 const perNode =
-  (value: (node: NodeObservation, known: Known, now: number) => number): Figure['of'] =>
-  (known, now) =>
-    known.nodes.map((node) => [{ node: node.name }, value(node, known, now)]);
+  (value: (node: NodeObservation, pass: LastPass, now: number) => number): GaugeSpec['of'] =>
+  (pass, now) =>
+    pass.nodes.map((node) => [{ node: node.name }, value(node, pass, now)]);
 
-const perRedis = (value: (redis: ServerView) => number): Figure['of'] =>
+const perRedis = (value: (redis: ServerView) => number): GaugeSpec['of'] =>
   perNode(({ redis }) => (redis.state === 'answers' ? value(redis) : unknown));
 
-const isPrimary = ({ name }: NodeObservation, { status }: Known): boolean => name === status.currentPrimary;
+const isPrimary = ({ name }: NodeObservation, { status }: LastPass): boolean =>
+  name === status.currentPrimary;
 
-const figures: readonly Figure[] = [
+const gauges: readonly GaugeSpec[] = [
   {
     name: 'understudy_group_condition',
     help: 'Condition of a group: 1 for True, 0 for False, -1 for Unknown',
@@ -95,9 +96,9 @@ const figures: readonly Figure[] = [
     name: 'understudy_replica_link_up',
     help: 'Whether a node replicates from the primary now; 1 for the primary itself',
     labels: ['node'],
-    of: perNode((node, known) => {
+    of: perNode((node, pass) => {
       const { redis } = node;
-      if (isPrimary(node, known)) return 1;
+      if (isPrimary(node, pass)) return 1;
       return flag(redis.state === 'answers' && redis.role === 'replica' && redis.link === 'up');
     }),
   },
@@ -105,19 +106,19 @@ const figures: readonly Figure[] = [
     name: 'understudy_replica_lag_bytes',
     help: 'Bytes by which a node is behind the primary; NaN if unknown',
     labels: ['node'],
-    of: perNode((node, known) => {
-      if (isPrimary(node, known)) return 0;
+    of: perNode((node, pass) => {
+      if (isPrimary(node, pass)) return 0;
       if (node.redis.state !== 'answers') return unknown;
-      return known.status.nodes?.find(({ name }) => name === node.name)?.lagBytes ?? unknown;
+      return pass.status.nodes?.find(({ name }) => name === node.name)?.lagBytes ?? unknown;
     }),
   },
   {
     name: 'understudy_replica_lag_seconds',
     help: 'Time since the primary passed the point that a node has reached; NaN if unknown',
     labels: ['node'],
-    of: perNode((node, known) => {
-      if (isPrimary(node, known)) return 0;
-      return node.redis.state === 'answers' ? known.lag.secondsBehind(node.redis.offset, known.at) : unknown;
+    of: perNode((node, pass) => {
+      if (isPrimary(node, pass)) return 0;
+      return node.redis.state === 'answers' ? pass.lag.secondsBehind(node.redis.offset, pass.at) : unknown;
     }),
   },
   {
@@ -198,16 +199,16 @@ const figures: readonly Figure[] = [
 ];
 
 /** Registers the per-group gauges. The set of series depends on the spec alone. */
-export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, Known>): void {
-  for (const { name, help, labels, of } of figures) {
+export function addGroupGauges(registry: Registry, groups: ReadonlyMap<string, LastPass>): void {
+  for (const { name, help, labels, of } of gauges) {
     const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
     const empty = gauge.get.bind(gauge);
     // `set` would validate and hash the labels of every series, and keep them all until the next scrape.
     gauge.get = async () => {
       const metric = await empty();
       const tick = performance.now();
-      for (const [group, known] of groups)
-        for (const [own, value] of of(known, known.at + tick - known.notedAt))
+      for (const [group, pass] of groups)
+        for (const [own, value] of of(pass, pass.at + tick - pass.notedAt))
           metric.values.push({ labels: { group, ...own }, value });
       return metric;
     };
@@ -215,7 +216,7 @@ export function addGroupFigures(registry: Registry, groups: ReadonlyMap<string, 
 }
 
 /** Registers the gauge of findings. Unlike the others, it also covers a group that cannot be probed. */
-export function addFindingFigures(
+export function addFindingGauge(
   registry: Registry,
   groups: ReadonlyMap<string, readonly ReportedFinding[] | undefined>,
 ): void {
@@ -233,34 +234,34 @@ export function addFindingFigures(
   });
 }
 
-interface Mark {
+interface OffsetSample {
   readonly at: number;
   readonly offset: number;
 }
 
 /** Above this count, samples are thinned out: a replica may be down for days. */
-const mostMarks = 120;
+const maxSamples = 120;
 
 /** Lag in seconds: the time since the primary passed the replica's offset. Redis itself reports only bytes. */
 export class LagClock {
-  #history = '';
+  #replicationId = '';
   /** The primary's offset over time (ms), oldest first. */
-  #marks: Mark[] = [];
+  #samples: OffsetSample[] = [];
 
   /** Adds a sample of the primary. `slowest`: the offset of the replica that is furthest behind. */
-  note(history: string, mark: Mark, slowest: number): void {
-    if (history !== this.#history) this.#marks = [];
-    this.#history = history;
-    this.#marks.push(mark);
+  note(replicationId: string, sample: OffsetSample, slowest: number): void {
+    if (replicationId !== this.#replicationId) this.#samples = [];
+    this.#replicationId = replicationId;
+    this.#samples.push(sample);
     // The last sample that every replica has passed is enough.
-    const needed = this.#marks.findLastIndex(({ offset }) => offset <= slowest);
-    if (needed > 0) this.#marks.splice(0, needed);
-    if (this.#marks.length > mostMarks)
-      this.#marks = this.#marks.filter((_mark, at) => at < 2 || at % 2 === 0);
+    const needed = this.#samples.findLastIndex(({ offset }) => offset <= slowest);
+    if (needed > 0) this.#samples.splice(0, needed);
+    if (this.#samples.length > maxSamples)
+      this.#samples = this.#samples.filter((_sample, at) => at < 2 || at % 2 === 0);
   }
 
   secondsBehind(offset: number, now: number): number {
-    const passed = this.#marks.find((mark) => mark.offset > offset);
+    const passed = this.#samples.find((sample) => sample.offset > offset);
     return passed === undefined ? 0 : Math.max(0, now - passed.at) / 1000;
   }
 }

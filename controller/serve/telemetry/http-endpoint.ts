@@ -11,7 +11,7 @@ import { closeGracefully, type Listen, listenOn, splitAddress } from '../clients
 const { createServer } = process.getBuiltinModule('node:http');
 
 /** The answers for a cluster's probes, for Prometheus, and for people. */
-export interface Answers {
+export interface HttpHandlers {
   /** Why the controller is not ready yet, or nothing. */
   readonly whyNotReady: () => string | undefined;
   readonly metrics: () => Promise<{ readonly type: string; readonly text: string }>;
@@ -23,7 +23,7 @@ export interface Answers {
   readonly hostNames?: readonly string[] | undefined;
 }
 
-const mostConnections = 1_024;
+const maxConnections = 1_024;
 
 interface Listening {
   readonly port: number;
@@ -32,24 +32,24 @@ interface Listening {
 
 /** `/healthz`, `/readyz`, `/metrics` and the web UI on `host:port`. Resolves once it listens; throws UnderstudyError. */
 export async function serveHttp(
-  place: string,
-  answers: Answers,
+  hostPort: string,
+  handlers: HttpHandlers,
   certificate?: Certificate,
   listen: Listen = listenOn,
 ): Promise<Listening> {
-  const { host, port } = splitAddress(place);
+  const { host, port } = splitAddress(hostPort);
   // Without a host Node listens on ::, which takes IPv4 too, and on 0.0.0.0 where the machine has no IPv6.
   const address = host === '::' ? { port } : { host, port };
-  const policy = { listensOn: host, names: answers.hostNames ?? [], isTls: certificate !== undefined };
+  const policy = { listensOn: host, names: handlers.hostNames ?? [], isTls: certificate !== undefined };
   const server = await serverWith(certificate, (request, response) => {
-    answer(request, response, answers, policy).catch(() => {
+    answer(request, response, handlers, policy).catch(() => {
       if (!response.headersSent) response.writeHead(500);
       response.end();
     });
   });
-  limitConnections(server, mostConnections);
+  limitConnections(server, maxConnections);
   await listen(server, address).catch((cause: NodeJS.ErrnoException) => {
-    const message = `--http ${place}: cannot listen there (${cause.code ?? 'unknown error'}). Choose another address or port.`;
+    const message = `--http ${hostPort}: cannot listen there (${cause.code ?? 'unknown error'}). Choose another address or port.`;
     throw new UnderstudyError('BadUsage', message, { cause });
   });
   return {
@@ -73,23 +73,23 @@ async function serverWith(
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
-  { whyNotReady, metrics, health, page }: Answers,
+  { whyNotReady, metrics, health, page }: HttpHandlers,
   policy: HostPolicy,
 ): Promise<void> {
-  const plain = (status: number, text: string) =>
+  const sendText = (status: number, text: string) =>
     response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
   const path = request.url?.split('?')[0];
-  const asked = await health?.(request.url ?? '/');
-  if (asked !== undefined) {
-    if (asked.isBare === true) request.socket.end(asked.text === '' ? '' : `${asked.text}\n`);
-    else plain(asked.status, asked.text);
+  const check = await health?.(request.url ?? '/');
+  if (check !== undefined) {
+    if (check.isBare === true) request.socket.end(check.text === '' ? '' : `${check.text}\n`);
+    else sendText(check.status, check.text);
     return;
   }
   // Probes and scrapers come by whatever name their service discovery gives them.
-  const isOpen =
+  const allowsAnyHost =
     path === '/healthz' || path === '/readyz' || (path === '/metrics' && !isLoopback(policy.listensOn));
-  if (!isOpen && !isAllowedHost(request, policy)) {
-    plain(
+  if (!allowsAnyHost && !isAllowedHost(request, policy)) {
+    sendText(
       421,
       'This host name is not allowed. Use localhost or an IP address, or start the controller with --http-host NAME.',
     );
@@ -97,11 +97,11 @@ async function answer(
   }
   switch (path) {
     case '/healthz':
-      plain(200, 'ok');
+      sendText(200, 'ok');
       return;
     case '/readyz': {
       const why = whyNotReady();
-      plain(why === undefined ? 200 : 503, why ?? 'ok');
+      sendText(why === undefined ? 200 : 503, why ?? 'ok');
       return;
     }
     case '/metrics': {
@@ -111,7 +111,7 @@ async function answer(
     }
     default:
       if ((await page?.(request, response)) !== true)
-        plain(404, 'not found: use /, /healthz, /readyz or /metrics');
+        sendText(404, 'not found: use /, /healthz, /readyz or /metrics');
   }
 }
 

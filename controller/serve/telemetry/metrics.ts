@@ -6,10 +6,10 @@ import { type Status, type TransitionRecord, transitionKinds } from '../../../cr
 import { freshChanges } from '../../../reconcilers/transition/history.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { addFindingFigures, addGroupFigures, type Known, LagClock } from './group-figures.ts';
+import { addFindingGauge, addGroupGauges, LagClock, type LastPass } from './group-figures.ts';
 
 /** The mirror of a collection, as far as its metrics need it. */
-export interface Aged {
+export interface WatchStats {
   readonly staleMs: number | undefined;
   readonly restarts: number;
 }
@@ -25,12 +25,12 @@ export class Metrics {
   readonly #passes: Counter;
   readonly #errors: Counter;
   readonly #leader: Gauge;
-  readonly #changes: ChangeFigures;
-  readonly #groups = new Map<string, Known>();
+  readonly #changes: TransitionMetrics;
+  readonly #groups = new Map<string, LastPass>();
   /** Status as it is on record. */
   readonly #recorded = new Map<string, Status>();
   readonly #findings = new Map<string, Readonly<Status['findings']>>();
-  readonly #mirrors = new Map<string, Aged>();
+  readonly #mirrors = new Map<string, WatchStats>();
 
   constructor() {
     const registers = [this.#registry];
@@ -69,14 +69,14 @@ export class Metrics {
       registers,
     });
     this.#leader.set(0);
-    this.#changes = new ChangeFigures(this.#registry);
-    this.#addMirrorFigures();
-    addFindingFigures(this.#registry, this.#findings);
-    addGroupFigures(this.#registry, this.#groups);
+    this.#changes = new TransitionMetrics(this.#registry);
+    this.#addWatchGauges();
+    addFindingGauge(this.#registry, this.#findings);
+    addGroupGauges(this.#registry, this.#groups);
   }
 
   /** A mirrored collection, by the name of its resource. */
-  mirror(resource: string, mirror: Aged): void {
+  mirror(resource: string, mirror: WatchStats): void {
     this.#mirrors.set(resource, mirror);
   }
 
@@ -99,7 +99,7 @@ export class Metrics {
       this.#passes.inc();
       this.#findings.set(event.key, event.decision.status.findings);
       if (!this.#groups.has(event.key)) this.#changes.begin(event.key);
-      this.#groups.set(event.key, known(event, this.#groups.get(event.key)));
+      this.#groups.set(event.key, lastPassOf(event, this.#groups.get(event.key)));
       this.#recorded.set(event.key, event.situation.status);
     } else if (event.kind === 'acted') {
       this.#actions.inc({ action: event.action.kind, outcome: event.outcome.kind });
@@ -129,7 +129,7 @@ export class Metrics {
     this.#findings.delete(group);
   }
 
-  #addMirrorFigures(): void {
+  #addWatchGauges(): void {
     const mirrors = this.#mirrors;
     const registers = [this.#registry];
     const labelNames = ['resource'];
@@ -155,7 +155,7 @@ export class Metrics {
   }
 }
 
-function known({ decision, situation }: Decided, before: Known | undefined): Known {
+function lastPassOf({ decision, situation }: Decided, before: LastPass | undefined): LastPass {
   const { observation, spec, now } = situation;
   const { nodes } = observation;
   const lag = before?.lag ?? new LagClock();
@@ -183,7 +183,7 @@ function known({ decision, situation }: Decided, before: Known | undefined): Kno
 /** Histogram buckets (s), from a switchover of milliseconds to an outage that waits for an operator. */
 const buckets = [0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 1800];
 
-const parts: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
+const durations: readonly (readonly [string, string, (record: TransitionRecord) => number | undefined])[] = [
   ['understudy_write_gap_seconds', 'Write downtime', (record) => record.writeGapSeconds],
   ['understudy_program_gap_seconds', 'Time until the programs were started', (record) => record.unitsSeconds],
   [
@@ -194,9 +194,9 @@ const parts: readonly (readonly [string, string, (record: TransitionRecord) => n
 ];
 
 /** Changes of primary as this process has completed them. */
-class ChangeFigures {
+class TransitionMetrics {
   readonly #changes: Counter;
-  readonly #parts: readonly (readonly [Histogram, (record: TransitionRecord) => number | undefined])[];
+  readonly #histograms: readonly (readonly [Histogram, (record: TransitionRecord) => number | undefined])[];
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -206,7 +206,7 @@ class ChangeFigures {
       labelNames: ['group', 'kind'],
       registers,
     });
-    this.#parts = parts.map(([name, what, of]) => {
+    this.#histograms = durations.map(([name, what, of]) => {
       const help = `${what} in a change of primary`;
       const histogram = new Histogram({ name, help, labelNames: ['kind'], buckets, registers });
       for (const kind of transitionKinds) histogram.zero({ kind });
@@ -224,7 +224,7 @@ class ChangeFigures {
     for (const record of freshChanges(before, after)) {
       const { kind } = record;
       this.#changes.inc({ group, kind });
-      for (const [histogram, of] of this.#parts) {
+      for (const [histogram, of] of this.#histograms) {
         const seconds = of(record);
         if (seconds !== undefined) histogram.observe({ kind }, seconds);
       }

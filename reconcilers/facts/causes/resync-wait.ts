@@ -7,9 +7,9 @@ import { redisCommand } from '../redis-command.ts';
 import { redisLog } from './redis-log.ts';
 
 /** A wait for a child process that is older than this (s) is unusual. */
-const longSeconds = 60;
+const longForkSeconds = 60;
 
-const isAt = ({ host, port }: AttachedReplica, { spec, data }: NodeFacts): boolean =>
+const hasAddressOf = ({ host, port }: AttachedReplica, { spec, data }: NodeFacts): boolean =>
   port === spec?.redis.port && (host === spec.redis.host || host === data?.ip);
 
 /** Its replicas that are in a full resync, or wait for one. */
@@ -21,14 +21,14 @@ export function awaitsResync({ nodes }: GroupFacts, node: NodeFacts, source: Nod
   const { replica, follows } = node;
   if (replica?.link !== 'down' || follows !== source.name) return false;
   // Behind NAT it is listed under another address. A backup announces no port.
-  const mayBeIt = (one: AttachedReplica): boolean =>
+  const mayBeNode = (one: AttachedReplica): boolean =>
     replica.isInHandshake === true &&
     one.port !== 0 &&
-    !othersThan(nodes, node).some((other) => isAt(one, other));
-  return syncingFrom(source).some((one) => isAt(one, node) || mayBeIt(one));
+    !othersThan(nodes, node).some((other) => hasAddressOf(one, other));
+  return syncingFrom(source).some((one) => hasAddressOf(one, node) || mayBeNode(one));
 }
 
-function childOf({ isSaving, isModuleForking, isAofRewriting }: ServerView): string | undefined {
+function runningFork({ isSaving, isModuleForking, isAofRewriting }: ServerView): string | undefined {
   if (isSaving === true) return 'a snapshot';
   // A rewrite that is only scheduled waits for the module too.
   if (isModuleForking === true) return "a module's fork";
@@ -43,9 +43,9 @@ export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFact
       ? say`${node.name} has reached its primary, but its full resync was cut short. It tries again. If this lasts, check its disk, and that its Redis is no older than the primary's. ${redisLog(group.spec, node)}`
       : undefined;
   const waits = `${node.name} is waiting for a full resync from ${name}.`;
-  const child = childOf(data);
+  const child = runningFork(data);
   if (child === undefined)
     return say`${waits} Check again in a few seconds: Redis delays its start, usually by 5 s. To see the repl-diskless-sync-delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
-  const age = (data.childSeconds ?? 0) > longSeconds ? ', which has run for over a minute' : '';
+  const age = (data.childSeconds ?? 0) > longForkSeconds ? ', which has run for over a minute' : '';
   return say`${waits} Redis runs one fork at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
 }

@@ -8,12 +8,12 @@ import type { Crashes, Episode, Setbacks } from '../memory.ts';
 import { episodeMs, failedRepairs } from '../repairs.ts';
 import { instantOf } from '../time/wall-clock.ts';
 
-const reportedFrom = 3;
+const reportThreshold = 3;
 /** A full resync has succeeded when the replica has been in sync for this long (ms). */
 const syncedMs = 60_000;
 
 export const isRepeated = (episode: Episode | undefined): episode is Episode =>
-  episode !== undefined && episode.count >= reportedFrom;
+  episode !== undefined && episode.count >= reportThreshold;
 
 export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
   const { host, data, replica, memory } = node;
@@ -24,7 +24,7 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
     startedAt: memory.redisStarts?.at,
     isLeaving: node.isLeaving || (data === undefined && before?.isLeaving === true),
     isSyncing: data === undefined ? before?.isSyncing === true : replica?.link === 'syncing',
-    fullResyncs: servedFor(group, node),
+    fullResyncs: resyncsServedTo(group, node),
   };
   return { ...probed, crashes: crashesNow(group, node, probed), resyncs: resyncsNow(group, node, probed) };
 }
@@ -32,23 +32,23 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
 type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
 
 /** A new controller continues the episode that status records. */
-function onRecord(
+function recordedEpisode(
   { status, now, wall }: GroupFacts,
   node: string,
   reason: Fault['reason'],
 ): Episode | undefined {
   const found = faultOn(status, node, reason);
   const until = found?.until === undefined ? undefined : instantOf(wall, found.until);
-  return found === undefined || (until ?? now) < now ? undefined : { count: reportedFrom, until };
+  return found === undefined || (until ?? now) < now ? undefined : { count: reportThreshold, until };
 }
 
-function continued<T extends Episode>(
+function advanceEpisode<T extends Episode>(
   episode: T,
-  isWell: boolean,
+  isHealthy: boolean,
   now: number,
   calmMs: number,
 ): T | undefined {
-  const until = isWell ? (episode.until ?? now + calmMs) : undefined;
+  const until = isHealthy ? (episode.until ?? now + calmMs) : undefined;
   return episode.count === 0 || (until !== undefined && now >= until) ? undefined : { ...episode, until };
 }
 
@@ -58,13 +58,15 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes
   // As for a repair, a start has lasted if the node then takes over.
   const hasLasted = group.status.transition?.to === name && !isRepeated(before?.crashes);
   if (hasLasted || node.isDrained) return undefined;
-  const known: Crashes = (before ? before.crashes : onRecord(group, name, Reason.RedisCrashLooping)) ?? {
+  const known: Crashes = (before
+    ? before.crashes
+    : recordedEpisode(group, name, Reason.RedisCrashLooping)) ?? {
     count: before ? 0 : failedRepairs(group, { kind: 'crashedRedis', node: name }),
   };
   const added = before === undefined ? 0 : newCrashes(node, before, probed);
   const episode =
     added === 0 ? known : { count: known.count + added, wasLoading: memory.loadingSince !== undefined };
-  return continued(episode, (primary ?? inSyncWith) !== undefined, group.now, episodeMs);
+  return advanceEpisode(episode, (primary ?? inSyncWith) !== undefined, group.now, episodeMs);
 }
 
 const hasRestarted = ({ data, memory }: NodeFacts): boolean =>
@@ -78,7 +80,7 @@ function newCrashes(node: NodeFacts, before: Probed, { restarts, startedAt }: Pr
 }
 
 /** The primary's `sync_full` while only this replica syncs from it. Backups and other replicas raise that counter too. */
-function servedFor({ nodes }: GroupFacts, { follows, replica, memory }: NodeFacts): number | undefined {
+function resyncsServedTo({ nodes }: GroupFacts, { follows, replica, memory }: NodeFacts): number | undefined {
   const source =
     replica?.link === 'syncing' ? nodes.find(({ name }) => name === follows)?.primary : undefined;
   if (source === undefined) return undefined;
@@ -93,7 +95,7 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   // The load of a backup is no resync, and ends the episode of earlier ones.
   const restore = group.status.restores?.open;
   if (restore?.step === 'Load' && restore.to === name) return undefined;
-  const known = before ? before.resyncs : onRecord(group, name, Reason.ResyncFailing);
+  const known = before ? before.resyncs : recordedEpisode(group, name, Reason.ResyncFailing);
   // A replica that drops writes again is not in sync, although its resync has succeeded.
   const hasSucceeded = before !== undefined && node.integrity?.resyncs !== memory.integrity?.resyncs;
   const { count = 0, until } = hasRestarted(node) || hasSucceeded ? {} : (known ?? {});
@@ -101,5 +103,5 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   // A replica may begin anew between two probes.
   const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
   const episode = { count: count + (hasBegun ? 1 : Math.max(0, unseen)), until };
-  return continued(episode, inSyncWith !== undefined, group.now, syncedMs);
+  return advanceEpisode(episode, inSyncWith !== undefined, group.now, syncedMs);
 }

@@ -15,7 +15,7 @@ export interface UserGap {
   readonly lack: string;
 }
 
-const namedRules = 4;
+const maxNamedRules = 4;
 
 /** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list users. */
 export function userGaps(
@@ -66,8 +66,9 @@ function lackOf(
     });
   const rules = [...new Set(missing)];
   if (rules.length === 0) return undefined;
-  const more = rules.length > namedRules ? ` and ${plural(rules.length - namedRules, 'more rule')}` : '';
-  return `lacks ${rules.slice(0, namedRules).join(' ')}${more}`;
+  const more =
+    rules.length > maxNamedRules ? ` and ${plural(rules.length - maxNamedRules, 'more rule')}` : '';
+  return `lacks ${rules.slice(0, maxNamedRules).join(' ')}${more}`;
 }
 
 const gapText = ({ user, lack }: UserGap, node: string): string => `the ACL user ${user} ${lack} on ${node}`;

@@ -10,7 +10,7 @@ import { hasUnitEnded } from '../process-evidence.ts';
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
 
-export function isFull(view: ServerView): boolean {
+export function isAtMaxClients(view: ServerView): boolean {
   const replicas = view.role === 'primary' ? view.replicas.length : 0;
   return (view.clients ?? 0) + replicas >= Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
 }
@@ -38,7 +38,7 @@ export function watchdogAccessNow(
       : memory.stopsRedis;
   // The watchdog has our credentials, and stops nothing for a peer that rejects them.
   const stopsRedis = nodes.every((one) => one.redis.state !== 'unauthorised') && canStop;
-  if (data !== undefined) return { turnsAway: hasRejected || isFull(data), stopsRedis };
+  if (data !== undefined) return { turnsAway: hasRejected || isAtMaxClients(data), stopsRedis };
   if (redis.state === 'refused') return { turnsAway: false, stopsRedis };
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };
 }

@@ -3,10 +3,10 @@ import type { NodeMemory } from '../memory.ts';
 import { isUnitDown, type UnitView, unitsOn, withoutLeftovers } from '../observation.ts';
 import { isHeld } from './held-units.ts';
 import { processSince } from './unit-exit.ts';
-import { isLoop, recoveryMs, type UnitRun } from './unit-run.ts';
+import { isCrashLoop, recoveryMs, type UnitRun } from './unit-run.ts';
 
 /** A warm program that fails to load this often in a row is reported. */
-const reportedLoads = 2;
+const reportThreshold = 2;
 
 /** How often in a row each warm program has exited before its gate. `runs` already includes this probe. */
 export function failedLoadsAfter(
@@ -17,14 +17,14 @@ export function failedLoadsAfter(
   const countOf = (name: string): number => {
     if (isHeld(group, name) || node.isDrained) return 0;
     // Status stands in for the memory of a new controller.
-    const recorded = node.recorded?.failedLoads?.includes(name) === true ? reportedLoads : 0;
+    const recorded = node.recorded?.failedLoads?.includes(name) === true ? reportThreshold : 0;
     const before = node.memory.failedLoads?.[name] ?? recorded;
     const unit = unitsOn(node.host).find((one) => one.name === name);
     const run = runs?.[name];
     if (unit === undefined || run === undefined) return before;
     if (unit.gate === 'waiting') return 0;
     // The controller's next start ends a crash loop, and proves nothing.
-    if (isLoop(run)) return Math.max(before, reportedLoads);
+    if (isCrashLoop(run)) return Math.max(before, reportThreshold);
     const hasStayedUp = unit.gate === 'open' && group.now - run.upSince > recoveryMs;
     return hasStayedUp ? 0 : before + exitsWhileLoading(node.memory, withoutLeftovers(unit), run);
   };
@@ -42,4 +42,4 @@ function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { 
 
 /** The warm programs that keep failing to load on the node. */
 export const failedLoads = ({ memory }: NodeFacts): string[] =>
-  Object.entries(memory.failedLoads ?? {}).flatMap(([name, count]) => (count >= reportedLoads ? name : []));
+  Object.entries(memory.failedLoads ?? {}).flatMap(([name, count]) => (count >= reportThreshold ? name : []));

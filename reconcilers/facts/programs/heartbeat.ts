@@ -35,7 +35,7 @@ export interface HeartbeatMemory {
 }
 
 /** A source that has been unreadable for this fraction of `staleAfterSeconds` is no longer evidence about the program. */
-const unreadablePart = 0.5;
+const unreadableFraction = 0.5;
 /** Some sources count in whole seconds (ms). */
 const jitterMs = 1_000;
 
@@ -43,7 +43,7 @@ export const isUnreadable = (
   { goodAt }: Pick<HeartbeatMemory, 'goodAt'>,
   { staleAfterSeconds }: HeartbeatSpec,
   now: number,
-): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadablePart;
+): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadableFraction;
 
 export const sourceOf = ({ postgres, redis, file, http }: HeartbeatSpec): string =>
   shortHash([postgres, redis, file, http]);
@@ -83,10 +83,10 @@ export function heartbeatAfter(
   const before = known?.source === source ? known : undefined;
   const { readAt, beatAt, tookMs = 0, lagMs, node } = view;
   if (before?.readAt === readAt) return before;
-  const certainMs = jitterMs + tookMs + (before?.tookMs ?? 0);
+  const toleranceMs = jitterMs + tookMs + (before?.tookMs ?? 0);
   // Backwards, too: the clock of the source may have been set back.
   const hasMoved =
-    beatAt !== undefined && (before?.beatAt === undefined || Math.abs(beatAt - before.beatAt) > certainMs);
+    beatAt !== undefined && (before?.beatAt === undefined || Math.abs(beatAt - before.beatAt) > toleranceMs);
   const problem = view.problem ?? (hasMoved ? undefined : view.hindrance);
   if (problem !== undefined)
     return {
@@ -97,15 +97,16 @@ export function heartbeatAfter(
       problem: before?.problem ?? problem,
       readAt,
     };
-  const isAnew = before === undefined || isUnreadable(before, spec, readAt);
-  const isSeen = hasMoved && before?.beatAt !== undefined;
+  const resetsAge = before === undefined || isUnreadable(before, spec, readAt);
+  const sawChange = hasMoved && before?.beatAt !== undefined;
   // A stale first reading may be a leftover that nothing writes, and restarts would then hit a healthy program.
   const isProof =
     hasMoved && (before?.wasRead === true || Math.abs(readAt - beatAt) <= spec.staleAfterSeconds * 1000);
-  const isElsewhere = isSeen && !isAnew && node !== undefined && node !== primary && nodes.includes(node);
+  const isElsewhere =
+    sawChange && !resetsAge && node !== undefined && node !== primary && nodes.includes(node);
   // An older one may be a leftover on a new primary.
   const isNewer = hasMoved && before?.wasRead === true && beatAt > (before.beatAt ?? 0);
-  const pauseMs = isSeen && !isAnew ? readAt - before.movedAt : 0;
+  const pauseMs = sawChange && !resetsAge ? readAt - before.movedAt : 0;
   return {
     source,
     readAt,
@@ -115,8 +116,8 @@ export function heartbeatAfter(
     isProven: isProof || before?.isProven,
     beatAt: hasMoved ? beatAt : before?.beatAt,
     tookMs: hasMoved ? tookMs : before?.tookMs,
-    movedAt: isAnew || hasMoved ? readAt : before.movedAt,
-    beatenAt: isSeen ? readAt : before?.beatenAt,
+    movedAt: resetsAge || hasMoved ? readAt : before.movedAt,
+    beatenAt: sawChange ? readAt : before?.beatenAt,
     writtenAfter: isNewer ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
     // The pause of a program that hung and recovered is not its normal interval.
     paceMs: Math.max(before?.paceMs ?? 0, pauseMs < 2_000 * spec.staleAfterSeconds ? pauseMs : 0),

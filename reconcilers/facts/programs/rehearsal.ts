@@ -40,7 +40,7 @@ export interface LoadedCode {
   readonly isUnconfirmed?: true;
 }
 
-const nothing: RehearsalMemory = { checks: {}, files: {} };
+const noRehearsals: RehearsalMemory = { checks: {}, files: {} };
 
 /** Takes one answer of a host into account. While a check runs, the result before it stands. */
 export function rehearsalAfter(
@@ -49,8 +49,8 @@ export function rehearsalAfter(
   now: number,
 ): RehearsalMemory | undefined {
   if (view === undefined) return before;
-  const { checks, files } = before ?? nothing;
-  if ('problem' in view) return { ...(before ?? nothing), problem: view.problem };
+  const { checks, files } = before ?? noRehearsals;
+  if ('problem' in view) return { ...(before ?? noRehearsals), problem: view.problem };
   const seen = Object.entries(view.files).map(([path, digest]): [string, FileMemory] => {
     const known = files[path];
     return [path, known?.digest === digest ? known : { digest, since: now }];

@@ -40,7 +40,7 @@ export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'runni
  * Whether the last rollout ended early, on this node or after it had moved the primary, and the primary has not moved since.
  * The node's programs may then not work.
  */
-export function isLeftByRollout(
+export function hasAbortedRollout(
   { status, wall }: Pick<GroupFacts, 'status' | 'wall'>,
   node: string,
 ): boolean {

@@ -18,7 +18,7 @@ export interface EndingRun {
 }
 
 /** A run shorter than this (ms) counts as an immediate exit. */
-const atOnceMs = 900;
+const quickExitMs = 900;
 /** The usual time between two probes (ms). */
 const probeMs = 1_000;
 
@@ -50,7 +50,7 @@ export function exitOf(run: EndingRun, unit: UnitView, count: number, now: numbe
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';
   // safeguard: clean-exit
-  return ranMs(run, unit, count, now) < atOnceMs ? 'quick' : 'clean';
+  return ranMs(run, unit, count, now) < quickExitMs ? 'quick' : 'clean';
 }
 
 /** The length of the last run. It is estimated from the probes unless the host reports it. */

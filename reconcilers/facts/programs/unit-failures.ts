@@ -7,12 +7,12 @@ import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
 import { isBetweenRuns } from './unit-exit.ts';
 import { logFile } from './unit-folders.ts';
-import { isLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
+import { isCrashLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
 type Failures = Readonly<Record<string, UnitFailure>>;
 
 /** A program that has neither hung nor failed for this long (ms) has recovered. */
-export const calmMs = 600_000;
+export const recoveredMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
 const patienceMs = 15_000;
 /** This many refused starts in a row are a failure. */
@@ -33,9 +33,9 @@ export function failuresAfter(
   const failures = programsOf(group.spec).flatMap(({ name }): [string, UnitFailure][] => {
     if (isHeld(group, name)) return [];
     const known = node.memory.unitFailures?.[name];
-    const before = known !== undefined && now - known.at < calmMs ? known : undefined;
+    const before = known !== undefined && now - known.at < recoveredMs ? known : undefined;
     const unit = units.find((one) => one.name === name);
-    if (unit !== undefined && fails(node, { unit: withoutLeftovers(unit), run: runs?.[name] }, now))
+    if (unit !== undefined && cannotRun(node, { unit: withoutLeftovers(unit), run: runs?.[name] }, now))
       return [[name, { since: before?.since ?? now, at: now }]];
     return before === undefined ? [] : [[name, before]];
   });
@@ -43,7 +43,7 @@ export function failuresAfter(
 }
 
 /** The unit is missing, its start is refused, or it keeps exiting. One that is not set up yet is still being installed. */
-function fails(
+function cannotRun(
   { memory: { unitStarts: starts, warmUps } }: NodeFacts,
   { unit, run }: { readonly unit: UnitView; readonly run: UnitRun | undefined },
   now: number,
@@ -52,7 +52,11 @@ function fails(
   if (unit.state === 'unknownUnit') return true;
   if (run?.restingSince !== undefined) return false;
   const isDown = isUnitDown(unit);
-  if (isLoop(run) && (run?.lastedMs ?? 0) < calmMs && (isBetweenRuns(unit) || run?.exitedWith !== undefined))
+  if (
+    isCrashLoop(run) &&
+    (run?.lastedMs ?? 0) < recoveredMs &&
+    (isBetweenRuns(unit) || run?.exitedWith !== undefined)
+  )
     return true;
   if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? failedStarts : failedWarmUps))
     return true;
@@ -90,7 +94,7 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
 
 /** Whether a unit keeps crashing. A single probe cannot show that: it may find the unit starting, running or failed. */
 export function isCrashLooping({ memory }: Pick<NodeFacts, 'memory'>, unit: string): boolean {
-  return isLoop(memory.unitRuns?.[unit]);
+  return isCrashLoop(memory.unitRuns?.[unit]);
 }
 
 /** Advice on where to find a unit's log. It ends with a command, so it must come last in a message. */

@@ -61,12 +61,12 @@ export function runAfter(before: UnitRun | undefined, shown: UnitView, now: numb
   const unit = withoutLeftovers(shown);
   const isEnding = before?.isAsked === true && !isUp(unit);
   const tally =
-    before === undefined || isEnding ? fresh(before, endsOf(unit), now) : tallied(before, unit, now);
+    before === undefined || isEnding ? newRun(before, exitCount(unit), now) : countExits(before, unit, now);
   const same = before !== undefined && isSameProcess(before, unit) ? before : undefined;
   const seen = seenAs(unit, same);
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
   const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
-  const isResting = !isEnding && !isOverdue && rests(before, tally, unit);
+  const isResting = !isEnding && !isOverdue && isIdleAfterCleanExit(before, tally, unit);
   const upSince = isUp(unit) || (isResting && !endsAtOnce(tally)) ? tally.upSince : now;
   const startedAt = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
   return {
@@ -91,7 +91,7 @@ function seenAs(unit: UnitView, same: UnitRun | undefined): UnitRun['seen'] {
 }
 
 const isSameProcess = (before: UnitRun, unit: UnitView): boolean =>
-  endsOf(unit) === before.ends && (unit.mainPid ?? before.mainPid) === (before.mainPid ?? unit.mainPid);
+  exitCount(unit) === before.ends && (unit.mainPid ?? before.mainPid) === (before.mainPid ?? unit.mainPid);
 
 function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): Pick<UnitRun, 'gate'> {
   if (gate === 'waiting') return { gate: {} };
@@ -99,7 +99,7 @@ function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): P
   return { gate: { leftAt: before.gate.leftAt ?? now } };
 }
 
-const fresh = (before: UnitRun | undefined, ends: number, now: number): UnitRun => ({
+const newRun = (before: UnitRun | undefined, ends: number, now: number): UnitRun => ({
   ends,
   crashes: 0,
   upSince: now,
@@ -107,37 +107,37 @@ const fresh = (before: UnitRun | undefined, ends: number, now: number): UnitRun 
 });
 
 /** The fields that carry over as long as the unit has not exited again. */
-const carried = (before: UnitRun, ends: number): UnitRun => ({
-  ...fresh(before, ends, before.upSince),
+const carryOver = (before: UnitRun, ends: number): UnitRun => ({
+  ...newRun(before, ends, before.upSince),
   crashes: before.crashes,
   quickExits: before.quickExits ?? 0,
   ...(before.failedAt === undefined ? {} : { failedAt: before.failedAt }),
   ...(before.recycles === true ? { recycles: true } : {}),
 });
 
-function tallied(before: UnitRun, unit: UnitView, now: number): UnitRun {
-  const ends = endsOf(unit);
+function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
+  const ends = exitCount(unit);
   // No supervisor counts the exit after which a unit stays stopped.
   const hasStopped = unit.state === 'stopped' && before.seen !== 'down';
   const count = Math.max(ends - before.ends, hasStopped ? 1 : 0);
   if (count > 0) return afterExit(before, unit, count, now);
   // Somebody started it again: the supervisor counts from 0, or it has another main process.
-  if (!isSameProcess(before, unit)) return fresh(before, ends, now);
-  const tally = carried(before, ends);
+  if (!isSameProcess(before, unit)) return newRun(before, ends, now);
+  const tally = carryOver(before, ends);
   if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
   const hasRecovered = now - before.upSince > Math.max(recoveryMs, 1.5 * (before.lastedMs ?? 0));
   return hasRecovered ? { ...tally, crashes: 0, quickExits: 0 } : tally;
 }
 
 function afterExit(before: UnitRun, unit: UnitView, count: number, now: number): UnitRun {
-  const ends = endsOf(unit);
+  const ends = exitCount(unit);
   const exit = exitOf(before, unit, count, now);
   if (exit === 'clean') return { ends, crashes: 0, upSince: before.upSince, recycles: true };
   const exitedWith = resultOfExit(unit);
   if (exit === 'quick') {
     const quickExits = (before.quickExits ?? 0) + count;
-    const tally = { ...carried(before, ends), quickExits, upSince: now, failedAt: now };
-    return isLoop(tally) ? { ...tally, exitedWith } : tally;
+    const tally = { ...carryOver(before, ends), quickExits, upSince: now, failedAt: now };
+    return isCrashLoop(tally) ? { ...tally, exitedWith } : tally;
   }
   const lastedMs = now - processSince(before);
   const earlier = lastedMs > longestLoopMs ? 0 : before.crashes;
@@ -145,8 +145,8 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
 }
 
 /** Whether the unit is between two runs, of which the first ended as it should. */
-function rests(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
-  if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isLoop(after))
+function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
+  if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
   if (before === undefined) {
     const hasExited = unit.state === 'stopped' && unit.lastExit?.isOwn === true;
@@ -169,7 +169,7 @@ export const isResting = ({ unitRuns }: Runs, unit: string): boolean =>
   unitRuns?.[unit]?.restingSince !== undefined;
 
 /** The record of a unit after we have started it. The length of its last run before a crash is kept. */
-export function runBegun(before: UnitRun | undefined, now: number): UnitRun {
+export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun {
   if (before?.isGated === true)
     return {
       ends: before.ends,
@@ -177,20 +177,20 @@ export function runBegun(before: UnitRun | undefined, now: number): UnitRun {
       upSince: now,
       ...(before.seen === 'running' ? { seen: 'running' } : {}),
     };
-  if (before?.restingSince !== undefined) return { ...carried(before, 0), startedAt: now };
-  return { ...fresh(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
+  if (before?.restingSince !== undefined) return { ...carryOver(before, 0), startedAt: now };
+  return { ...newRun(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
 }
 
 /** The same if our last start did not last either: the crash loop goes on. */
 export function runRetried(before: UnitRun | undefined, now: number): UnitRun {
   if (before === undefined || before.isGated === true || before.restingSince !== undefined)
-    return runBegun(before, now);
-  return { ...carried(before, 0), upSince: now };
+    return runAfterStart(before, now);
+  return { ...carryOver(before, 0), upSince: now };
 }
 
 /** The record of a unit after we have asked it to stop. */
-export function runAsked(before: UnitRun | undefined, now: number): UnitRun {
-  const { restingSince: _over, ...run } = before ?? runBegun(undefined, now);
+export function runAfterStop(before: UnitRun | undefined, now: number): UnitRun {
+  const { restingSince: _over, ...run } = before ?? runAfterStart(undefined, now);
   return { ...run, isAsked: true };
 }
 
@@ -201,7 +201,7 @@ export function runWhileHeld(before: UnitRun | undefined, unit: UnitView, now: n
 }
 
 /** A unit that waits for its restart (RestartSec=) has exited once more than its supervisor has restarted it. */
-const endsOf = (unit: UnitView): number =>
+const exitCount = (unit: UnitView): number =>
   unit.restarts + (unit.state === 'failed' || awaitsRestart(unit) ? 1 : 0);
 
 const isUp = (unit: UnitView): boolean =>
@@ -211,7 +211,7 @@ const isUp = (unit: UnitView): boolean =>
 export const endsAtOnce = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;
 
 /** Whether the unit is in a crash loop, however long it runs between two crashes. */
-export function isLoop(run: UnitRun | undefined): boolean {
+export function isCrashLoop(run: UnitRun | undefined): boolean {
   return run !== undefined && run.crashes + (run.quickExits ?? 0) >= loopCount;
 }
 

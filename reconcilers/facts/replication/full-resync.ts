@@ -6,7 +6,7 @@ import { lacksCommands, mayNotLoad, mayRunCommands } from './server-abilities.ts
 type Group = Pick<GroupFacts, 'spec' | 'nodes'>;
 
 /** A process that still loses data after this many full resyncs has a cause that a person must find. */
-export const mostResyncs = 3;
+export const maxResyncs = 3;
 
 /**
  * - cannotLoad: the replica might end up empty.
@@ -30,7 +30,7 @@ export function resyncObstacle(
   if (source.diskFailing || isDiskShort) return 'primaryDisk';
   const stillRejects = integrity?.fault === 'RejectedWrites' && lacksCommands(data, source);
   const stillEvicts = integrity?.evictedAs === 'replica' && data.evictsAsReplica === true;
-  if (stillRejects || stillEvicts || (integrity?.resyncs ?? 0) >= mostResyncs) return 'causeRemains';
+  if (stillRejects || stillEvicts || (integrity?.resyncs ?? 0) >= maxResyncs) return 'causeRemains';
   const mayChangeRole = mayRunCommands(data, 'replicaof', 'client|pause');
   return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole ? 'notAllowed' : undefined;
 }

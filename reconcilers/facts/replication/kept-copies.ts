@@ -47,7 +47,7 @@ type Group = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
  * primary of that ID refuses writes, only PINGs have moved its offset since. A primary that accepts writes may always have
  * more data: without a replica its offset does not move.
  */
-export function isWithin(
+export function hasNoDataBeyond(
   { nodes, now }: Group,
   view: ServerView,
   { replicationId, offset, at }: Pick<KeptCopy, 'replicationId' | 'offset' | 'at'>,
@@ -82,7 +82,7 @@ export function copyHolding(
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
   return group.nodes
     .flatMap((node) => [...copiesAt(node, epoch, group.wall), ...pulledFrom(node, group.wall)])
-    .find((copy) => isReplicaWithin(view, copy) || isWithin(group, view, copy));
+    .find((copy) => isReplicaWithin(view, copy) || hasNoDataBeyond(group, view, copy));
 }
 
 /**
@@ -149,7 +149,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
   // Without an index, a finished copy is the only sign that the host has pruned.
-  const left =
+  const remaining =
     disk?.copies === undefined
       ? own
           .filter(({ pruning }) => pruning !== true || all.length === known.length)
@@ -157,7 +157,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
       : own.filter((snapshot) => found.some(({ path }) => path === snapshot.path));
   return all.flatMap((snapshot) => {
     if (!own.includes(snapshot)) return snapshot;
-    if (!left.includes(snapshot)) return [];
+    if (!remaining.includes(snapshot)) return [];
     return mayPrune(folder) ? snapshot : withFields(snapshot, { pruning: undefined });
   });
 }

@@ -7,7 +7,7 @@ import { admittedBy } from './resync-guard.ts';
 /** A replica that was away may still have one of this many earlier addresses of its primary. */
 const keptIps = 8;
 /** How long (ms) a pinned address may fail before the replica gets the name again. */
-const trialMs = 5_000;
+const pinTimeoutMs = 5_000;
 
 /** A loopback or link-local address, which leads somewhere else from each machine. */
 const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
@@ -44,7 +44,7 @@ export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['me
 export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   const { replica, memory, recorded } = node;
   const { ip, since = group.now } = memory.failingPin ?? {};
-  if (group.now - since < trialMs || replica?.isInHandshake === true) return false;
+  if (group.now - since < pinTimeoutMs || replica?.isInHandshake === true) return false;
   return ip !== recorded?.addresses?.linkIp || ip !== sourceOf(group, node)?.data?.ip;
 }
 

@@ -24,9 +24,9 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
 }
 
 /** How long (ms) after the first answer of a process its host may still be journaling the start. */
-const notedWithinMs = 2_000;
+const journalWaitMs = 2_000;
 /** The same on a busy host. A standby gets that long only while its primary accepts writes without it. */
-const notedAtLeisureMs = 15_000;
+const longJournalWaitMs = 15_000;
 
 /** Whether the journal is about to show what the node's Redis has loaded. */
 export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
@@ -37,7 +37,7 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const primary = group.nodes.find(({ name }) => name === follows)?.primary;
   const isNeeded = primary === undefined || hasTooFewReplicas(primary);
   const isWorthWaiting = last?.event === 'stop' && last.isClean && !isNeeded;
-  const waitMs = isWorthWaiting ? notedAtLeisureMs : notedWithinMs;
+  const waitMs = isWorthWaiting ? longJournalWaitMs : journalWaitMs;
   return memory.run !== undefined && observedMs(group, memory.run.since) < waitMs;
 }
 

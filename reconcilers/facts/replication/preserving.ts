@@ -27,11 +27,11 @@ export interface Preserving {
 /** How long (ms) each pause of a node's writes lasts while its data is copied. */
 export const holdMs = 60_000;
 
-const longestPauseMs = 300_000;
+const maxBackoffMs = 300_000;
 
 /** When (ms) a failed copy is tried again. */
 export function retryAt({ at, failures }: Preserving): number {
-  return at + backoffMs(failures, 1000, longestPauseMs);
+  return at + backoffMs(failures, 1000, maxBackoffMs);
 }
 
 export function failed(before: Preserving, message: string, now: number): Preserving {

@@ -8,7 +8,7 @@ export const dualChannel = 'dual-channel-replication-enabled';
  * Whether a dual-channel resync fails: the replica names no version there, so the primary picks a format without field TTLs
  * (https://github.com/valkey-io/valkey/issues/4103).
  */
-export const failsOverDualChannel = (
+export const hasDualChannelBug = (
   replica: ServerView | undefined,
   primary: ServerView | undefined,
 ): boolean =>

@@ -16,7 +16,7 @@ import { journalOf } from './node-journal.ts';
 const longestPendingMs = 300_000;
 
 /** A snapshot is reported without a comparison after this many have failed. */
-const mostFailures = 3;
+const maxFailures = 3;
 
 /** The preserved snapshots, each with the result of its comparison, or the time until which that is awaited. */
 export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
@@ -29,14 +29,14 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
     const isNew = reports !== undefined && isJustPreserved(group, snapshot, all);
     const pendingUntil = isNew ? stamp(wall, now + longestPendingMs) : recordedUntil;
     const isAwaited =
-      pendingUntil !== undefined && failures < mostFailures && instantOf(wall, pendingUntil) > now;
+      pendingUntil !== undefined && failures < maxFailures && instantOf(wall, pendingUntil) > now;
     const listed = isAwaited ? { ...snapshot, pendingUntil } : snapshot;
     const isWanted =
       content !== undefined &&
       instantOf(wall, content.time) >= restoredAt &&
-      isToCompare(snapshot, restoredAt, wall);
+      needsComparison(snapshot, restoredAt, wall);
     const comparison =
-      isWanted && canJudge(group, snapshot) ? judged(group, listed, content) : snapshot.comparison;
+      isWanted && canJudge(group, snapshot) ? comparisonOf(group, listed, content) : snapshot.comparison;
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
@@ -86,7 +86,7 @@ export function lastRestoreAt({
 }
 
 /** It has no lasting result yet, or a restore has since added keys to the primary, or removed some. */
-export const isToCompare = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
+export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
   !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
 /** Whether the snapshot stays for good. A redundant one is compared again, unless this controller deletes it at once. */
@@ -125,7 +125,7 @@ const canJudge = (group: GroupFacts, { node, onController }: PreservedSnapshot):
 const primaryOf = (group: GroupFacts): PrimaryView | undefined =>
   nodeOf(group, group.status.currentPrimary ?? '').primary;
 
-function judged(
+function comparisonOf(
   group: GroupFacts,
   snapshot: PreservedSnapshot,
   content: SnapshotContent,
@@ -166,7 +166,7 @@ function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boole
   return restart !== undefined && restart.keys !== keys;
 }
 
-function indexed(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy | undefined {
+function indexEntryOf(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy | undefined {
   const { host, pulled } = nodeOf(group, node);
   const copies = [...((host.state === 'answers' && host.copies) || []), ...(pulled?.copies ?? [])];
   return copies.find((copy) => copy.path === path);
@@ -174,7 +174,7 @@ function indexed(group: GroupFacts, { node, path }: PreservedSnapshot): HostCopy
 
 /** Whether it holds just the files of a standby that was replicating from the present primary when it crashed. */
 function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
-  const { replicationId } = indexed(group, snapshot) ?? {};
+  const { replicationId } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
   const isFromFiles = journalOf(nodeOf(group, snapshot.node).host)?.some(
     (entry) => entry.event === 'start' && entry.role === 'replica' && entry.replicationId === replicationId,
@@ -206,7 +206,7 @@ export const holdsLostWrites = (snapshot: PreservedSnapshot): boolean =>
 
 /** Whether its replication history proves that it has writes which the primary never got. */
 function isAhead(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
-  const { replicationId, offset = 0 } = indexed(group, snapshot) ?? {};
+  const { replicationId, offset = 0 } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
   if (replicationId === undefined || primary === undefined) return false;
   return extraBytesOf(compare(ledgerOf(group), { replicationId, offset }, primary)) > 0;

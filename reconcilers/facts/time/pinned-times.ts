@@ -34,7 +34,7 @@ export function wallAfter(
     const pin = before.pinned[time] ?? (hasStepped ? { instant: instantOf(before, time) } : undefined);
     if (pin !== undefined) pinned[time] = pin;
   }
-  Object.assign(pinned, pulledBack(times, { now, wall: { aheadMs, pinned } }));
+  Object.assign(pinned, pinFutureTimes(times, { now, wall: { aheadMs, pinned } }));
   return { aheadMs, pinned };
 }
 
@@ -42,7 +42,7 @@ export function wallAfter(
  * Events in the future move back, so that the latest is now and their order stays. A deadline after such an event may come
  * from the same wrong clock, so it counts as if that event had just set it.
  */
-function pulledBack(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
+function pinFutureTimes(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
   const future = events.filter((instant) => instant > now + roundingMs).sort((one, other) => other - one);
   if (future.length === 0) return {};

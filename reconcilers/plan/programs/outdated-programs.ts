@@ -1,5 +1,5 @@
 import type { UnitSpec } from '../../../crd/failover-group.ts';
-import type { Repairing } from '../../action.ts';
+import type { RepairPlan } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { failedChecks } from '../../facts/programs/failed-checks.ts';
 import { isHeld } from '../../facts/programs/held-units.ts';
@@ -53,7 +53,7 @@ function whyKept(
 }
 
 /** Stops the outdated programs on the standbys. warm-standby.ts then starts them again, like any that is down. */
-export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): Repairing {
+export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): RepairPlan {
   // A switchover on trial may still go back to the waiting programs.
   const standbys = mayStart(group, 'restartOutdated') ? othersThan(group.nodes, primary) : [];
   const repairs = standbys

@@ -80,20 +80,20 @@ export function startBeside(
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
   const stopping = stops.map((stop) => stop.node);
   const { proofs, unproved } = proofsElsewhere(group, node, stopping);
-  const late = firstAmong(unproved, (other) => stillStopping(other, group));
-  if (late !== undefined) return { actions: [], blocked: late };
+  const stopWait = firstAmong(unproved, (other) => stillStopping(other, group));
+  if (stopWait !== undefined) return { actions: [], blocked: stopWait };
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
   const retryInMs = backoffLeftMs(starts, group.now);
-  const held = retryInMs > 0 ? units.filter((unit) => !isResting(node.memory, unit)) : [];
-  const due = units.filter((unit) => !held.includes(unit));
+  const delayed = retryInMs > 0 ? units.filter((unit) => !isResting(node.memory, unit)) : [];
+  const due = units.filter((unit) => !delayed.includes(unit));
   const actions = inBatches(group, due).flatMap((batch): Effect[] => {
     // safeguard: no-needless-stop
     return [{ kind: 'startUnits', node: node.name, units: batch, proofs }];
   });
-  if (held.length === 0) return { actions, ...blocked };
+  if (delayed.length === 0) return { actions, ...blocked };
   const loop = starts?.refusal === undefined ? crashLoop(unitsToRun(group), node) : undefined;
-  return { actions, blocked: { ...(loop ?? doNotStay(node, held, starts?.refusal)), retryInMs } };
+  return { actions, blocked: { ...(loop ?? failedStart(node, delayed, starts?.refusal)), retryInMs } };
 }
 
 /** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, alone. */
@@ -124,7 +124,7 @@ function notProved(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
   return { reason: Reason.UnitsNotProvedStopped, ...advice };
 }
 
-function doNotStay(node: NodeFacts, units: readonly string[], refusal: string | undefined): Finding {
+function failedStart(node: NodeFacts, units: readonly string[], refusal: string | undefined): Finding {
   if (refusal !== undefined)
     return {
       reason: Reason.UnitsNotRunning,
@@ -134,7 +134,7 @@ function doNotStay(node: NodeFacts, units: readonly string[], refusal: string | 
   return { reason: Reason.UnitsNotRunning, ...advice };
 }
 
-function cannotBeKeptRunning(node: string, unit: string): Finding {
+function oneshotFinding(node: string, unit: string): Finding {
   const message = `${unit} has Type=oneshot on ${node}: it runs once and ends, so Understudy does not start it. List a timer that starts it in spec.units instead, or, if its program keeps running, set Type=simple in the unit.`;
   return { reason: Reason.UnitRunsOnce, message };
 }
@@ -155,7 +155,7 @@ const endedByWatchdog = (node: NodeFacts, unit: string): Finding => ({
 export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
   const loop = crashLoop([name], node);
   if (isResting(node.memory, name)) return loop;
-  if (runsOnce === true) return cannotBeKeptRunning(node.name, name);
+  if (runsOnce === true) return oneshotFinding(node.name, name);
   return loop ?? (result === 'watchdog' ? endedByWatchdog(node, name) : undefined);
 }
 
@@ -182,7 +182,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const once = units.find(({ runsOnce }) => runsOnce === true);
-  if (once !== undefined) return cannotBeKeptRunning(name, once.name);
+  if (once !== undefined) return oneshotFinding(name, once.name);
   const unsteady = crashLoop(unitsToRun(group), node) ?? stillStopping(node, group);
   if (unsteady !== undefined) return unsteady;
   const stuck = units.find(({ result }) => result === 'watchdog');

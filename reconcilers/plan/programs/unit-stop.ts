@@ -20,7 +20,7 @@ export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding |
   const { name, host, activeUnits: active = [] } = node;
   if (host.state !== 'answers' || active.length === 0) return undefined;
   const stopping = host.units.filter((unit) => active.includes(unit.name));
-  const killedAt = stopping.map((unit) => killedBy(node, unit));
+  const killedAt = stopping.map((unit) => killDeadline(node, unit));
   if (killedAt.some((at) => at <= now)) return undefined;
   const time = stampSecond(wall, Math.max(...killedAt));
   // A timer has no processes of its own.
@@ -45,7 +45,7 @@ export function endUnits(
   const { host, activeUnits: active = [] } = node;
   const ending = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
   const begin = ending.filter(({ state }) => state !== 'stopping');
-  const finish = ending.filter((unit) => unit.state === 'stopping' && killedBy(node, unit) <= now);
+  const finish = ending.filter((unit) => unit.state === 'stopping' && killDeadline(node, unit) <= now);
   return [...unitAction('beginStop', node, begin), ...unitAction('stopUnits', node, finish)];
 }
 
@@ -57,7 +57,7 @@ export const unitAction = <Kind extends Effect['kind']>(
   units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
 
 /** When (ms) its host has killed a unit that is stopping; 0 where it has not been asked to stop. */
-function killedBy({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
+function killDeadline({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
   const since = memory.unitRuns?.[name]?.stoppingSince;
   if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;
   // safeguard: stop-timeout

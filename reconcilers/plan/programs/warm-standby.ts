@@ -18,7 +18,7 @@ import { unitAction } from './unit-stop.ts';
 /** Default time (s) that a program may take to load, if its heartbeat options set none. */
 export const usualStartupSeconds = 120;
 /** Tolerance (ms) for a program that is not seen at its gate, because a debugger may hold it for a moment. */
-const awayMs = 5_000;
+const gateGraceMs = 5_000;
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
 
@@ -29,9 +29,8 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
     const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
     const keepsNone = node.isDrained || rolloutAt(group.status, 'Stop', node.name) !== undefined;
     const unwanted = units.filter((unit) => isWaiting(unit) && (keepsNone || !isWarm(group, unit.name)));
-    const isTime = backoffLeftMs(node.memory.warmUps, group.now) === 0;
-    const cold =
-      isTime && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
+    const isDue = backoffLeftMs(node.memory.warmUps, group.now) === 0;
+    const cold = isDue && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
     return [
       ...unitAction('shutOut', node, ignoring),
       ...unitAction('beginStop', node, unwanted),
@@ -80,7 +79,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
   // It has waited, and has gone on though nobody opened its gate.
-  if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > awayMs;
+  if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   const since = run === undefined ? group.now : processSince(run);
   return observedMs(group, since) > startupSeconds * 1000;
 }

@@ -1,6 +1,6 @@
 /** Records the earlier value of each override before the plan changes it, sets the temporary ones, and restores. */
 import type { Status } from '../../../crd/status.ts';
-import type { Effect, Repairing } from '../../action.ts';
+import type { Effect, RepairPlan } from '../../action.ts';
 import { fenceNamed, fenceSetting, fenceValues, hasWriteFence } from '../../facts/closed-to-writes.ts';
 import { nodeOf } from '../../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -103,28 +103,28 @@ export function restoredSettings(
     const shown = settings[name] ?? (node.data === undefined ? lasting : shownOn(node, name));
     if (shown === undefined || !isOurs(row, shown)) continue;
     if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
-    const value = harmless(group, node, name, earlier?.[name] ?? lasting ?? fenceValues.off);
+    const value = safeValue(group, node, name, earlier?.[name] ?? lasting ?? fenceValues.off);
     if (value !== undefined && value !== shown) settings[name] = value;
   }
   return settings;
 }
 
 /** What replaces an earlier value that would take Redis from clients, or open a second primary. undefined: ours stays. */
-function harmless(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
+function safeValue(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
   const { primary, replica } = node;
   if (name === ignoresDiskErrors && replica?.diskFailing === true) return undefined;
   if (primary === undefined || (name !== fenceSetting && name !== maxLag)) return earlier;
-  const isRightOne =
+  const isTruePrimary =
     node.name === group.status.currentPrimary ||
     group.spec.nodes.every((one) => one.name === node.name || nodeOf(group, one.name).replica !== undefined);
-  if (hasWriteFence(primary) && !isRightOne) return undefined;
+  if (hasWriteFence(primary) && !isTruePrimary) return undefined;
   return name === fenceSetting && acknowledging(primary, 1) < Number(earlier) ? fenceValues.off : earlier;
 }
 
 /** Sets the temporary values that are wanted, for the running process only, and takes back the others. */
-export function temporaryChanges(group: GroupFacts): Repairing {
+export function temporaryChanges(group: GroupFacts): RepairPlan {
   const values = temporaryValues(group.status);
-  const begun = values.filter((one) => {
+  const due = values.filter((one) => {
     const node = nodeOf(group, one.node);
     return shownOn(node, one.name) === one.earlier && isWanted(group, node, one.name) && mayBegin(group, one);
   });
@@ -134,8 +134,8 @@ export function temporaryChanges(group: GroupFacts): Repairing {
     const isDue = node.data !== undefined && Object.keys(settings).length > 0;
     return isDue ? [{ ...change, node: node.name, settings }] : [];
   });
-  const sets = begun.map(
+  const sets = due.map(
     ({ node, name, value }): Effect => ({ ...change, node, settings: { [name]: value }, isTransient: true }),
   );
-  return { actions: [...sets, ...restores], repairs: begun.flatMap(repairsOf) };
+  return { actions: [...sets, ...restores], repairs: due.flatMap(repairsOf) };
 }

@@ -18,19 +18,19 @@ const sets = (action: Action) =>
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
 /** Actions whose config rewrite comes later: the setting may soon change again, or another action saves it. */
-const isPassing = (action: Action) =>
+const defersSave = (action: Action) =>
   (action.kind === 'applyConfig' && action.mayPass === true) ||
   (action.kind === 'setGuard' && action.isSavedLater === true);
 
 /** Actions that end with the node's config file written. */
-const writes = (action: Action) =>
-  !isPassing(action) && (sets(action) || action.kind === 'persistRole' || action.kind === 'repoint');
+const savesFile = (action: Action) =>
+  !defersSave(action) && (sets(action) || action.kind === 'persistRole' || action.kind === 'repoint');
 
 /** A rewrite blocks the server for an fsync, so a change of the guard shares it with the node's other changes. */
 export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
   return actions.map((action, at) =>
     action.kind === 'setGuard' &&
-    actions.slice(at + 1).some((later) => writes(later) && 'node' in later && later.node === action.node)
+    actions.slice(at + 1).some((later) => savesFile(later) && 'node' in later && later.node === action.node)
       ? { ...action, isSavedLater: true }
       : action,
   );
@@ -47,31 +47,31 @@ export function unsavedNodes(
   const before = (status.configNotSaved ?? []).filter((unsaved) =>
     nodes.some(({ name, memory }) => name === unsaved && memory.saved !== true),
   );
-  const begun = planned.flatMap((action) => (sets(action) && 'node' in action ? [action.node] : []));
+  const changing = planned.flatMap((action) => (sets(action) && 'node' in action ? [action.node] : []));
   const unwritten = nodes.flatMap(({ name, memory }) => (memory.saved === false ? [name] : []));
-  return [...new Set([...before, ...begun, ...unwritten])].sort();
+  return [...new Set([...before, ...changing, ...unwritten])].sort();
 }
 
 /** How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync. */
-const lastingMs = 30_000;
+const settleMs = 30_000;
 
 /** Whether a setting that may soon change again was changed a moment ago. */
 export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
   const { passingSetAt } = memory;
-  return passingSetAt !== undefined && now - passingSetAt < lastingMs;
+  return passingSetAt !== undefined && now - passingSetAt < settleMs;
 }
 
 /** Writes config files that were not written: another process died, or the server could not. Skips those in the plan. */
 export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Effect[] {
   const { nodes, now, status } = group;
-  const written = planned.flatMap((action) => (writes(action) && 'node' in action ? [action.node] : []));
+  const written = planned.flatMap((action) => (savesFile(action) && 'node' in action ? [action.node] : []));
   const unsaved = unsavedNodes(group, []);
   const isDue = (node: NodeFacts) =>
     node.data !== undefined &&
     !written.includes(node.name) &&
     // A second primary is written once it is a replica.
     (node.primary === undefined || node.name === status.currentPrimary) &&
-    !isPutOff(node, now) &&
+    !isInBackoff(node, now) &&
     // A role is written at once: the node may die at any moment. Only a write ends the report of a failed one.
     (node.memory.isRoleWritten === false || node.memory.unwritable !== undefined || !isUnsettled(node, now));
   return unsaved
@@ -80,14 +80,14 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
 }
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
-const longestPutOffMs = 300_000;
+const maxBackoffMs = 300_000;
 /** The same for a start record, which does not block the server and mostly fails while its host is away. */
-const longestWithHookMs = 10_000;
+const maxHookBackoffMs = 10_000;
 
-function isPutOff({ memory, host }: NodeFacts, now: number): boolean {
+function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {
   const { unwritable } = memory;
   if (unwritable === undefined || unwritable.isHostBack === true) return false;
-  const longestMs = host.state === 'answers' && host.hasStartHook ? longestWithHookMs : longestPutOffMs;
+  const longestMs = host.state === 'answers' && host.hasStartHook ? maxHookBackoffMs : maxBackoffMs;
   return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestMs);
 }
 
@@ -105,9 +105,9 @@ export const errnoDetail = 'errno';
 
 /** Notes in memory whether the node's config file is up to date after this action. */
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
-  if (!(writes(action) || isPassing(action)) || !('node' in action)) return memory;
+  if (!(savesFile(action) || defersSave(action)) || !('node' in action)) return memory;
   const note = (change: ConfigMemory): Memory => withNodeMemory(memory, action.node, change);
-  if (outcome.kind !== 'done' || isPassing(action)) return sets(action) ? note({ saved: false }) : memory;
+  if (outcome.kind !== 'done' || defersSave(action)) return sets(action) ? note({ saved: false }) : memory;
   const detail = (key: string): string | undefined => outcome.detail?.[key]?.toString();
   const message = detail(unsavedDetail);
   if (message === undefined) return note({ saved: true, isRoleWritten: undefined, unwritable: undefined });

@@ -58,12 +58,12 @@ export function rewriteHazard(config: StartupConfig): string | undefined {
   const { file, rejectsDuplicates, isVouchedFor } = config.loaded;
   if (file === undefined || !rejectsDuplicates) return undefined;
   const outside = config.declared?.find((one) => mustBeUnique(one) && one.place !== file);
-  if (outside === undefined) return isVouchedFor ? undefined : unverified(config);
+  if (outside === undefined) return isVouchedFor ? undefined : unverifiedHazard(config);
   return `'${outside.kind} ${outside.name}' is declared in ${placeName(outside)}. CONFIG REWRITE repeats it in ${file}, and Redis does not start with both. Keep every user and loadmodule line in ${file} only, not in an included file or on the command line.`;
 }
 
 /** Users and modules that may come from a place that cannot be checked. */
-function unverified({ loaded, declared }: StartupConfig): string | undefined {
+function unverifiedHazard({ loaded, declared }: StartupConfig): string | undefined {
   const unread = declared?.find(({ kind }) => kind === 'unread');
   if (declared !== undefined && unread === undefined) return undefined;
   // Another rewrite adds no line that the first one did not add.

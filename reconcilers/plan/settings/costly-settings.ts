@@ -31,10 +31,10 @@ export function editOnRecord(
       ? (status.observedGeneration ?? generation) !== generation
       : last.leftOver !== undefined || canonical(last.wanted ?? wanted) !== canonical(wanted);
   const from = own?.edit === undefined ? last?.wanted : own.edit.from;
-  const isTakenBack =
+  const isReverted =
     from !== undefined && last?.leftOver === undefined && canonical(from) === canonical(wanted);
-  const begun: Setting['edit'] = from === undefined ? {} : { from };
-  const edit = isTakenBack ? undefined : isEdited ? begun : own?.edit;
+  const newEdit: Setting['edit'] = from === undefined ? {} : { from };
+  const edit = isReverted ? undefined : isEdited ? newEdit : own?.edit;
   const shown = data?.config[name];
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
@@ -116,7 +116,7 @@ export function editCosts(group: Group): SettingCost[] {
 }
 
 /** The value for the next start. With `appendonly yes` before its first AOF is complete, Redis would start empty. */
-const lastingValue = (view: ServerView, name: string): string | undefined =>
+const valueToSave = (view: ServerView, name: string): string | undefined =>
   name === 'appendonly' && !view.aofBaseBytes && (view.isAofRewriting || view.isAofRewriteFailing)
     ? 'no'
     : view.config[name];
@@ -124,7 +124,7 @@ const lastingValue = (view: ServerView, name: string): string | undefined =>
 /** The values that a server has in place of the spec's. Its next start must not apply the spec's either. */
 export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (readonly [string, string])[] {
   return costlySettings(spec).flatMap(([name, wanted]) => {
-    const value = lastingValue(view, name);
+    const value = valueToSave(view, name);
     const isApplied = canonical(view.config[name] ?? wanted) === canonical(wanted);
     return value === undefined || isApplied ? [] : [[name, value]];
   });
@@ -137,7 +137,7 @@ export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   if (data === undefined || !isManaged(node)) return false;
   if (before?.runId !== data.runId) return withheldOn(group, node).length > 0;
   return costlySettings(group.spec).some(([name]) => {
-    const [was, is] = [lastingValue(before, name), lastingValue(data, name)];
+    const [was, is] = [valueToSave(before, name), valueToSave(data, name)];
     const accepted = memory.acceptedConfig?.[name];
     const isOurs = accepted !== undefined && accepted.shown === undefined;
     return was !== undefined && was !== is && !isOurs;

@@ -23,7 +23,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
 
 /** The recorded temporary values. `raisedBuffer` and `raisedBacklogs` win, since releases up to 0.3.0 update only those. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
-  const viewed = (
+  const fromLegacy = (
     name: string,
     prefix: string,
     one: { node: string; previous: unknown; raised: unknown },
@@ -35,8 +35,8 @@ export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }:
   });
   const all = [
     ...(internal?.temporarySettings ?? []),
-    ...(raisedBuffer === undefined ? [] : [viewed(bufferLimit, 'replica ', raisedBuffer)]),
-    ...raisedBacklogs.map((one) => viewed(backlogSize, '', one)),
+    ...(raisedBuffer === undefined ? [] : [fromLegacy(bufferLimit, 'replica ', raisedBuffer)]),
+    ...raisedBacklogs.map((one) => fromLegacy(backlogSize, '', one)),
   ];
   return all.length < 2 ? all : [...new Map(all.map((one) => [`${one.node} ${one.name}`, one])).values()];
 }
@@ -46,11 +46,11 @@ export const temporaryOn = (status: Status, node: string, name: string): Tempora
 
 export function withTemporaryValues(status: Status, values: TemporaryValue[]): Status {
   if (isSame(temporaryValues(status), values)) return status;
-  const view = <T>(setting: string, read: (value: string) => T) =>
+  const toLegacy = <T>(setting: string, read: (value: string) => T) =>
     values.flatMap(({ node, name, earlier, value }) =>
       name === setting ? { node, previous: read(earlier), raised: read(value) } : [],
     );
-  const [raisedBuffer] = view(bufferLimit, (value) => value.replace('replica ', ''));
-  const raisedBacklogs = view(backlogSize, Number);
+  const [raisedBuffer] = toLegacy(bufferLimit, (value) => value.replace('replica ', ''));
+  const raisedBacklogs = toLegacy(backlogSize, Number);
   return withFields(withInternal(status, { temporarySettings: values }), { raisedBuffer, raisedBacklogs });
 }

@@ -30,7 +30,7 @@ export function withNewPassword(group: GroupFacts): Status {
   const isAwaited = ({ step }: NewPassword): boolean =>
     step === 'Added' && works.password.isRunning(status, group);
   if (known !== undefined && (isRunning(known) || isOwn(known) || isAwaited(known))) {
-    const next = advanced(group, known);
+    const next = nextStep(group, known);
     return next === undefined
       ? status
       : { ...rest, newPassword: { ...known, ...next, stepTime: stamp(wall, now) } };
@@ -51,7 +51,7 @@ function obstacle(group: GroupFacts): string | undefined {
   return running?.message ?? (unreachable && `Redis on ${unreachable.name} is unreachable.`);
 }
 
-function advanced(group: GroupFacts, known: NewPassword): Partial<NewPassword> | undefined {
+function nextStep(group: GroupFacts, known: NewPassword): Partial<NewPassword> | undefined {
   const { nodes, overrides, status, wall } = group;
   const { step, hash, stepTime } = known;
   if (step === 'Removed' || step === 'InUse') return undefined;
@@ -83,14 +83,14 @@ export function newPasswordActions({ nodes, status: { newPassword: known } }: Gr
 type Nodes = readonly NodeFacts[];
 
 /** Nodes that answer but do not accept the present password yet. */
-const behind = (nodes: Nodes): NodeFacts[] => nodes.filter(({ data }) => data?.password === 'former');
+const onOldPassword = (nodes: Nodes): NodeFacts[] => nodes.filter(({ data }) => data?.password === 'former');
 
 /** Nodes that accept another password than the present one, too. */
 const acceptsOthers = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
 /** Every node accepts the new password, and would log in to a primary with it. */
-const isTakenUp = (nodes: Nodes): boolean =>
+const isAdopted = (nodes: Nodes): boolean =>
   nodes.every(({ data }) => data?.password !== undefined && data.replicationLogin === 'right');
 
 /**
@@ -104,14 +104,14 @@ export function passwordRotation(group: GroupFacts): Status['passwordRotation'] 
   const isRevoked = nodes.some(
     ({ name, data }) => name === status.currentPrimary && data?.password === 'only',
   );
-  const begun = { startTime: stamp(wall, now), ...(isRevoked && { formerUntil: stamp(wall, now) }) };
-  if (behind(nodes).length > 0) {
-    const goesOn = open !== undefined && (open.formerUntil === undefined || isRevoked);
-    return goesOn ? open : begun;
+  const started = { startTime: stamp(wall, now), ...(isRevoked && { formerUntil: stamp(wall, now) }) };
+  if (onOldPassword(nodes).length > 0) {
+    const continues = open !== undefined && (open.formerUntil === undefined || isRevoked);
+    return continues ? open : started;
   }
-  if (open === undefined) return nodes.some(({ data }) => data?.password === 'both') ? begun : undefined;
+  if (open === undefined) return nodes.some(({ data }) => data?.password === 'both') ? started : undefined;
   if (isRetired(nodes) && disconnects(group).length === 0) return undefined;
-  if (open.formerUntil !== undefined || !isTakenUp(nodes)) return open;
+  if (open.formerUntil !== undefined || !isAdopted(nodes)) return open;
   return { ...open, formerUntil: stamp(wall, now + keepFormerMs(group)) };
 }
 
@@ -131,7 +131,7 @@ const keepFormerMs = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
   (spec.redis.auth?.keepFormerSeconds ?? 0) * 1000;
 
 /** Whether clients had enough time to switch to the new password. */
-function isFormerDue(group: GroupFacts): boolean {
+function isRevokeDue(group: GroupFacts): boolean {
   const { startTime, formerUntil } = group.status.passwordRotation ?? {};
   if (startTime !== undefined && group.overrides.endFormerOf === startTime) return true;
   return (
@@ -149,14 +149,14 @@ export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;
   const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
     ({ kind: 'rotatePassword', node: node.name, stage }) as const;
-  const late = behind(nodes);
+  const late = onOldPassword(nodes);
   if (late.length > 0) return late.map(rotate('accept'));
   if (isRetired(nodes)) return disconnects(group);
-  if (status.passwordRotation === undefined || !isTakenUp(nodes) || !isFormerDue(group)) return [];
+  if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
   return mayStart(group, 'revokePassword') ? nodes.filter(acceptsOthers).map(rotate('retire')) : [];
 }
 
 /** Whether replicas may log in with the present password, because their primary accepts it. */
 export function mayLogInAnew(nodes: Nodes, { primary }: NodeFacts): boolean {
-  return primary !== undefined && behind(nodes).length === 0;
+  return primary !== undefined && onOldPassword(nodes).length === 0;
 }

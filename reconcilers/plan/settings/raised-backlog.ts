@@ -10,7 +10,7 @@ import { isPlanned } from '../../transition/change.ts';
 import { backlogSize, temporaryOn, temporaryValues, withTemporaryValues } from './override-record.ts';
 
 /** By default Redis buffers this much for a replica that is connected: its soft limit, and its hard one. */
-const [leastBytes, mostBytes] = [67_108_864, 268_435_456];
+const [minBytes, maxBytes] = [67_108_864, 268_435_456];
 /** The backlog counts towards maxmemory, so it gets only this share of what is free. */
 const shareOfRoom = 0.25;
 /** A replica's handshake at the longest round trip, with TLS and one retry. */
@@ -26,7 +26,7 @@ function raisedSize(node: NodeFacts, wantedBytes: number): string | undefined {
   if (node.data === undefined) return undefined;
   const { maxMemoryBytes = Number.POSITIVE_INFINITY, usedMemoryBytes } = node.data;
   const room = Math.floor((maxMemoryBytes - usedMemoryBytes) * shareOfRoom);
-  const bytes = Math.min(Math.max(Math.ceil(wantedBytes), leastBytes), mostBytes, room);
+  const bytes = Math.min(Math.max(Math.ceil(wantedBytes), minBytes), maxBytes, room);
   return bytes > sizeOn(node) ? String(bytes) : undefined;
 }
 
@@ -60,7 +60,7 @@ function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFac
 }
 
 /** The primary whose writes a restore has yet to add to its backup of the current data. */
-function savedAhead({ status }: GroupFacts): string | undefined {
+function backupSource({ status }: GroupFacts): string | undefined {
   const open = status.restores?.open;
   return open !== undefined && open.before === undefined && isLarge(open.bytes)
     ? open.original.node
@@ -68,9 +68,9 @@ function savedAhead({ status }: GroupFacts): string | undefined {
 }
 
 export const isBacklogNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
-  savedAhead(group) === node.name || isForSwitchover(group, node);
+  backupSource(group) === node.name || isForSwitchover(group, node);
 
 export const restoreBacklog = (group: GroupFacts, node: NodeFacts): string | undefined =>
-  savedAhead(group) === node.name
+  backupSource(group) === node.name
     ? raisedSize(node, (group.status.restores?.open?.bytes ?? 0) / 4)
     : undefined;

@@ -14,7 +14,7 @@ import { keepalive, withoutOldKeepalive } from './imposed-keepalive.ts';
 import { backlogSize, bufferLimit, temporaryOn } from './override-record.ts';
 import { lastingValues, overrides, ownSettings } from './overrides.ts';
 import { mayLogInAnew } from './password-rotation.ts';
-import { canBeReplaced, dormancyChange, wantedAlone } from './write-fence.ts';
+import { canBeReplaced, dormancyChange, wantedFence } from './write-fence.ts';
 
 /** Settings that change what clients see, or what survives a crash, when another node becomes the primary. */
 export const comparedSettings: readonly string[] = [
@@ -52,7 +52,7 @@ export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Stat
   ];
 }
 
-const units: Readonly<Record<string, number>> = {
+const byteUnits: Readonly<Record<string, number>> = {
   '': 1,
   b: 1,
   k: 1000,
@@ -67,7 +67,7 @@ const units: Readonly<Record<string, number>> = {
 export function canonical(value: string): string {
   const match = /^(\d+)\s*([kmg]?b?)$/i.exec(value.trim());
   if (match === null) return value.trim().replace(/\s+/g, ' ').toLowerCase();
-  return String(Number(match[1]) * (units[(match[2] ?? '').toLowerCase()] ?? 1));
+  return String(Number(match[1]) * (byteUnits[(match[2] ?? '').toLowerCase()] ?? 1));
 }
 
 const isSame = (shown: string, wanted: string): boolean =>
@@ -94,7 +94,7 @@ type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
 export function configActions(
   group: Group,
   primary: NodeFacts,
-  moving: readonly Effect[],
+  repoints: readonly Effect[],
   lift: Effect | undefined,
   isWithheld: (node: NodeFacts, setting: string) => boolean,
 ): Effect[] {
@@ -103,13 +103,13 @@ export function configActions(
   const canRefuse = canBeReplaced(group, primary);
   const isLifted = lift !== undefined;
   const isMoving = (name: string): boolean =>
-    moving.some((action) => 'node' in action && action.node === name);
-  const lasting = nodes.flatMap((node): Effect[] => {
+    repoints.some((action) => 'node' in action && action.node === name);
+  const changes = nodes.flatMap((node): Effect[] => {
     const { name, data } = node;
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
     if (data === undefined || isMoving(name)) return [];
     const fence =
-      isLifted && name === primary.name ? {} : { [fenceSetting]: wantedAlone(node, primary, canRefuse) };
+      isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, canRefuse) };
     // The keepalive comes before repl-backlog-ttl, so that an interrupted change is repeated.
     const old = withoutOldKeepalive(spec, node);
     const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
@@ -127,27 +127,27 @@ export function configActions(
       name === primary.name &&
       // Where no failover can use its refusal, the primary does not refuse writes alone again soon.
       canRefuse &&
-      isPassing(node, settings, now);
+      mayRevert(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
   });
-  return [...lasting, ...(isMoving(primary.name) ? [] : dormancyChange(primary, canRefuse))];
+  return [...changes, ...(isMoving(primary.name) ? [] : dormancyChange(primary, canRefuse))];
 }
 
 function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number): boolean {
   const shown = node.data?.config[setting];
-  if (shown === undefined || isSame(shown, wanted) || isPutOff(node, setting, wanted, now)) return false;
+  if (shown === undefined || isSame(shown, wanted) || isInBackoff(node, setting, wanted, now)) return false;
   const accepted = node.memory.acceptedConfig?.[setting];
   return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
 /** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover. */
-function isPassing(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
+function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
   if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
   return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);
 }
 
 /** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
-function isPutOff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
+function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
   if (refused === undefined || Object.hasOwn(ownSettings, name) || refused.settings[name] !== value)
     return false;
@@ -224,13 +224,13 @@ export function refuseConfig(
   const { node } = action;
   // Without names, any of them may be the cause.
   const { settings: names, message } = refusal;
-  const those = (isRefused: boolean) =>
+  const settingsIf = (isRefused: boolean) =>
     Object.fromEntries(
       Object.entries(action.settings).filter(([name]) => (names?.includes(name) ?? true) === isRefused),
     );
-  const memory = acceptConfig(before, node, those(false));
+  const memory = acceptConfig(before, node, settingsIf(false));
   const earlier = nodeMemory(memory, node).refusedConfig;
-  const settings = { ...earlier?.settings, ...those(true) };
+  const settings = { ...earlier?.settings, ...settingsIf(true) };
   const count = (earlier?.count ?? 0) + 1;
   const startOnly = [...new Set([...(earlier?.startOnly ?? []), ...(refusal.startOnly ?? [])])];
   return withNodeMemory(memory, node, { refusedConfig: { settings, startOnly, count, at, message } });

@@ -1,7 +1,7 @@
 /** When, and how far, the primary's output buffer for replicas is raised. */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { failsOverDualChannel } from '../../facts/replication/server-bugs.ts';
+import { hasDualChannelBug } from '../../facts/replication/server-bugs.ts';
 import { bufferLimit } from './override-record.ts';
 
 /** Redis's default hard limit. */
@@ -31,5 +31,5 @@ export const isResyncFailing = ({ nodes, spec }: GroupFacts, source: NodeFacts):
       inSyncWith === undefined &&
       redis.state !== 'refused' &&
       isRepeated(memory.setbacks?.resyncs) &&
-      !failsOverDualChannel(data, source.primary),
+      !hasDualChannelBug(data, source.primary),
   );

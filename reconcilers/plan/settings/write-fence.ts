@@ -13,11 +13,11 @@ import {
   isDormant,
 } from '../../facts/closed-to-writes.ts';
 import { nodeOf } from '../../facts/derive.ts';
-import { hasNoHeir } from '../../facts/drained-nodes.ts';
+import { areOthersDrained } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
-import { canUseRefusal, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
+import { isWriteFenceUseful, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { hasWatchdog } from '../../fencing/lease.ts';
 import { unreachedNode } from '../../fencing/replica-contact.ts';
 
@@ -28,7 +28,7 @@ type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
  * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. Off when its replicas are known to be
  * away. Also off on every replica, so that it accepts writes as soon as it is promoted.
  */
-export function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
+export function wantedFence(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
   if (node.primary === undefined) return fenceValues.off;
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
   if (node.name !== primary.name)
@@ -39,8 +39,12 @@ export function wantedAlone(node: NodeFacts, primary: NodeFacts, canRefuse: bool
 /** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone first. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
-  const away = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
-  return !spec.paused && canUseRefusal(primary, spec) && !hasNoHeir(spec.nodes, away, primary.name);
+  const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
+  return (
+    !spec.paused &&
+    isWriteFenceUseful(primary, spec) &&
+    !areOthersDrained(spec.nodes, unavailable, primary.name)
+  );
 }
 
 /**
@@ -52,7 +56,7 @@ export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'appl
   const canRefuse = canBeReplaced(group, primary);
   const fence = fenceNamed(primary.primary?.config[fenceSetting]);
   const isFenced = fence === 'fenced' || fence === 'closedAtStart';
-  if (!isFenced || wantedAlone(primary, primary, canRefuse) !== fenceValues.off) return undefined;
+  if (!isFenced || wantedFence(primary, primary, canRefuse) !== fenceValues.off) return undefined;
   return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
 }
 

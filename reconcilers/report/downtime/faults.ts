@@ -43,19 +43,19 @@ export const lacksWrites = (outage: Outage | undefined): boolean =>
 export const slackMs = 2_000;
 
 /** Whether the controller has just started, or was frozen until this probe. */
-export const isBack = ({ previous, absences = [], now }: Pass): boolean =>
+export const justResumed = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
 /** Whether something may have happened unseen between an answer and a later probe (ms). */
 const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
-  isBack(pass) || probedAt - heardAt > slackMs;
+  justResumed(pass) || probedAt - heardAt > slackMs;
 
 export const isHostBack = (pass: Pass, node: string): boolean =>
-  isBack(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
+  justResumed(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
 /** The primary may be serving its clients in these states, although the controller cannot use it. */
-const unproven: readonly string[] = [
+const maybeServing: readonly string[] = [
   Reason.PrimaryNotAnswering,
   Reason.PrimaryIsolatedFromController,
   Reason.PrimaryUnauthorised,
@@ -72,7 +72,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const atLeast = answers.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
   const lost = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
   if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
-  if (analysis !== undefined && analysis.verdict !== 'alive' && !unproven.includes(analysis.reason))
+  if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lost(analysis.reason);
   // The controller lifts a write fence sooner than a trial write can show it.
   const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);

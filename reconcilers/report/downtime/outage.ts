@@ -15,8 +15,8 @@ import { freshWatchdogStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
 import {
   type Fault,
-  isBack,
   isHostBack,
+  justResumed,
   lacksWrites,
   lastAliveAt,
   type Pass,
@@ -24,7 +24,7 @@ import {
   slackMs,
   writeFault,
 } from './faults.ts';
-import { recovering } from './recovery.ts';
+import { withRecovery } from './recovery.ts';
 import { primaryRun, unseenStop } from './unseen-stops.ts';
 
 /**
@@ -68,29 +68,29 @@ function amendedOutage(pass: Pass): Outage | undefined {
     const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
     // Programs that a watchdog stopped on the new primary had ended the outage of their move.
     const own = outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
-    outage = withFields(including(pass, own, fault), { endTime: undefined });
+    outage = withFields(outageWith(pass, own, fault), { endTime: undefined });
   }
   const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
   if (stop === undefined) return outage;
   const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
   if (!isRestart && stop.until < at(outage?.startTime) - slackMs) return outage;
-  const since = isRestart && isBack(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
-  outage = including(pass, outage, { ...stop, since });
+  const since = isRestart && justResumed(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
+  outage = outageWith(pass, outage, { ...stop, since });
   const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
   const isKnown = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
   if (!isKnown) outage = withStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
     outage = { ...outage, writesStopTime: stamp(wall, since) };
   const isOverUnseen =
-    lacksWrites(outage) && (!isKnown || isBack(pass)) && node.primary && !isFenced(node.data);
+    lacksWrites(outage) && (!isKnown || justResumed(pass)) && node.primary && !isFenced(node.data);
   return isOverUnseen ? resumedUnseen(pass, outage, stop.until) : outage;
 }
 
 /** The outage that a past fault belongs to: the last one, or a new one if that was over by then. */
-function including(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
+function outageWith(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
   const { now, wall } = pass;
   if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
-    return begun(pass, { ...fault, atLeast: true });
+    return newOutage(pass, { ...fault, atLeast: true });
   if (fault.since > instantOf(wall, last.startTime) - slackMs) return last;
   return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
 }
@@ -124,16 +124,17 @@ function outageAfter(pass: Pass): Outage | undefined {
       ? { ...open, writesResumeTime: stamp(wall, now) }
       : before.outage;
   const stop = writeFault(pass, primary);
-  if (stop !== undefined) return lacksWrites(open) ? open : withStop(pass, open ?? begun(pass, stop), stop);
+  if (stop !== undefined)
+    return lacksWrites(open) ? open : withStop(pass, open ?? newOutage(pass, stop), stop);
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
-  if (open === undefined) return fault === undefined ? before.outage : begunOrContinued(pass, fault);
+  if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
   // A controller that takes a change over has had one probe already.
   const isUnseen =
     promotedAt === undefined &&
-    (isBack(pass) ||
+    (justResumed(pass) ||
       (isPromoted && pass.previous.nodes[primary.name]?.knownRole === 'primary' && progress !== undefined));
   const { openedAt = 0 } = primary.memory;
   const isOpenedByUs =
@@ -144,7 +145,7 @@ function outageAfter(pass: Pass): Outage | undefined {
     : { ...open, writesResumeTime: stamp(wall, promotedAt ?? (isOpenedByUs ? openedAt : pass.begunAt)) };
   const outage = lacksWrites(open) ? resumed : open;
   const { unitsStartTime: _started, ...unstarted } = outage;
-  return fault === undefined ? recovering(pass, primary, outage) : unstarted;
+  return fault === undefined ? withRecovery(pass, primary, outage) : unstarted;
 }
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
@@ -162,7 +163,7 @@ const isServedByHand = ({ nodes, before, verdict }: Pass): boolean =>
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   mapStrings(outage, (text) => restamp(wall, text));
 
-const begun = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): Outage => ({
+const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): Outage => ({
   cause,
   ...(before.currentPrimary === undefined ? {} : { node: before.currentPrimary }),
   startTime: stamp(
@@ -174,15 +175,16 @@ const begun = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault): O
 });
 
 /** Begins an outage, or reopens the last one if a program without a heartbeat yet exits in its trial or soon after start. */
-function begunOrContinued(pass: Pass, fault: Fault): Outage {
+function newOrReopened(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);
-  if (outage?.unitsStartTime === undefined || outage.heartbeatTime !== undefined) return begun(pass, fault);
+  if (outage?.unitsStartTime === undefined || outage.heartbeatTime !== undefined)
+    return newOutage(pass, fault);
   const { endTime: _ended, unitsStartTime, ...continued } = outage;
   const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
   // After a promotion by hand, the programs have not exited: they have yet to move.
   const hasExited = fault.cause === Reason.UnitsNotRunning && currentPrimary === pass.verdict.current;
   const isShutDown = nodeOf(pass, currentPrimary ?? '').isLeaving || fault.atLeast === true;
   const hasFailed = fault.cause === Reason.PutBack || (hasExited && !isShutDown);
-  return isSoon && hasFailed ? { ...continued, relapsed: true } : begun(pass, fault);
+  return isSoon && hasFailed ? { ...continued, relapsed: true } : newOutage(pass, fault);
 }

@@ -10,7 +10,7 @@ import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
 /** Updates an outage once writes work and programs run. It ends with the last heartbeat due, or else with their start. */
-export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
+export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;
   const began = instantOf(wall, outage.startTime);
@@ -34,8 +34,8 @@ export function recovering(pass: Pass, primary: NodeFacts, outage: Outage): Outa
   };
   const programs = wantedPrograms(pass);
   const started = programs.filter(({ name }) => startOf(name) >= began);
-  const isEveryOneHit = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
-  const beats = (isEveryOneHit ? programs : started).flatMap(({ name, heartbeat }) => {
+  const affectsAll = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
+  const beats = (affectsAll ? programs : started).flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
     // A heartbeat that has never worked, or cannot be read, may never come.
     if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];

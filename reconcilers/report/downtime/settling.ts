@@ -136,9 +136,9 @@ function deadlineFor(
   isEdit: boolean,
 ): Deadline {
   const end = now + need.seconds * 1000;
-  const moves =
+  const isExtended =
     recorded === undefined ||
     need.seconds > recorded.seconds ||
     (isEdit && end > instantOf(wall, recorded.until));
-  return moves ? { ...need, until: stamp(wall, end) } : recorded;
+  return isExtended ? { ...need, until: stamp(wall, end) } : recorded;
 }

@@ -72,14 +72,14 @@ function storable(message: string): string {
 const bytesOf = (value: object): number => new TextEncoder().encode(JSON.stringify(value)).length;
 
 function withinLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
-  const lasting = milestones.flatMap((reasons) =>
+  const pinned = milestones.flatMap((reasons) =>
     timeline.filter(({ reason }) => reasons.includes(reason)).slice(-keptMilestones),
   );
   // The newest event always stays, since the next ID follows from it.
-  const expendable = timeline.slice(0, -1).filter((event) => !lasting.includes(event));
+  const expendable = timeline.slice(0, -1).filter((event) => !pinned.includes(event));
   const kept = new Set(timeline);
   let bytes = bytesOf(timeline);
-  for (const event of [...expendable, ...lasting.toSorted((one, other) => one.id - other.id)]) {
+  for (const event of [...expendable, ...pinned.toSorted((one, other) => one.id - other.id)]) {
     if (kept.size <= timelineLimits.events && bytes <= timelineLimits.bytes) break;
     kept.delete(event);
     bytes -= bytesOf(event);

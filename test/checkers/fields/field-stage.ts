@@ -1,6 +1,6 @@
 import { Observer } from '../../../controller/loop/pass/observe.ts';
 import { reconcilePass } from '../../../controller/loop/pass/reconcile-pass.ts';
-import { dismissWatchdog, nodesTakenOut } from '../../../controller/loop/pass/retire.ts';
+import { removedNodes, removeIdleWatchdog } from '../../../controller/loop/pass/retire.ts';
 import type { GroupNode } from '../../../controller/ports/group-nodes.ts';
 import type { StoredGroup } from '../../../controller/ports/store.ts';
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
@@ -148,9 +148,9 @@ export class FieldStage {
     if (earlier === group) return;
     this.#connected = group;
     // controller.ts does the same (#hold), without waiting for it.
-    for (const name of earlier === undefined ? [] : nodesTakenOut(earlier, group)) {
+    for (const name of earlier === undefined ? [] : removedNodes(earlier, group)) {
       const node = this.#nodes.get(name);
-      if (node !== undefined) await dismissWatchdog(node, this.status.epoch ?? 0);
+      if (node !== undefined) await removeIdleWatchdog(node, this.status.epoch ?? 0);
     }
     const { nodes, redis, ssh, units } = group.spec;
     const names = units.map(({ name }) => name);

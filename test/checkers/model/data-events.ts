@@ -1,4 +1,4 @@
-import { mostResyncs } from '../../../reconcilers/facts/replication/full-resync.ts';
+import { maxResyncs } from '../../../reconcilers/facts/replication/full-resync.ts';
 import { changeIntegrity } from '../../support/node/sim-integrity.ts';
 import type { ModelRedis } from './model-redis.ts';
 import type { ModelState } from './model-state.ts';
@@ -33,7 +33,7 @@ export function resyncAsAdvised({ world, status }: ModelState): void {
   for (const { name, integrity } of status.nodes ?? []) {
     const { of, link } = world.get(name);
     if (integrity?.fault === undefined || of === undefined || link !== 'up') continue;
-    if ((integrity.resyncs ?? 0) < mostResyncs) continue;
+    if ((integrity.resyncs ?? 0) < maxResyncs) continue;
     world.promote(name);
     world.follow(name, of);
   }

@@ -1,5 +1,5 @@
 import type { Answer, Answers, Command } from '../../../controller/adapters/redis/answers.ts';
-import { isHarmfulLate } from '../../../controller/adapters/redis/late-commands.ts';
+import { isHarmfulIfLate } from '../../../controller/adapters/redis/late-commands.ts';
 import type { NoAnswer } from '../../../controller/adapters/redis/transport/classify-fault.ts';
 import type { ClientIdentity, Wire } from '../../../controller/adapters/redis/transport/connection.ts';
 import { turnedAway } from '../../support/node/redis-commands.ts';
@@ -148,7 +148,7 @@ export class ClientConnection implements Wire {
     const server = network.stage.server(node);
     const connection = server.connections.get(this.identity.id);
     if (network.time.now > this.#resetAt && !survivesReset(message)) return;
-    if (network.time.now > this.#abandonedAt + inFlightMs && commands.some(isHarmfulLate)) return;
+    if (network.time.now > this.#abandonedAt + inFlightMs && commands.some(isHarmfulIfLate)) return;
     if (!this.#reaches()) {
       // The sender's kernel tries again, until the server gives the connection up.
       network.hold(node, () => this.#deliver(message), deadPeerMs(server));

@@ -1,6 +1,6 @@
 import type { Leadership } from '../../../controller/adapters/leadership/leadership.ts';
 import type { RestoreWork } from '../../../controller/adapters/restore/restore-work.ts';
-import { guarded } from '../../../controller/loop/guarded/guarded-nodes.ts';
+import { guardedConnect } from '../../../controller/loop/guarded/guarded-nodes.ts';
 import type { ConnectGroup } from '../../../controller/loop/pass/connected-groups.ts';
 import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import { Controller } from '../../../controller/loop/pass/controller.ts';
@@ -159,7 +159,7 @@ export class ControllerSeat {
     const connect: ConnectGroup = async ({ spec }) => this.#connect(process, spec);
     const controller = new Controller({
       store: store.mirror(process),
-      connect: leadership === undefined ? connect : guarded(connect, leadership),
+      connect: leadership === undefined ? connect : guardedConnect(connect, leadership),
       ...(restoreWork && { restoreWork: restoreWork(process) }),
       clock: process.clock,
       timers: process.timers,

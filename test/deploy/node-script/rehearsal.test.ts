@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { rehearsedIn } from '../../../controller/adapters/hosts/ssh/script-reply.ts';
+import { parseRehearsal } from '../../../controller/adapters/hosts/ssh/script-reply.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -10,7 +10,7 @@ onShells('rehearsal', (stage) => {
   const ask = async (...args: readonly string[]) => {
     const ended = await stage().run(['rehearsal', group, ...args]);
     assert.equal(verdict(ended), 'done');
-    return rehearsedIn(ended.stdout.split('\n'));
+    return parseRehearsal(ended.stdout.split('\n'));
   };
 
   it('tells how each check last went, and what a failed one said', async () => {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { type BotSettings, readBotRuns } from '../../../controller/commands/demo/bot-record.ts';
-import { countKept, missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
+import { countInSnapshot, missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
 import { reapOnExit } from '../../../controller/commands/demo/reap-on-exit.ts';
 import { entryPoint } from '../../../controller/ports/shipped-files.ts';
 import { putRedisOnPath } from '../../support/redis/redis-binary.ts';
@@ -95,5 +95,5 @@ test('keys are asked for one by one, in the server and in a copy of its data', a
   await admin.del('w:0:7', 'w:0:2400');
   assert.deepEqual(await missingKeys(keys, server.address), ['w:0:7', 'w:0:2400']);
   await admin.save();
-  assert.equal(await countKept(keys, join(server.directory, 'dump.rdb')), 2_498);
+  assert.equal(await countInSnapshot(keys, join(server.directory, 'dump.rdb')), 2_498);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { askFences } from '../../../controller/commands/operations/doctor/ask-fences.ts';
-import { accountOf } from '../../../controller/serve/render/conditions.ts';
+import { healthOf } from '../../../controller/serve/render/conditions.ts';
 import type { GroupView } from '../../../controller/serve/render/group-view.ts';
 import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import { examine } from '../../../reconcilers/doctor/examine.ts';
@@ -40,7 +40,7 @@ async function findingsOf(
     fence: fences.get(facts.name),
   }));
   const examined = { group, nodes, refusedLogins: [], openSecrets: [], isOwnView };
-  return examine(examined, accountOf(view).findings)
+  return examine(examined, healthOf(view).findings)
     .ailments.map(({ reason, about }) => `${reason}/${about}`)
     .filter((name) => /fence/i.test(name));
 }

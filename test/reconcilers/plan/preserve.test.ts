@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
+import { preserveStep } from '../../../reconcilers/plan/preserve.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { endProcess, startProcess } from '../../support/node/server.ts';
 import { SimGroup } from '../../support/world/sim-group.ts';
@@ -80,7 +80,7 @@ const withoutHost: readonly (readonly [string, NodeOptions, string, string | und
 for (const [what, ct101, reason, step] of withoutHost)
   test(`the controller ${step === 'pull' ? 'pulls a' : 'pulls no'} snapshot when ${what}`, () => {
     const group = groupOf({ nodes: { ct101 } });
-    const keeping = whatKeeps(group, group.nodes[1] ?? assert.fail(), 'ct100');
+    const keeping = preserveStep(group, group.nodes[1] ?? assert.fail(), 'ct100');
     assert.deepEqual([keeping?.finding.reason, keeping?.action?.step], [reason, step]);
   });
 
@@ -94,7 +94,7 @@ test('a replica whose source was closed during its save is paused again only whe
       ct101: { redis: replicaOf('ct100', { ...data, isSaving: true }), memory: { preserving } },
     };
     const group = groupOf({ nodes });
-    return whatKeeps(group, group.nodes[1] ?? assert.fail(), 'ct102')?.action?.step;
+    return preserveStep(group, group.nodes[1] ?? assert.fail(), 'ct102')?.action?.step;
   };
   assert.deepEqual([stepWith(60_000), stepWith(1_000)], [undefined, 'hold']);
 });

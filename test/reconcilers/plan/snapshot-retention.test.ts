@@ -5,7 +5,7 @@ import type { HostCopy, HostView } from '../../../reconcilers/facts/observation.
 import { preservedCopies } from '../../../reconcilers/facts/replication/kept-copies.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { changeNotices } from '../../../reconcilers/notices/with-notices.ts';
-import { whatKeeps } from '../../../reconcilers/plan/preserve.ts';
+import { preserveStep } from '../../../reconcilers/plan/preserve.ts';
 import { withPruningMarks } from '../../../reconcilers/plan/snapshot-retention.ts';
 import { prunedSnapshots } from '../../../reconcilers/report/change-lines.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
@@ -34,7 +34,7 @@ function aboutToCopy(disk: Disk, status: Status = {}) {
   const group = groupOf({ nodes: { ct101: { redis, host: machine('stopped', disk), memory } }, status });
   const node = group.nodes[1];
   assert.ok(node);
-  const action = whatKeeps(group, node, 'ct100')?.action;
+  const action = preserveStep(group, node, 'ct100')?.action;
   assert.equal(action?.step, 'copy');
   return { action, status: { preserved: withPruningMarks(preservedCopies(group), [action]) } };
 }
@@ -121,7 +121,7 @@ test('a short disk of the controller costs the oldest pulled snapshot, and the n
       status,
     });
   const group = hostless(snapshots(2));
-  const action = whatKeeps(group, group.nodes[1] ?? assert.fail(), 'ct100')?.action ?? assert.fail();
+  const action = preserveStep(group, group.nodes[1] ?? assert.fail(), 'ct100')?.action ?? assert.fail();
   assert.deepEqual([action.step, action.prune], ['pull', { keep: 2, paths: [snapshot(1).path] }]);
   const before = withPruningMarks(preservedCopies(group), [action]);
   const after = preservedCopies(hostless([snapshot(3), snapshot(2)], { preserved: before }));

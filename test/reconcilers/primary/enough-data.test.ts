@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { heardEnough, isCloseBehind } from '../../../reconcilers/primary/enough-data.ts';
+import { hadRecentContact, isCloseBehind } from '../../../reconcilers/primary/enough-data.ts';
 import type { GroupOptions } from '../group-of.ts';
 import { ago, crashed, groupOf, now, openSwitchover, replicaOf, unreachableFor } from '../group-of.ts';
 
@@ -19,7 +19,7 @@ function reasonOf({ node: name = 'ct101', accepted = false, rescues = false, ...
   assert.ok(data !== undefined);
   const from = nodeOf(group, 'ct100');
   const candidacy = { group, node, from, data, planned: false, accepted, isStale: false, rescues };
-  return (isCloseBehind(candidacy) ?? heardEnough(candidacy))?.reason;
+  return (isCloseBehind(candidacy) ?? hadRecentContact(candidacy))?.reason;
 }
 
 const seenWith = (offset: number, replicationId = 'id-1') => ({

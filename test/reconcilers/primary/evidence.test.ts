@@ -5,7 +5,7 @@ import { emptyMemory } from '../../../reconcilers/facts/memory.ts';
 import type { NodeObservation, PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { copyWaitMs, evidenceOf, lostSince } from '../../../reconcilers/primary/evidence.ts';
+import { evidenceOf, lostSince, resyncDelayMs } from '../../../reconcilers/primary/evidence.ts';
 import { serverView } from '../../support/world/server-view.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { groupOf, now, primaryView, replicaOf, unreachableFor } from '../group-of.ts';
@@ -168,7 +168,7 @@ const cases: readonly (readonly [string, ReturnType<typeof waiting>, number])[] 
 for (const [sentence, redis, milliseconds] of cases)
   test(sentence, () => {
     const { nodes } = groupOf({ nodes: { ct101: { redis } } });
-    assert.equal(copyWaitMs(nodes, 'ct100'), milliseconds);
+    assert.equal(resyncDelayMs(nodes, 'ct100'), milliseconds);
   });
 
 test('a replica that shows 2 s of silence may be between two pings, so that alone does not last for 2 s', () => {

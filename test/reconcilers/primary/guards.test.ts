@@ -5,8 +5,8 @@ import { firstFinding } from '../../../reconcilers/checklist.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { chooseSuccessor } from '../../../reconcilers/primary/choose-successor.ts';
 import {
-  passingGuards,
   policyGuards,
+  temporaryGuards,
   whyNotFailOver,
   whyNotSwitchOver,
 } from '../../../reconcilers/primary/guards.ts';
@@ -131,7 +131,7 @@ test('a failover that cools down is due again as soon as that is over', () => {
 
 test('while all is well the same guards say what would hold a failover up', () => {
   const ask = (options: GroupOptions) =>
-    firstFinding([...policyGuards, ...passingGuards], { group: groupOf(options), from: undefined })?.reason;
+    firstFinding([...policyGuards, ...temporaryGuards], { group: groupOf(options), from: undefined })?.reason;
   assert.equal(ask({}), undefined);
   assert.equal(ask({ failover: manual }), 'FailoverIsManual');
   assert.equal(ask({ status: failedOver(4) }), undefined);

@@ -4,10 +4,10 @@ import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import {
   firstStart,
-  isRestarted,
   redisToStart,
   scriptToEnd,
-  wayBack,
+  startAdvice,
+  willRestart,
 } from '../../../reconcilers/primary/remedy.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions } from '../group-of.ts';
@@ -108,11 +108,14 @@ test('the message says who starts Redis again, with the command where that is a 
   const node = nodeOf(group, 'ct100');
   const remedy = { kind: 'startRedis', node: 'ct100' } as const;
   const command = /run there: systemctl start redis-server\.service$/;
-  assert.match(wayBack(group, node, remedy)?.message ?? '', /controller starts Redis on ct100 again/);
-  assert.match(wayBack(group, node, undefined)?.message ?? '', command);
-  assert.match(wayBack({ ...group, whyIdle: 'the group is paused' }, node, remedy)?.message ?? '', command);
+  assert.match(startAdvice(group, node, remedy)?.message ?? '', /controller starts Redis on ct100 again/);
+  assert.match(startAdvice(group, node, undefined)?.message ?? '', command);
+  assert.match(
+    startAdvice({ ...group, whyIdle: 'the group is paused' }, node, remedy)?.message ?? '',
+    command,
+  );
   const unreachable = groupOf({ nodes: { ct100: unreachableFor(5) } });
-  assert.equal(wayBack(unreachable, nodeOf(unreachable, 'ct100'), undefined), undefined);
+  assert.equal(startAdvice(unreachable, nodeOf(unreachable, 'ct100'), undefined), undefined);
 });
 
 test('a unit that ended in a timeout was stopped by a person, unless the controller has just started it', () => {
@@ -120,7 +123,7 @@ test('a unit that ended in a timeout was stopped by a person, unless the control
   const repairs = [{ kind: 'crashedRedis', node: 'ct101', since: ago(90), time: ago(90), attempts: 1 }];
   const restarts = (status = {}) => {
     const group = groupOf({ nodes, status });
-    return isRestarted(group, nodeOf(group, 'ct101'));
+    return willRestart(group, nodeOf(group, 'ct101'));
   };
   assert.deepEqual([restarts(), restarts({ repairs })], [false, true]);
 });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   doesNotListen,
-  isSetUpOtherwise,
-  isTaken,
+  ipConflict,
+  outdatedAddress,
   whyNotReached,
 } from '../../../reconcilers/report/address-findings.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
@@ -45,7 +45,7 @@ for (const [addressSetUp, isFound] of [
 ] as const)
   test(`a host that was told ${addressSetUp ?? 'nothing'} ${isFound ? 'must be told again' : 'is left alone'}`, () => {
     const facts = group(['*', '*'], machine('running', addressSetUp === undefined ? {} : { addressSetUp }));
-    assert.equal(isSetUpOtherwise({ group: facts }) !== undefined, isFound);
+    assert.equal(outdatedAddress({ group: facts }) !== undefined, isFound);
   });
 
 test('a change of the address is told in the order in which clients miss least', () => {
@@ -58,7 +58,7 @@ test('a change of the address is told in the order in which clients miss least',
       ct101: { redis: replicaOf('ct100', { config: { bind: '*' } }), host: old },
     },
   });
-  const steps = (isSetUpOtherwise({ group: facts })?.message ?? '').split('\n').slice(1);
+  const steps = (outdatedAddress({ group: facts })?.message ?? '').split('\n').slice(1);
   assert.deepEqual(
     steps.map((line) => /^To (let Redis on|tell) (\w+)/.exec(line)?.slice(1)),
     [
@@ -87,7 +87,7 @@ test('a stranger that answers for the address is named', () => {
   const [node] = facts.nodes;
   assert.ok(node);
   assert.match(
-    isTaken({ group: facts, node })?.message ?? '',
+    ipConflict({ group: facts, node })?.message ?? '',
     /02:00:00:00:00:07.* answers for 10\.0\.0\.30/,
   );
 });

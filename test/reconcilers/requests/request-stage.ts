@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { replyKeys, unseal } from '../../../controller/loop/tasks/sealed-reply.ts';
+import { newReplyKeys, unseal } from '../../../controller/loop/tasks/sealed-reply.ts';
 import { TaskRunner } from '../../../controller/loop/tasks/task-runner.ts';
 import {
   drillAnnotation,
@@ -34,7 +34,7 @@ export type Kind =
 
 /** How long a task, a scheduled backup and each background job of a restore take. */
 const workMs = 10_000;
-const { replyKey, privateKey } = replyKeys();
+const { replyKey, privateKey } = newReplyKeys();
 
 /** A simulated group that can carry out every kind of request, with the production pass and task runner. */
 export class RequestStage {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Transition } from '../../../crd/status.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
-import { runAfter, runBegun, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
+import { runAfter, runAfterStart, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
@@ -42,7 +42,7 @@ const failedUnit: UnitView = {
   result: 'exit-code',
 } as UnitView;
 const oldCrash = runAfter(
-  runAfter(runBegun(undefined, now - 61_000), failedUnit, now - 60_000),
+  runAfter(runAfterStart(undefined, now - 61_000), failedUnit, now - 60_000),
   failedUnit,
   now,
 );

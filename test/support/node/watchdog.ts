@@ -1,7 +1,7 @@
 import type { LeaseOptions } from '../../../controller/ports/host.ts';
 import { awakeFence, fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import type { LeaseView } from '../../../reconcilers/facts/observation.ts';
-import { endingMs, leaseTimes, replicaPatienceMs } from '../../../reconcilers/fencing/watchdog-times.ts';
+import { endingMs, leaseExtensionMs, leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import type { Machine } from './machine.ts';
 import { admits, dropClients, endProcess, isShut, isThere, type Server } from './server.ts';
 import { isPastGate, terminate } from './unit.ts';
@@ -132,7 +132,7 @@ function extendedUntil(node: WatchdogNode): number {
   const { machine } = node;
   const heardAt = Math.min(node.heardAt, machine.watchdog.sampledAt);
   const { leaseSeconds: seconds, leaseUntil: endsAt = 0, killAfterSeconds } = machine;
-  return heardAt + replicaPatienceMs({ seconds, endsAt, killAfterSeconds }, heardAt);
+  return heardAt + leaseExtensionMs({ seconds, endsAt, killAfterSeconds }, heardAt);
 }
 
 const isExtended = (node: WatchdogNode): boolean => isPrimary(node.server) && node.now < extendedUntil(node);

@@ -46,7 +46,7 @@ async function firstDifference(
   for (const database of new Set([...replica.databases, ...primary.databases])) {
     await Promise.all([replica.select(database), primary.select(database)]);
     for await (const keys of replica.scan()) {
-      const unequal = await unequalOf(keys, replica, primary);
+      const unequal = await diffTwice(keys, replica, primary);
       if (unequal.length > 0)
         return (await primary.read('EXISTS', unequal)).includes(':0') ? 'missingKey' : 'other';
     }
@@ -54,14 +54,14 @@ async function firstDifference(
     for await (const keys of primary.scan()) {
       const found = await replica.read('EXISTS', keys);
       const absent = keys.filter((_, at) => found[at] === ':0');
-      if ((await unequalOf(absent, replica, primary)).length > 0) return 'other';
+      if ((await diffTwice(absent, replica, primary)).length > 0) return 'other';
     }
   }
   return undefined;
 }
 
 /** The keys that differ twice in a row. Once is not enough: a key may expire between the reads of the two servers. */
-async function unequalOf(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
+async function diffTwice(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
   return differing(await differing(keys, replica, primary), replica, primary);
 }
 

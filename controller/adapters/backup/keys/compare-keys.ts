@@ -16,27 +16,27 @@ export interface Comparison {
   readonly otherExpiry: KeyNames;
 }
 
-/** Compares a copy's keys with the primary's, and keeps up to `most` names of each kind. Throws UnderstudyError. */
+/** Compares a copy's keys with the primary's, and keeps up to `maxNames` names of each kind. Throws UnderstudyError. */
 export function compareKeys(
   selection: KeySelection,
   primary: LivePrimary,
-  most: number,
+  maxNames: number,
 ): Promise<Comparison> {
   selection.progress.step(`comparing ${selection.copy.id} with ${primary.name}`);
-  return withKeySource(selection, (source) => compareBatches(source(), primary, most));
+  return withKeySource(selection, (source) => compareBatches(source(), primary, maxNames));
 }
 
 export async function compareBatches(
   batches: AsyncIterable<readonly Entry[]>,
   primary: LivePrimary,
-  most: number,
+  maxNames: number,
 ): Promise<Comparison> {
   const found = {
     compared: 0,
     expired: 0,
-    missing: new KeyNames(most),
-    otherValue: new KeyNames(most),
-    otherExpiry: new KeyNames(most),
+    missing: new KeyNames(maxNames),
+    otherValue: new KeyNames(maxNames),
+    otherExpiry: new KeyNames(maxNames),
   };
   let hasAbsoluteExpiry: boolean | undefined;
   for await (const batch of batches) {
@@ -77,42 +77,42 @@ async function withOtherExpiry(entries: readonly Entry[], primary: LivePrimary):
 }
 
 async function withOtherTtl(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {
-  const asked = primary.now();
+  const sentAt = primary.now();
   const replies = await primary.read('PTTL', entries);
-  const slack = relativeSlackMs + primary.now() - asked;
+  const slack = relativeSlackMs + primary.now() - sentAt;
   return entries.filter(({ expiresAt }, index) => {
     const ttl = Number(String(replies[index]).slice(1));
     return expiresAt === undefined
       ? ttl !== -1
-      : ttl < 0 || Math.abs(asked + ttl - Number(expiresAt)) > slack;
+      : ttl < 0 || Math.abs(sentAt + ttl - Number(expiresAt)) > slack;
   });
 }
 
-const pageNames = 5_000;
+const namesPerPage = 5_000;
 
-/** Counts keys, and keeps the first `most` names. Full pages are compressed, since `diff --json` may list millions. */
+/** Counts keys, and keeps the first `maxNames` names. Full pages are compressed, since `diff --json` may list millions. */
 export class KeyNames {
   count = 0;
-  readonly #most: number;
-  readonly #full: Buffer[] = [];
-  readonly #last: string[] = [];
+  readonly #maxNames: number;
+  readonly #fullPages: Buffer[] = [];
+  readonly #lastPage: string[] = [];
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(maxNames: number) {
+    this.#maxNames = maxNames;
   }
 
   add({ database, key }: Entry): void {
     this.count += 1;
-    if (this.count > this.#most) return;
-    this.#last.push(`${database === 0 ? '' : `[${database}] `}${isUtf8(key) ? key : terminalText(key)}`);
-    if (this.#last.length === pageNames)
-      this.#full.push(
-        deflateRawSync(JSON.stringify(this.#last.splice(0)), { level: constants.Z_BEST_SPEED }),
+    if (this.count > this.#maxNames) return;
+    this.#lastPage.push(`${database === 0 ? '' : `[${database}] `}${isUtf8(key) ? key : terminalText(key)}`);
+    if (this.#lastPage.length === namesPerPage)
+      this.#fullPages.push(
+        deflateRawSync(JSON.stringify(this.#lastPage.splice(0)), { level: constants.Z_BEST_SPEED }),
       );
   }
 
   *pages(): Generator<readonly string[]> {
-    for (const page of this.#full) yield JSON.parse(inflateRawSync(page).toString()) as string[];
-    if (this.#last.length > 0) yield this.#last;
+    for (const page of this.#fullPages) yield JSON.parse(inflateRawSync(page).toString()) as string[];
+    if (this.#lastPage.length > 0) yield this.#lastPage;
   }
 }

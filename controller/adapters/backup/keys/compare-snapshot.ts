@@ -21,7 +21,7 @@ export async function compareSnapshot(
 ): Promise<Omit<SnapshotContent, 'time'>> {
   const reader = new RdbReader(() => true);
   let hasLargeValue = false;
-  async function* comparable(): AsyncGenerator<readonly Entry[]> {
+  async function* smallEntries(): AsyncGenerator<readonly Entry[]> {
     for await (const batch of batchesOf(preservedCopy({ nodes }, snapshot).open(), reader)) {
       signal.throwIfAborted();
       const small = batch.filter(({ body }) => body.length <= largestValueBytes);
@@ -34,7 +34,7 @@ export async function compareSnapshot(
   signal.addEventListener('abort', close);
   try {
     await primary.connect();
-    const { compared, missing, otherValue, otherExpiry } = await compareBatches(comparable(), primary, 0);
+    const { compared, missing, otherValue, otherExpiry } = await compareBatches(smallEntries(), primary, 0);
     const isKnownFormat = reader.end().keys !== undefined;
     // This comes last, because it also proves that one process has answered throughout.
     await server.open(primaryRunId);

@@ -93,7 +93,7 @@ async function* fromServer(
     await redis.select(database);
     for await (const keys of redis.scanBufferStream({ count: 200 }) as AsyncIterable<Buffer[]>) {
       const batch = (
-        await Promise.all(keys.filter(matches).map((key) => dumped(redis, database, key)))
+        await Promise.all(keys.filter(matches).map((key) => dumpKey(redis, database, key)))
       ).flat();
       if (batch.length > 0) yield batch;
       scanned += keys.length;
@@ -102,7 +102,7 @@ async function* fromServer(
   }
 }
 
-async function dumped(redis: Redis, database: number, key: Buffer): Promise<Entry[]> {
+async function dumpKey(redis: Redis, database: number, key: Buffer): Promise<Entry[]> {
   // DUMP comes last, so a key that expires in between is left out.
   const [expiry, memory, payload] = await Promise.all([
     redis.pexpiretime(key),

@@ -32,7 +32,7 @@ export class LiveKeys {
   readonly #signal: AbortSignal;
   #direct: DirectClient | undefined;
   #bulk: Promise<BulkClient> | undefined;
-  #isRelative = false;
+  #isRedis6 = false;
   /** The server's clock, less `performance.now()`. */
   #clockOffsetMs = Number.NaN;
   #batch = firstBatch;
@@ -46,7 +46,7 @@ export class LiveKeys {
   async open(runId: string): Promise<ReadonlyMap<number, number>> {
     const info = parseInfo(String(await this.#call('INFO')));
     if (info.get('run_id') !== runId) throw new Error('the server has restarted');
-    this.#isRelative = info.get('redis_version')?.startsWith('6.') === true;
+    this.#isRedis6 = info.get('redis_version')?.startsWith('6.') === true;
     this.#clockOffsetMs = Number(info.get('server_time_usec')) / 1000 - performance.now();
     const { keys, expiringHashes } = countKeys(info);
     this.keys = keys;
@@ -82,7 +82,7 @@ export class LiveKeys {
 
   async values(keys: readonly Buffer[]): Promise<Values> {
     const payloads = await this.read('DUMP', keys);
-    const isRelative = this.#isRelative;
+    const isRelative = this.#isRedis6;
     const base = isRelative ? Date.now() : 0;
     const times = await this.read(isRelative ? 'PTTL' : 'PEXPIRETIME', keys);
     const expiries = times
@@ -107,7 +107,7 @@ export class LiveKeys {
 
   /** The code of its function libraries, which are replicated like keys. Redis 6.2 has none. */
   async libraries(): Promise<string[]> {
-    if (this.#isRelative) return [];
+    if (this.#isRedis6) return [];
     const libraries = (await this.#call('FUNCTION', 'LIST', 'WITHCODE')) as Buffer[][];
     return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
   }

@@ -45,10 +45,10 @@ export async function restoreKeys(
   try {
     await withKeySource(selection, async (source) => {
       selection.progress.step(`checking ${selection.copy.id}`);
-      total = await check(restore, source);
+      total = await precheck(restore, source);
       if (total === 0) return;
       selection.progress.step(`copying its keys to ${primary.name}`);
-      for await (const batch of source()) await write(restore, batch);
+      for await (const batch of source()) await restoreBatch(restore, batch);
       await guard?.require(0);
     });
     return restore.counts;
@@ -65,7 +65,7 @@ export async function restoreKeys(
 }
 
 /** Reads the whole copy, which verifies its checksums, and checks that the primary can take the keys. Returns their number. */
-async function check({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
+async function precheck({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
   const limit = await primary.argumentLimit();
   let [total, growth, margin, database] = [0, 0, 0, -1];
   for await (const batch of source()) {
@@ -75,14 +75,14 @@ async function check({ primary, replace, guard }: Restore, source: KeySource): P
     database = batch[0]?.database ?? 0;
     const live = primary.unexpired(batch);
     const oversized = live.filter(({ key, body }) => key.length + body.length + commandBytes > limit);
-    const [tooLarge] = replace ? oversized : await absent(primary, oversized);
+    const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
       throw new UnderstudyError(
         'BackupFailed',
         `${terminalText(tooLarge.key)} has ${formatBytes(tooLarge.body.length)}, and ${primary.name} accepts at most ${formatBytes(limit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`,
       );
     if (guard === undefined) continue;
-    const added = await absent(primary, live);
+    const added = await missingOn(primary, live);
     growth += memoryOf(added);
     margin = Math.max(margin, marginOf(replace ? live : added));
   }
@@ -90,16 +90,16 @@ async function check({ primary, replace, guard }: Restore, source: KeySource): P
   return total;
 }
 
-async function absent(primary: LivePrimary, entries: readonly Entry[]): Promise<Entry[]> {
+async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promise<Entry[]> {
   const replies = await primary.read('EXISTS', entries);
   return entries.filter((_, index) => replies[index] === ':0');
 }
 
-async function write(restore: Restore, batch: readonly Entry[]): Promise<void> {
+async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<void> {
   const { primary, replace, guard, counts } = restore;
   // With REPLACE, restoring an expired key would delete the live one.
   const live = primary.unexpired(batch);
-  const entries = replace ? live : await absent(primary, live);
+  const entries = replace ? live : await missingOn(primary, live);
   counts.expired += batch.length - live.length;
   counts.kept += live.length - entries.length;
   await guard?.require(memoryOf(entries) + marginOf(entries));

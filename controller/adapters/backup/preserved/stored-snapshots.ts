@@ -3,7 +3,7 @@ import { type Outcome, refused, unknown } from '../../../../reconcilers/action.t
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { isDamagedFiles } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import { errorText } from '../../../ports/error-code.ts';
-import { divide, listedCopies } from '../../../ports/files/copy-index.ts';
+import { listedCopies, splitByRetention } from '../../../ports/files/copy-index.ts';
 import type { FileStore } from '../../../ports/files/file-store.ts';
 import type { PullCommand, PulledSnapshotsPort } from '../../../ports/host.ts';
 import type { RdbStream } from '../../../ports/rdb-stream.ts';
@@ -36,7 +36,7 @@ const listingMs = 30_000;
 const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
   `${basename(path)}_${bytes}_${replicationId}_${offset}`;
 
-function labelled(folder: string, label: string): HostCopy | undefined {
+function parseLabel(folder: string, label: string): HostCopy | undefined {
   const [, setAside = '', size] = /^([\dT-]+Z-[a-z]+)_(\d+)$/.exec(label) ?? [];
   const files = { path: `${folder}/${setAside}`, epoch: 0, bytes: Number(size), offset: 0 };
   if (isDamagedFiles(files)) return files;
@@ -110,7 +110,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
         (place.getsDamagedFiles === true && this.#listedRunId !== this.#runId) ||
         this.#copies.some(({ path }) => this.#placeOf(path) === place),
     );
-    await Promise.allSettled(used.map((place) => this.#at(place, async () => undefined)));
+    await Promise.allSettled(used.map((place) => this.#runAndList(place, async () => undefined)));
   }
 
   async pull(command: PullCommand): Promise<Outcome> {
@@ -118,7 +118,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
       return refused('HostBusy', 'Another snapshot is still being stored.');
     const [place] = this.#options.places;
     this.#copying = { state: 'running' };
-    this.#at(place, (store) => this.#store(place, store, command)).then(
+    this.#runAndList(place, (store) => this.#save(place, store, command)).then(
       () => {
         this.#copying = undefined;
       },
@@ -136,7 +136,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   async removeCopy(path: string): Promise<Outcome> {
     const place = this.#placeOf(path);
     if (place === undefined) return refused('NoSuchCopy', `The spec no longer names the store of ${path}.`);
-    return this.#at(place, (store) => removeFrom(store, path)).then(
+    return this.#runAndList(place, (store) => removeFrom(store, path)).then(
       () => ({ kind: 'done' }),
       (cause) => unknown(`${path}: ${errorText(cause)}`),
     );
@@ -164,7 +164,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 
   /** Does some work in a store, and then lists it. */
-  async #at(place: SnapshotPlace, work: (store: FileStore) => Promise<void>): Promise<void> {
+  async #runAndList(place: SnapshotPlace, work: (store: FileStore) => Promise<void>): Promise<void> {
     await whileOpen(await place.open(), async (store) => {
       await work(store);
       await this.#list(place, store);
@@ -175,7 +175,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     const [{ folder }, listing, runId] = [place, {}, this.#runId];
     this.#listings.set(folder, listing);
     const names = await store.names();
-    const found = names.flatMap((name) => labelled(folder, name) ?? []);
+    const found = names.flatMap((name) => parseLabel(folder, name) ?? []);
     if (place === this.#options.places[0]) this.#freeBytes = await store.freeBytes?.();
     if (this.#listings.get(folder) !== listing) return;
     if (place.getsDamagedFiles === true) this.#listedRunId = runId;
@@ -188,7 +188,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     return this.#ranks.get(dirname(path))?.get(basename(path)) ?? dateIn(basename(path));
   }
 
-  async #store({ folder }: SnapshotPlace, store: FileStore, command: PullCommand): Promise<void> {
+  async #save({ folder }: SnapshotPlace, store: FileStore, command: PullCommand): Promise<void> {
     const [{ epoch, keep }, { signal }] = [command, this.#closed];
     const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
     const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
@@ -208,7 +208,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (rank > dateIn(name)) await store.write(`${name}_rank_${rank}`, oneChunk('\n'));
     await store.write(labelOf(made), oneChunk('\n'));
     const older = this.#copies.filter(({ path }) => path !== made.path);
-    for (const { path } of divide(made, older, keep).surplus)
+    for (const { path } of splitByRetention(made, older, keep).surplus)
       if (dirname(path) === folder) await removeFrom(store, path);
   }
 }

@@ -1,21 +1,21 @@
 /** Decoders for the compact encodings inside RDB strings. Elements are returned as latin1, one character per byte. */
 
 export function lzf(packed: Buffer, length: number): Buffer {
-  const plain = Buffer.allocUnsafe(length);
+  const output = Buffer.allocUnsafe(length);
   let to = 0;
   for (let at = 0; at < packed.length; ) {
     const control = packed.readUInt8(at++);
     if (control < 32) {
-      to += packed.copy(plain, to, at, at + control + 1);
+      to += packed.copy(output, to, at, at + control + 1);
       at += control + 1;
       continue;
     }
     const end = to + 2 + (control >> 5) + (control >> 5 === 7 ? packed.readUInt8(at++) : 0);
     const distance = ((control & 31) << 8) + packed.readUInt8(at++) + 1;
-    for (; to < end; to += 1) plain[to] = plain.readUInt8(to - distance);
+    for (; to < end; to += 1) output[to] = output.readUInt8(to - distance);
   }
   if (to !== length) throw new RangeError('a compressed string has the wrong length');
-  return plain;
+  return output;
 }
 
 const integer = (bytes: Buffer, at: number, width: number): string =>

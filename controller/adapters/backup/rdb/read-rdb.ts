@@ -45,7 +45,7 @@ export const Opcode = {
   end: 255,
 } as const;
 
-const skipped: Readonly<Record<number, readonly number[]>> = {
+const tokensToSkip: Readonly<Record<number, readonly number[]>> = {
   [Opcode.slotInfo]: [Token.length, Token.length, Token.length],
   [Opcode.idle]: [Token.length],
   [Opcode.frequency]: [Token.byte],
@@ -60,7 +60,7 @@ export class RdbReader {
   readonly libraries: string[] = [];
   /** A module has stored data outside any key. */
   hasModuleState = false;
-  readonly #scanner = new Scanner((input) => this.#file(input));
+  readonly #scanner = new Scanner((input) => this.#readFile(input));
   readonly #wants: ((key: Buffer) => boolean) | undefined;
   readonly #modules = new Set<string>();
   readonly #crc = new Crc64();
@@ -116,7 +116,7 @@ export class RdbReader {
     };
   }
 
-  *#file(input: Scanner): Grammar {
+  *#readFile(input: Scanner): Grammar {
     yield 9;
     const [, magic, digits] = /^(REDIS|VALKEY)(\d+)$/.exec(input.bytes.toString('latin1')) ?? [];
     if (magic === undefined) throw new Damaged('The file is damaged: it has no RDB header.');
@@ -127,9 +127,9 @@ export class RdbReader {
     let expiresAt: bigint | undefined;
     let metadata: Buffer | undefined;
     for (let type = yield Token.byte; type !== Opcode.end; type = yield Token.byte) {
-      const tokens = type < Opcode.lowest ? undefined : skipped[type];
+      const tokens = type < Opcode.lowest ? undefined : tokensToSkip[type];
       if (tokens !== undefined) for (const token of tokens) yield token;
-      else if (type === Opcode.aux) yield* this.#aux(input);
+      else if (type === Opcode.aux) yield* this.#readAux(input);
       else if (type === Opcode.moduleAux) {
         this.hasModuleState = true;
         this.#modules.add(yield* moduleData(input));
@@ -177,7 +177,7 @@ export class RdbReader {
     yield checksumBytes;
   }
 
-  *#aux(input: Scanner): Grammar {
+  *#readAux(input: Scanner): Grammar {
     yield Token.string;
     const isWriter = /^(redis|valkey)-ver$/.test(input.bytes.toString());
     yield isWriter ? Token.string : Token.skippedString;

@@ -7,7 +7,7 @@ export const Token = { byte: -1, length: -2, string: -3, skippedString: -4 } as 
 export type Grammar<T = void> = Generator<number, T, number>;
 
 const incomplete = -1;
-const compressed = 0xc3;
+const lzfTag = 0xc3;
 /** Approximate memory that Redis needs for a string beside its bytes: header, table entry and skip list node. */
 const stringOverhead = 64;
 const empty: Buffer = Buffer.alloc(0);
@@ -112,16 +112,16 @@ export class Scanner {
 
   #string(isSkipped: boolean): number {
     const tag = this.#buffer[this.#at] ?? 0;
-    const isInteger = tag >= 0xc0 && tag < compressed;
-    if (isInteger || tag === compressed) this.#at += 1;
-    const stored = isInteger ? 1 << (tag & 3) : this.#length();
-    const plain = tag === compressed ? this.#length() : stored;
-    if (stored === incomplete || plain === incomplete) return incomplete;
-    if (isSkipped) this.#at += stored;
-    else if (this.#raw(stored) === incomplete) return incomplete;
-    else if (isInteger) this.bytes = Buffer.from(String(this.bytes.readIntLE(0, stored)));
-    else if (tag === compressed) this.bytes = lzf(this.bytes, plain);
-    this.memoryBytes += plain + stringOverhead;
+    const isInteger = tag >= 0xc0 && tag < lzfTag;
+    if (isInteger || tag === lzfTag) this.#at += 1;
+    const storedBytes = isInteger ? 1 << (tag & 3) : this.#length();
+    const fullBytes = tag === lzfTag ? this.#length() : storedBytes;
+    if (storedBytes === incomplete || fullBytes === incomplete) return incomplete;
+    if (isSkipped) this.#at += storedBytes;
+    else if (this.#raw(storedBytes) === incomplete) return incomplete;
+    else if (isInteger) this.bytes = Buffer.from(String(this.bytes.readIntLE(0, storedBytes)));
+    else if (tag === lzfTag) this.bytes = lzf(this.bytes, fullBytes);
+    this.memoryBytes += fullBytes + stringOverhead;
     return 0;
   }
 }

@@ -48,12 +48,12 @@ export function toPayload({ metadata = none, type, body, version }: StoredValue)
 
 /** Compares content, ignoring encodings and hash fields expired by `now`. Module data and unknown types compare by bytes. */
 export function isSameValue(one: StoredValue, other: StoredValue, now: number): boolean {
-  return finished(comparing(one, other, now));
+  return runToEnd(compareSteps(one, other, now));
 }
 
 /** As `isSameValue`, but the event loop runs between slices: decoding a million elements takes seconds. */
 export async function isSameLargeValue(one: StoredValue, other: StoredValue, now: number): Promise<boolean> {
-  const steps = comparing(one, other, now);
+  const steps = compareSteps(one, other, now);
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) return step.value;
     await setImmediate();
@@ -66,11 +66,11 @@ export const sliceBytes = 16_384;
 /** Work that pauses after each slice. */
 type Steps<T> = Generator<void, T, void>;
 
-function finished<T>(steps: Steps<T>): T {
+function runToEnd<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
-function* comparing(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
+function* compareSteps(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
   if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? none)) return false;
   if (one.type === other.type && one.body.equals(other.body)) return true;
   // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.

@@ -23,16 +23,16 @@ export function* stream(input: Scanner, revision: number, visit?: Visit): Gramma
   yield Token.length; // entries
   const lastId = yield* id(input);
   visit?.(['last', lastId]);
-  if (revision >= 2) yield* lengths(5); // first ID, highest deleted ID, entries added
+  if (revision >= 2) yield* skipLengths(5); // first ID, highest deleted ID, entries added
   for (let left = yield Token.length; left > 0; left -= 1) yield* group(input, revision, visit);
-  if (revision >= 4) yield* producers();
+  if (revision >= 4) yield* skipProducers();
 }
 
 function* id(input: Scanner): Grammar<string> {
   return `${input.exact(yield Token.length)}-${input.exact(yield Token.length)}`;
 }
 
-function* lengths(count: number): Grammar {
+function* skipLengths(count: number): Grammar {
   for (let left = count; left > 0; left -= 1) yield Token.length;
 }
 
@@ -63,16 +63,16 @@ function* pending(input: Scanner, owner: readonly string[], visit?: Visit): Gram
 }
 
 /** The state behind XADD IDMP. */
-function* producers(): Grammar {
-  yield* lengths(2); // limits
+function* skipProducers(): Grammar {
+  yield* skipLengths(2); // limits
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield Token.skippedString;
     for (let ids = yield Token.length; ids > 0; ids -= 1) {
       yield Token.skippedString;
-      yield* lengths(2);
+      yield* skipLengths(2);
     }
   }
-  yield* lengths(2); // counters
+  yield* skipLengths(2); // counters
 }
 
 /** A node begins with two counts, the shared field names and a terminator. Each entry ends with its own size. */

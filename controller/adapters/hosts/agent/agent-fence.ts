@@ -1,5 +1,5 @@
 import type { FailoverGroup, NodeSpec, SecretSource } from '../../../../crd/failover-group.ts';
-import { switches, valueFault } from '../../../../crd/spec/fence-agent-rules.ts';
+import { flagParameters, valueFault } from '../../../../crd/spec/fence-agent-rules.ts';
 import type { FenceAgentSpec } from '../../../../crd/spec/fence-agent-spec.ts';
 import { fenceLimitMs } from '../../../../crd/spec/fence-spec.ts';
 import { type Failure, type Outcome, refused, unknown } from '../../../../reconcilers/action.ts';
@@ -69,11 +69,11 @@ export class AgentFence implements FencePort {
     const call = await this.#prepare();
     if ('kind' in call) return call;
     // The agent may send the power-off command at any moment, so it must not outlive the leader's term.
-    const sending = new CappedDeadline(call.deadline, leftMs);
-    if (sending.left === 0) return unusable(`${agent.name} off: no time was left to send the command.`);
-    const run = await this.#run(call, 'off', sending);
+    const sendDeadline = new CappedDeadline(call.deadline, leftMs);
+    if (sendDeadline.left === 0) return unusable(`${agent.name} off: no time was left to send the command.`);
+    const run = await this.#run(call, 'off', sendDeadline);
     if (run.kind === 'killed') {
-      const said = complaintIn(run.stderr, call.secrets);
+      const said = lastErrors(run.stderr, call.secrets);
       return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
     }
     if (run.kind === 'unstarted') return unusable(this.#failure(call, 'off', run));
@@ -144,7 +144,7 @@ export class AgentFence implements FencePort {
     const subject = `${agent.name} ${action}`;
     if (run.kind === 'unstarted') return `${subject}: the agent cannot be started (${run.code}).`;
     if (run.kind === 'killed') return `${subject}: no answer within ${limitMs / 1_000} s.`;
-    return `${subject}: ${complaintIn(run.stderr, secrets) || `no usable answer (exit code ${run.code})`}.`;
+    return `${subject}: ${lastErrors(run.stderr, secrets) || `no usable answer (exit code ${run.code})`}.`;
   }
 
   async #prepare(): Promise<Call | Failure> {
@@ -190,13 +190,13 @@ function usesMachineLogin(name: string, lines: readonly string[]): boolean {
 const isFalse = (value: string): boolean => /^(0|no|off|false)$/i.test(value);
 
 function lineOf([name, value]: readonly [string, string]): string[] {
-  if (switches.includes(name) && isFalse(value)) return [];
+  if (flagParameters.includes(name) && isFalse(value)) return [];
   // Agents strip white space and one pair of quotes.
   return [/^["\s]|\s$/.test(value) ? `${name}="${value}"` : `${name}=${value}`];
 }
 
 /** The agent's last errors, without what changes from run to run: timestamps, durations and Python's object addresses. */
-function complaintIn(stderr: string, secrets: readonly string[]): string {
+function lastErrors(stderr: string, secrets: readonly string[]): string {
   const lines = redactReply(stderr, secrets)
     // Python warns of the agent's own code, and quotes the line.
     .replace(/^\S+:\d+: \w+Warning: .*(\n {2}.*)?/gm, '')

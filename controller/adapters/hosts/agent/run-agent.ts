@@ -9,7 +9,7 @@ import type { Deadline } from '../../time/deadline.ts';
 export const agentFolders: readonly string[] = ['/usr/local/sbin', '/usr/sbin'];
 /** Nothing of the controller's environment, which may hold secrets. */
 const environment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', PYTHONNOUSERSITE: '1' };
-const mostOutputCharacters = 65_536;
+const maxOutputLength = 65_536;
 
 /** `killed`: at the limit, on request, or by a signal from elsewhere. */
 export type AgentRun =
@@ -57,7 +57,7 @@ export async function runAgent(
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)
     child[name].setEncoding('utf8').on('data', (text: string) => {
-      output[name] = (output[name] + text).slice(-mostOutputCharacters);
+      output[name] = (output[name] + text).slice(-maxOutputLength);
     });
   child.stdin.on('error', () => undefined).end(stdin);
   const killGroup = (): void => void attempt(() => process.kill(-Number(child.pid), 'SIGKILL'));

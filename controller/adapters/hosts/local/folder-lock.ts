@@ -5,7 +5,7 @@ import { Deadline } from '../../time/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
 /** How long to wait for the lock (ms). Stopping a unit, the longest work under it, never takes longer. */
-const patienceMs = 60_000;
+const lockTimeoutMs = 60_000;
 
 /** Redis has a lock of its own, so that a failover does not wait for a program that is slow to stop. */
 export type FolderLock = 'programs' | 'redis' | 'epoch';
@@ -15,7 +15,7 @@ export type FolderLock = 'programs' | 'redis' | 'epoch';
  * meanwhile. The lock is an abstract Unix socket (unix(7)). Only one process at a time can listen on it, and the kernel
  * releases it when that process ends, also after a crash. Throws HostBusy.
  */
-export async function holdingFolder<T>(
+export async function withFolderLock<T>(
   directory: string,
   work: () => Promise<T>,
   kind: FolderLock = 'programs',
@@ -23,9 +23,9 @@ export async function holdingFolder<T>(
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 32);
   // Earlier releases have only the first lock.
   const address = `\0understudy-host:${name}${kind === 'programs' ? '' : `:${kind}`}`;
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + lockTimeoutMs;
   for (;;) {
-    const lock = await claim(address);
+    const lock = await tryLock(address);
     if (lock !== undefined) {
       try {
         return await work();
@@ -39,7 +39,7 @@ export async function holdingFolder<T>(
   }
 }
 
-async function claim(address: string): Promise<{ release(): void } | undefined> {
+async function tryLock(address: string): Promise<{ release(): void } | undefined> {
   const waiting = new Set<Socket>();
   const server: Server = createServer((socket) => {
     waiting.add(socket);

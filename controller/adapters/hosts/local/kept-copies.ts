@@ -5,14 +5,14 @@ import { basename, dirname, join } from 'node:path';
 import { plural } from '../../../../crd/plural.ts';
 import type { HostCopy, SnapshotDisk } from '../../../../reconcilers/facts/observation.ts';
 import { errorText } from '../../../ports/error-code.ts';
-import { copyOfLine, divide, listedCopies } from '../../../ports/files/copy-index.ts';
+import { listedCopies, parseIndexLine, splitByRetention } from '../../../ports/files/copy-index.ts';
 import type { CopiedFile, CopyCommand } from '../../../ports/host.ts';
 import { flushPath } from '../../files/durable-write.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { HostFault } from './host-fault.ts';
 
 /** A copy that takes longer than this (ms) goes on in the background. */
-const patienceMs = 1_000;
+const foregroundMs = 1_000;
 
 export type Position = Pick<CopyCommand, 'replicationId' | 'offset'>;
 type CopyOptions = Pick<CopyCommand, 'epoch' | 'keep'>;
@@ -36,7 +36,7 @@ export class KeptCopies {
   async begin(folder: string, command: CopyCommand): Promise<CopiedFile | 'underway'> {
     const { path, replicationId, offset } = command;
     const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
-    return new Deadline(patienceMs).race(this.start(folder, command, { path, write }), 'underway' as const);
+    return new Deadline(foregroundMs).race(this.start(folder, command, { path, write }), 'underway' as const);
   }
 
   /** Throws HostBusy at once if another copy is running. */
@@ -63,7 +63,7 @@ export class KeptCopies {
   }
 
   view(folder: string): SnapshotDisk {
-    const index = indexed(folder);
+    const index = readIndex(folder);
     return {
       ...(index === undefined ? {} : listedCopies(existing(index, folder))),
       ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
@@ -74,12 +74,12 @@ export class KeptCopies {
 
 const snapshotName = /^\d{4}-[\dT.-]+Z-epoch\d+-/;
 
-const indexIn = (folder: string): string => join(folder, 'index');
+const indexPath = (folder: string): string => join(folder, 'index');
 
-function indexed(folder: string): HostCopy[] | undefined {
-  if (statSync(indexIn(folder), { throwIfNoEntry: false }) === undefined) return undefined;
-  const lines = readFileSync(indexIn(folder), 'utf8').split('\n');
-  return lines.map((line) => copyOfLine(line, folder)).filter((copy) => copy !== undefined);
+function readIndex(folder: string): HostCopy[] | undefined {
+  if (statSync(indexPath(folder), { throwIfNoEntry: false }) === undefined) return undefined;
+  const lines = readFileSync(indexPath(folder), 'utf8').split('\n');
+  return lines.map((line) => parseIndexLine(line, folder)).filter((copy) => copy !== undefined);
 }
 
 function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
@@ -100,7 +100,7 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
     await flushPath(partial);
     const bytes = await sizeOf(partial);
     const made = { path, bytes, epoch, replicationId, offset, time };
-    const { kept, surplus } = divide(made, await copiesIn(folder), keep);
+    const { kept, surplus } = splitByRetention(made, await copiesIn(folder), keep);
     // The index comes first: a probe ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);
@@ -130,7 +130,7 @@ async function copyWhole(source: string, target: string): Promise<void> {
 
 /** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
 async function copiesIn(folder: string): Promise<HostCopy[]> {
-  const known = indexed(folder) ?? [];
+  const known = readIndex(folder) ?? [];
   const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
   // The index has them in the order in which they were made. Their names have a date, which may be wrong.
   const listed = known.map(({ path }) => basename(path)).filter((name) => names.includes(name));
@@ -154,5 +154,5 @@ async function writeIndex(folder: string, copies: readonly HostCopy[]): Promise<
   );
   const draft = join(folder, '.index');
   await writeFile(draft, `${lines.join('\n')}\n`, { mode: 0o600, flush: true });
-  await rename(draft, indexIn(folder));
+  await rename(draft, indexPath(folder));
 }

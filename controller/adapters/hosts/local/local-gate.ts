@@ -19,7 +19,7 @@ import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../../ports/error-code.ts';
 
 /** For how long (ms), and how often, readers are woken: a program may have been just about to open the old FIFO. */
-const wakesMs = 10_000;
+const wakeForMs = 10_000;
 const wakeEveryMs = 50;
 
 /**
@@ -39,28 +39,28 @@ export class LocalGate {
 
   shut(): void {
     mkdirSync(dirname(this.#file), { recursive: true });
-    const made = `${this.#file}.new`;
-    rmSync(made, { force: true });
-    execFileSync('mkfifo', ['-m', '600', made]);
-    renameSync(made, this.#file);
+    const newFifo = `${this.#file}.new`;
+    rmSync(newFifo, { force: true });
+    execFileSync('mkfifo', ['-m', '600', newFifo]);
+    renameSync(newFifo, this.#file);
   }
 
-  /** Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for `wakesMs`. */
+  /** Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for `wakeForMs`. */
   open(epoch: number): void {
     if (this.#isOpenFor(epoch)) return;
-    const old = `${this.#file}.was`;
+    const oldFifo = `${this.#file}.was`;
     mkdirSync(dirname(this.#file), { recursive: true });
-    rmSync(old, { force: true });
+    rmSync(oldFifo, { force: true });
     const wasShut = this.isShut;
-    if (wasShut) linkSync(this.#file, old);
+    if (wasShut) linkSync(this.#file, oldFifo);
     writeFileSync(`${this.#file}.new`, `${epoch}\n`);
     renameSync(`${this.#file}.new`, this.#file);
     if (!wasShut) return;
-    wake(old);
-    const again = setInterval(() => {
-      if (!wake(old)) clearInterval(again);
+    wake(oldFifo);
+    const wakeTimer = setInterval(() => {
+      if (!wake(oldFifo)) clearInterval(wakeTimer);
     }, wakeEveryMs).unref();
-    setTimeout(() => rmSync(old, { force: true }), wakesMs).unref();
+    setTimeout(() => rmSync(oldFifo, { force: true }), wakeForMs).unref();
   }
 
   #isOpenFor(epoch: number): boolean {

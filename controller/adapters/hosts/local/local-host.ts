@@ -15,12 +15,12 @@ import type {
 import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
-import { type FolderLock, holdingFolder } from './folder-lock.ts';
+import { type FolderLock, withFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { LocalGate } from './local-gate.ts';
-import { answers, touched } from './local-liveness.ts';
-import { checkIn, digestOf } from './local-rehearsal.ts';
+import { fileLiveness, httpLiveness } from './local-liveness.ts';
+import { checkResult, digestOf } from './local-rehearsal.ts';
 import { bootId, uptimeSeconds } from './process-stat.ts';
 import { RecordWatch } from './record-watch.ts';
 import { configLeftovers, roleAtStart } from './redis/redis-config.ts';
@@ -68,8 +68,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #copies = new KeptCopies();
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
-  readonly #ending = new Set<string>();
-  readonly #ignoring = new Set<string>();
+  readonly #stopping = new Set<string>();
+  readonly #shutOut = new Set<string>();
   #folder: UnitFolder | undefined;
   #closed = false;
 
@@ -107,7 +107,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   #start(lock: FolderLock, units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under(lock, epoch, async (folder) => {
+    return this.#locked(lock, epoch, async (folder) => {
       // All are checked before any is started.
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
@@ -120,7 +120,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under('programs', epoch, async (folder) => {
+    return this.#locked('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       for (const unit of prepared) {
         const gate = new LocalGate(unit.place.gate);
@@ -135,17 +135,17 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   /** Marks the units as ignoring their gates until this process exits: a local host has no `node install` to reset that. */
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    for (const name of units) this.#ignoring.add(name);
+    for (const name of units) this.#shutOut.add(name);
     return this.beginStop(units, epoch);
   }
 
   async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under('programs', epoch, async (folder) => {
+    return this.#locked('programs', epoch, async (folder) => {
       const places = [...new Set(units)]
         .map((name) => folder.place(name))
-        .filter(({ name, gate }) => this.#ignoring.has(name) || !new LocalGate(gate).isShut);
+        .filter(({ name, gate }) => this.#shutOut.has(name) || !new LocalGate(gate).isShut);
       const stops = places.map((place) =>
-        this.#shownAsStopping([place.name], stopProcesses(place, stopOptionsOf(place))),
+        this.#trackStop([place.name], stopProcesses(place, stopOptionsOf(place))),
       );
       const ends = await Promise.allSettled(stops);
       for (const end of ends) if (end.status === 'rejected') throw end.reason;
@@ -154,28 +154,28 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   /** The stop goes on in the background, and probes show it. If this controller exits, the next one repeats the command. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    const accepted = await this.#under('programs', epoch, async () => undefined);
+    const accepted = await this.#locked('programs', epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
-    void this.#shownAsStopping(units, this.#end(units, epoch));
+    void this.#trackStop(units, this.#stopAll(units, epoch));
     return accepted;
   }
 
-  #shownAsStopping<T>(units: readonly string[], stop: Promise<T>): Promise<T> {
-    for (const name of units) this.#ending.add(name);
+  #trackStop<T>(units: readonly string[], stop: Promise<T>): Promise<T> {
+    for (const name of units) this.#stopping.add(name);
     return stop.finally(() => {
-      for (const name of units) this.#ending.delete(name);
+      for (const name of units) this.#stopping.delete(name);
     });
   }
 
   /** Stops the units, including those that wait behind a shut gate. */
-  #end(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under('programs', epoch, async (folder) => {
+  #stopAll(units: readonly string[], epoch: number): Promise<Outcome> {
+    return this.#locked('programs', epoch, async (folder) => {
       for (const name of units) await stopProcesses(folder.place(name), stopOptionsOf(folder.place(name)));
     });
   }
 
   async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under('programs', epoch, async (folder) => {
+    return this.#locked('programs', epoch, async (folder) => {
       for (const name of units) killMain(folder.place(name));
     });
   }
@@ -198,7 +198,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   #assignStandby(epoch: number): Promise<Outcome> {
-    return this.#under('redis', epoch, async () => {
+    return this.#locked('redis', epoch, async () => {
       const hooked = this.#hookedUnit();
       if (hooked === undefined)
         throw new HostFault(
@@ -211,7 +211,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async #stopRedis(epoch: number): Promise<Outcome> {
     const { redisUnit } = this.#options;
-    return this.#under('redis', epoch, async (folder) => {
+    return this.#locked('redis', epoch, async (folder) => {
       const place = folder.place(redisUnit);
       const known = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
       // This host never started the unit, so it can neither stop it nor prove it stopped.
@@ -222,7 +222,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         );
       const { killSignal, stopSeconds } = stopOptionsOf(place);
       await stopProcesses(place, { killSignal, stopSeconds: Math.min(stopSeconds, fenceSeconds) });
-      const parsed = this.#parsed(place);
+      const parsed = this.#readUnit(place);
       if (parsed?.ok === true && (await answersOutsideUnit(parsed.definition)))
         throw new HostFault(
           'RedisAnswers',
@@ -246,7 +246,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
     // The lock is released before the copy begins, so that units can start and stop meanwhile.
-    const accepted = await this.#under('redis', command.epoch, async () => undefined);
+    const accepted = await this.#locked('redis', command.epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
     try {
       return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, command) };
@@ -256,7 +256,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#under('programs', epoch, async (folder) => {
+    return this.#locked('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name), 'once'));
       for (const unit of prepared) await startPrepared(unit);
     });
@@ -265,7 +265,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
     try {
       const folder = this.#open();
-      const views = await Promise.all(checks.map((name) => checkIn(folder.place(name))));
+      const views = await Promise.all(checks.map((name) => checkResult(folder.place(name))));
       const hashes = await Promise.all(files.map(async (path) => [path, await digestOf(path)] as const));
       return { kind: 'done', value: { checks: views, files: Object.fromEntries(hashes) } };
     } catch (cause) {
@@ -274,7 +274,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   async liveness(source: HostSource): Promise<Reply<Liveness>> {
-    return source.kind === 'file' ? touched(source.path) : answers(source.url);
+    return source.kind === 'file' ? fileLiveness(source.path) : httpLiveness(source.url);
   }
 
   configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
@@ -304,7 +304,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   #redisDefinition(): UnitDefinition | undefined {
-    const unit = attempt(() => this.#parsed(this.#open().place(this.#options.redisUnit)));
+    const unit = attempt(() => this.#readUnit(this.#open().place(this.#options.redisUnit)));
     return unit?.ok === true ? unit.definition : undefined;
   }
 
@@ -333,7 +333,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   /** Runs the work under one of the folder's locks, and refuses an epoch that is too old. */
-  async #under(
+  async #locked(
     lock: FolderLock,
     epoch: number,
     work: (folder: UnitFolder) => Promise<void>,
@@ -341,8 +341,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     try {
       const folder = this.#open();
       const accept = (): Promise<void> => acceptEpoch(folder.epochFile, epoch);
-      const accepted = (): Promise<void> => holdingFolder(folder.directory, accept, 'epoch');
-      await holdingFolder(folder.directory, () => accepted().then(() => work(folder)), lock);
+      const accepted = (): Promise<void> => withFolderLock(folder.directory, accept, 'epoch');
+      await withFolderLock(folder.directory, () => accepted().then(() => work(folder)), lock);
       return { kind: 'done' };
     } catch (cause) {
       return failureOf(cause);
@@ -351,12 +351,12 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async #view(folder: UnitFolder, name: string): Promise<UnitView> {
     const place = folder.place(name);
-    const parsed = this.#parsed(place);
+    const parsed = this.#readUnit(place);
     const probe = await probeUnit(place);
     const down = probe.state === 'stopped' || probe.state === 'failed';
     const definition = parsed?.ok === true ? parsed.definition : undefined;
-    const isAsked = !down && this.#ending.has(name);
-    const isEnding = isAsked || (probe.state === 'stopping' && probe.result !== 'unrecorded');
+    const isStopRequested = !down && this.#stopping.has(name);
+    const isStopping = isStopRequested || (probe.state === 'stopping' && probe.result !== 'unrecorded');
     const common = {
       name,
       restarts: probe.restarts,
@@ -365,7 +365,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
       ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, probe.record) } : {}),
-      ...(isEnding ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
+      ...(isStopping ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
         ? { mainPid: probe.record.main.pid }
@@ -375,16 +375,16 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     // A running unit is reported as running, whatever its file says. A stopped one without a valid file is unknown.
     if (down && definition === undefined)
       return { ...common, state: 'unknownUnit', result: parsed === undefined ? 'success' : 'bad-setting' };
-    return { ...common, state: isAsked ? 'stopping' : probe.state, result: probe.result };
+    return { ...common, state: isStopRequested ? 'stopping' : probe.state, result: probe.result };
   }
 
   async #gate(place: UnitPlace, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
-    if (this.#ignoring.has(place.name)) return 'ignored';
+    if (this.#shutOut.has(place.name)) return 'ignored';
     return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
   }
 
   /** Parses the unit file, cached until it changes. undefined when there is no file. */
-  #parsed({ name, file }: UnitPlace): ParsedUnit | undefined {
+  #readUnit({ name, file }: UnitPlace): ParsedUnit | undefined {
     const stat = statSync(file, { throwIfNoEntry: false });
     if (stat === undefined) {
       this.#cache.delete(name);

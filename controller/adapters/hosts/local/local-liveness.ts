@@ -3,7 +3,7 @@ import type { Liveness } from '../../../ports/liveness.ts';
 import type { Reply } from '../../../ports/redis-node.ts';
 
 /** How long ago a file was last written. */
-export function touched(path: string): Reply<Liveness> {
+export function fileLiveness(path: string): Reply<Liveness> {
   const stat = statSync(path, { throwIfNoEntry: false });
   return {
     kind: 'done',
@@ -12,11 +12,11 @@ export function touched(path: string): Reply<Liveness> {
 }
 
 /** HTTP timeout (ms). A program that takes longer counts as hung. */
-const httpMs = 3_000;
+const timeoutMs = 3_000;
 
 /** Whether the URL answers with status 200 now. */
-export async function answers(url: string): Promise<Reply<Liveness>> {
-  const signal = AbortSignal.timeout(httpMs);
+export async function httpLiveness(url: string): Promise<Reply<Liveness>> {
+  const signal = AbortSignal.timeout(timeoutMs);
   const status = await fetch(url, { redirect: 'manual', signal }).then(
     (response) => response.status,
     () => undefined,

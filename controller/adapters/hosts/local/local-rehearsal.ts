@@ -10,10 +10,10 @@ import type { UnitPlace } from './unit-folder.ts';
 import { probeUnit } from './unit-probe.ts';
 
 /** How many characters of a failed check's log are reported. */
-const longestLog = 500;
+const maxLogLength = 500;
 
 /** The result of a check's last run, from its supervisor's record. */
-export async function checkIn(place: UnitPlace): Promise<CheckView> {
+export async function checkResult(place: UnitPlace): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
   const { state, record, ended } = await probeUnit(place);
@@ -26,7 +26,7 @@ export async function checkIn(place: UnitPlace): Promise<CheckView> {
 
 function logTail(log: string): string {
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-5);
-  return stripVTControlCharacters(lines.join(' / ')).slice(-longestLog);
+  return stripVTControlCharacters(lines.join(' / ')).slice(-maxLogLength);
 }
 
 /** The hash of a file, or of all files in a folder with their names; null when there is none. */

@@ -2,7 +2,7 @@ import type { FSWatcher } from 'node:fs';
 import { watch } from 'node:fs';
 
 /** Events within this time (ms) count as one change: each record is a new file that is then renamed. */
-const togetherMs = 3;
+const debounceMs = 3;
 
 /** Reports when a supervisor in the folder writes a record: a unit has ended, or was started again. */
 export class RecordWatch {
@@ -38,6 +38,6 @@ export class RecordWatch {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       for (const listener of this.#listeners) listener();
-    }, togetherMs);
+    }, debounceMs);
   }
 }

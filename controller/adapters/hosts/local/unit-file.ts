@@ -34,45 +34,45 @@ export type ParsedUnit =
 type Draft = { -readonly [Key in keyof UnitDefinition]: UnitDefinition[Key] };
 
 /** Adds one assignment to the draft. Returns the problem, if there is one. */
-type Take = (draft: Draft, value: string) => string | undefined;
+type Setter = (draft: Draft, value: string) => string | undefined;
 
-const notHere = (why: string): Take => {
+const unsupported = (why: string): Setter => {
   return (_draft, value) => (value === '' ? undefined : `is not supported on the local host: ${why}`);
 };
-const onlyMe = (mine: string | number, name: string): Take => {
+const requireOwnId = (ownId: string | number, name: string): Setter => {
   return (_draft, value) =>
-    ['', name, String(mine)].includes(value)
+    ['', name, String(ownId)].includes(value)
       ? undefined
       : `${value}: a unit of the local host runs as the user of the controller (${name})`;
 };
 
 /** The [Service] keys that are parsed, or refused because skipping them would change what runs. Others are ignored. */
-const serviceKeys: Readonly<Record<string, Take>> = {
-  ExecStart: takeCommand,
-  Environment: takeEnvironment,
-  EnvironmentFile: takeEnvironmentFile,
-  WorkingDirectory: takeWorkingDirectory,
-  TimeoutStopSec: takeStopTimeout,
-  TimeoutSec: takeStopTimeout,
-  RestartSec: (draft, value) => takeSeconds(draft, 'restartSeconds', value),
-  KillSignal: takeKillSignal,
-  Restart: takeRestart,
-  SuccessExitStatus: takeSuccessCodes,
+const serviceKeys: Readonly<Record<string, Setter>> = {
+  ExecStart: setCommand,
+  Environment: addEnvironment,
+  EnvironmentFile: addEnvironmentFile,
+  WorkingDirectory: setWorkingDirectory,
+  TimeoutStopSec: setStopTimeout,
+  TimeoutSec: setStopTimeout,
+  RestartSec: (draft, value) => setSeconds(draft, 'restartSeconds', value),
+  KillSignal: setKillSignal,
+  Restart: setRestart,
+  SuccessExitStatus: addSuccessCodes,
   Type: (draft, value) => {
     draft.runsOnce = value === 'oneshot';
     return ['', 'simple', 'exec', 'notify', 'oneshot'].includes(value)
       ? undefined
       : `${value} is not supported on the local host: the command must stay in the foreground (simple)`;
   },
-  User: (draft, value) => onlyMe(userInfo().uid, userInfo().username)(draft, value),
-  Group: (draft, value) => onlyMe(userInfo().gid, userInfo().username)(draft, value),
-  ExecCondition: notHere('put it into the command'),
-  ExecStartPre: notHere('put it into the command'),
-  ExecStartPost: notHere('put it into the command'),
-  ExecStop: notHere('the unit gets KillSignal='),
-  ExecStopPost: notHere('put it into the command'),
-  RootDirectory: notHere('the unit runs in the ordinary file system'),
-  DynamicUser: notHere('the unit runs as the user of the controller'),
+  User: (draft, value) => requireOwnId(userInfo().uid, userInfo().username)(draft, value),
+  Group: (draft, value) => requireOwnId(userInfo().gid, userInfo().username)(draft, value),
+  ExecCondition: unsupported('put it into the command'),
+  ExecStartPre: unsupported('put it into the command'),
+  ExecStartPost: unsupported('put it into the command'),
+  ExecStop: unsupported('the unit gets KillSignal='),
+  ExecStopPost: unsupported('put it into the command'),
+  RootDirectory: unsupported('the unit runs in the ordinary file system'),
+  DynamicUser: unsupported('the unit runs as the user of the controller'),
 };
 
 /** Reads a unit file: the subset of systemd.service(5) that UnitDefinition has. `file` is for messages. Never throws. */
@@ -101,10 +101,10 @@ export function parseUnitFile(text: string, file: string): ParsedUnit {
     if (assignment === null) return fault('is neither a [Section] nor Name=value');
     if (section === '') return fault('stands before the first [Section]');
     const [, key = '', value = ''] = assignment;
-    const take = section === 'Service' && Object.hasOwn(serviceKeys, key) ? serviceKeys[key] : undefined;
-    const expanded = take === undefined ? '' : expandSpecifiers(value, basename(file));
+    const setter = section === 'Service' && Object.hasOwn(serviceKeys, key) ? serviceKeys[key] : undefined;
+    const expanded = setter === undefined ? '' : expandSpecifiers(value, basename(file));
     if (expanded === undefined) return fault(`${key}= holds an unknown specifier; write %% for a %`);
-    const wrong = take?.(draft, expanded);
+    const wrong = setter?.(draft, expanded);
     if (wrong !== undefined) return fault(`${key}= ${wrong}`);
   }
   if (draft.command.length === 0)
@@ -119,13 +119,13 @@ function logicalLines(text: string): { line: number; content: string }[] {
   for (const [index, raw] of text.split(/\r?\n/).entries()) {
     const content = raw.trim();
     if (/^[#;]/.test(content) || (content === '' && open === undefined)) continue;
-    const goesOn = content.replaceAll('\\\\', '').endsWith('\\');
-    const part = goesOn ? content.slice(0, -1) : content;
+    const isContinued = content.replaceAll('\\\\', '').endsWith('\\');
+    const part = isContinued ? content.slice(0, -1) : content;
     open =
       open === undefined
         ? { line: index + 1, content: part }
         : { ...open, content: `${open.content} ${part}` };
-    if (goesOn) continue;
+    if (isContinued) continue;
     found.push(open);
     open = undefined;
   }
@@ -149,7 +149,7 @@ function expandSpecifiers(value: string, unit: string): string | undefined {
   return value.replace(/%(.)/gs, (_all, letter: string) => meaning(letter) ?? '');
 }
 
-function takeCommand(draft: Draft, value: string): string | undefined {
+function setCommand(draft: Draft, value: string): string | undefined {
   if (value === '') {
     draft.command = [];
     return undefined;
@@ -164,7 +164,7 @@ function takeCommand(draft: Draft, value: string): string | undefined {
   return undefined;
 }
 
-function takeEnvironment(draft: Draft, value: string): string | undefined {
+function addEnvironment(draft: Draft, value: string): string | undefined {
   if (value === '') {
     draft.environment = [];
     return undefined;
@@ -180,7 +180,7 @@ function takeEnvironment(draft: Draft, value: string): string | undefined {
   return undefined;
 }
 
-function takeEnvironmentFile(draft: Draft, value: string): string | undefined {
+function addEnvironmentFile(draft: Draft, value: string): string | undefined {
   if (value === '') {
     draft.environmentFiles = [];
     return undefined;
@@ -192,18 +192,18 @@ function takeEnvironmentFile(draft: Draft, value: string): string | undefined {
   return undefined;
 }
 
-function takeWorkingDirectory(draft: Draft, value: string): string | undefined {
+function setWorkingDirectory(draft: Draft, value: string): string | undefined {
   if (value !== '' && !value.startsWith('/')) return `${value}: must be an absolute path`;
   draft.workingDirectory = value === '' ? '/' : value;
   return undefined;
 }
 
 /** To systemd, 0 means no timeout. */
-function takeStopTimeout(draft: Draft, value: string): string | undefined {
-  return takeSeconds(draft, 'stopSeconds', parseTimeSpan(value) === 0 ? 'infinity' : value);
+function setStopTimeout(draft: Draft, value: string): string | undefined {
+  return setSeconds(draft, 'stopSeconds', parseTimeSpan(value) === 0 ? 'infinity' : value);
 }
 
-function takeSeconds(
+function setSeconds(
   draft: Draft,
   field: 'restartSeconds' | 'stopSeconds',
   value: string,
@@ -214,7 +214,7 @@ function takeSeconds(
   return undefined;
 }
 
-function takeKillSignal(draft: Draft, value: string): string | undefined {
+function setKillSignal(draft: Draft, value: string): string | undefined {
   const name = value.startsWith('SIG') ? value : `SIG${value}`;
   const known = Object.entries(constants.signals).find(
     ([signal, number]) => signal === name || String(number) === value,
@@ -229,7 +229,7 @@ const exitNames =
   'USAGE DATAERR NOINPUT NOUSER NOHOST UNAVAILABLE SOFTWARE OSERR OSFILE CANTCREAT IOERR TEMPFAIL PROTOCOL NOPERM CONFIG';
 
 /** Like systemd, it skips a word that it does not know. */
-function takeSuccessCodes(draft: Draft, value: string): undefined {
+function addSuccessCodes(draft: Draft, value: string): undefined {
   const codes = value.split(/\s+/).flatMap((word) => {
     if (/^\d+$/.test(word)) return Number(word);
     if (word === 'FAILURE') return 1;
@@ -241,7 +241,7 @@ function takeSuccessCodes(draft: Draft, value: string): undefined {
   draft.successCodes = value === '' ? [] : [...draft.successCodes, ...codes];
 }
 
-function takeRestart(draft: Draft, value: string): string | undefined {
+function setRestart(draft: Draft, value: string): string | undefined {
   const policy = restartPolicies.find((known) => known === value);
   if (policy === undefined) return `${value}: must be one of ${restartPolicies.join(', ')}`;
   draft.restart = policy;

@@ -17,7 +17,7 @@ export interface UnitProbe {
   readonly record?: UnitRecord;
 }
 
-const never: UnitProbe = { state: 'stopped', result: 'success', restarts: 0 };
+const neverStarted: UnitProbe = { state: 'stopped', result: 'success', restarts: 0 };
 /** How long (ms) a supervisor may take to update its record. */
 const recordingMs = 50;
 /** The process's name until it runs the unit's own command: setsid, of util-linux and of busybox. */
@@ -29,7 +29,7 @@ export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
   for (;;) {
     const probe = probeOnce(place);
     if (probe !== undefined) return probe;
-    if (performance.now() >= deadline) return lost(recordOf(place));
+    if (performance.now() >= deadline) return unrecordedExit(recordOf(place));
     await delay(1);
   }
 }
@@ -49,7 +49,7 @@ export function isLaunched(main: ProcessId): boolean {
 /** undefined when the record is not up to date yet. */
 function probeOnce(place: UnitPlace): UnitProbe | undefined {
   const record = recordOf(place);
-  if (record === undefined) return never;
+  if (record === undefined) return neverStarted;
   const { phase, restarts } = record;
   if (phase === 'running') return probeMain(record);
   const result = resultOf(record);
@@ -69,8 +69,8 @@ function probeMain(record: UnitRecord): UnitProbe | undefined {
   return { state, result: 'success', restarts: record.restarts, cpuSeconds, record };
 }
 
-function lost(record: UnitRecord | undefined): UnitProbe {
-  if (record === undefined) return never;
+function unrecordedExit(record: UnitRecord | undefined): UnitProbe {
+  if (record === undefined) return neverStarted;
   const main = record.main === undefined ? undefined : livingProcess(record.main);
   const state = main === undefined ? 'failed' : 'stopping';
   return { state, result: 'unrecorded', restarts: record.restarts, record };

@@ -28,7 +28,7 @@ export function stopOptionsOf(place: UnitPlace): StopOptions {
 }
 
 /** How long (ms) to wait for a process to end after SIGKILL. One that waits for a disk may not end at all. */
-const killedMs = 5_000;
+const killWaitMs = 5_000;
 /** A supervisor that still runs this long (ms) after its unit has ended will not record anything any more. */
 const supervisorMs = 1_000;
 
@@ -39,22 +39,22 @@ const supervisorMs = 1_000;
 export async function stopProcesses(place: UnitPlace, options: StopOptions): Promise<void> {
   const record = recordOf(place);
   if (processesOf(place, record).length === 0) {
-    settle(place, {});
+    recordExit(place, {});
     return;
   }
   // The supervisor comes first, so that it does not restart the unit.
   signal(supervisorOf(place, record), 'SIGTERM');
-  const asked = performance.now();
-  const killed = asked + options.stopSeconds * 1_000;
-  const givenUp = killed + killedMs;
+  const begunAt = performance.now();
+  const killAt = begunAt + options.stopSeconds * 1_000;
+  const giveUpAt = killAt + killWaitMs;
   let timedOut = false;
   let signalled: readonly ProcessId[] = [];
   for (;;) {
     const left = othersLeft(place, record);
     if (left.length === 0) break;
     const now = performance.now();
-    if (now >= givenUp) throw doesNotStop(place, left);
-    if (now >= killed) timedOut = true;
+    if (now >= giveUpAt) throw doesNotStop(place, left);
+    if (now >= killAt) timedOut = true;
     // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that it runs.
     if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
       signalled = left;
@@ -64,10 +64,10 @@ export async function stopProcesses(place: UnitPlace, options: StopOptions): Pro
         signal(process, 'SIGCONT');
       }
     }
-    await untilOneIsGone(left, timedOut ? givenUp : killed);
+    await untilOneIsGone(left, timedOut ? giveUpAt : killAt);
   }
   await endSupervisor(place, supervisorOf(place, record));
-  settle(place, { code: 0, timedOut });
+  recordExit(place, { code: 0, timedOut });
 }
 
 /** Kills the main process to simulate a crash. The supervisor then applies the unit's Restart= policy. */
@@ -90,19 +90,19 @@ function supervisorOf(place: UnitPlace, record: UnitRecord | undefined): Process
 
 /** Waits for the supervisor, which ends by itself after it has recorded how the unit ended. Then kills it. */
 async function endSupervisor(place: UnitPlace, supervisor: ProcessId | undefined): Promise<void> {
-  const late = performance.now() + supervisorMs;
-  if (supervisor !== undefined) await untilOneIsGone([supervisor], late);
+  const exitDueAt = performance.now() + supervisorMs;
+  if (supervisor !== undefined) await untilOneIsGone([supervisor], exitDueAt);
   for (;;) {
     const left = processesOf(place, recordOf(place));
     if (left.length === 0) return;
-    if (performance.now() >= late + killedMs) throw doesNotStop(place, left);
+    if (performance.now() >= exitDueAt + killWaitMs) throw doesNotStop(place, left);
     for (const process of left) signal(process, 'SIGKILL');
-    await untilOneIsGone(left, late + killedMs);
+    await untilOneIsGone(left, exitDueAt + killWaitMs);
   }
 }
 
 /** Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not record. */
-function settle(place: UnitPlace, known: { code?: number; timedOut?: boolean }): void {
+function recordExit(place: UnitPlace, known: { code?: number; timedOut?: boolean }): void {
   const record = recordOf(place);
   if (record === undefined || (record.phase === 'ended' && known.timedOut !== true)) return;
   const ended = record.ended ?? uptimeSeconds();

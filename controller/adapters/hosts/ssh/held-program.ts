@@ -124,7 +124,7 @@ export interface Answer {
   readonly heardAt: number;
 }
 
-const mostAnswerBytes = 1_048_576;
+const maxAnswerBytes = 1_048_576;
 /** Query numbers start at a random value below this, so that a line injected into an answer cannot forge its end. */
 const highestFirstNumber = 2 ** 47;
 
@@ -135,14 +135,14 @@ const highestFirstNumber = 2 ** 47;
 class QuestionChannel {
   readonly #channel: ClientChannel;
   #number = randomInt(highestFirstNumber);
-  #heard = '';
+  #received = '';
   #settle: ((stdout: string | undefined) => void) | undefined;
   isOpen = true;
 
   constructor(channel: ClientChannel) {
     this.#channel = channel;
     channel.on('error', () => undefined);
-    channel.on('data', (chunk: Buffer) => this.#hear(chunk));
+    channel.on('data', (chunk: Buffer) => this.#onData(chunk));
     channel.stderr.resume();
     channel.on('end', () => this.close());
     channel.on('close', () => this.close());
@@ -152,7 +152,7 @@ class QuestionChannel {
   async ask(question: string): Promise<Answer | undefined> {
     if (!this.isOpen) return undefined;
     this.#number += 1;
-    this.#heard = '';
+    this.#received = '';
     const sentAt = performance.now();
     const stdout = await new Promise<string | undefined>((resolve) => {
       this.#settle = resolve;
@@ -168,15 +168,15 @@ class QuestionChannel {
     this.#settle?.(undefined);
   }
 
-  #hear(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     const settle = this.#settle;
     // Decoded once at the end: a character may be torn between two chunks.
-    this.#heard += chunk.toString('latin1');
+    this.#received += chunk.toString('latin1');
     const end = `\nend ${this.#number}\n`;
-    if (settle === undefined || this.#heard.length > mostAnswerBytes) this.close();
-    else if (this.#heard.endsWith(end)) {
+    if (settle === undefined || this.#received.length > maxAnswerBytes) this.close();
+    else if (this.#received.endsWith(end)) {
       this.#settle = undefined;
-      settle(Buffer.from(this.#heard.slice(0, 1 - end.length), 'latin1').toString('utf8'));
+      settle(Buffer.from(this.#received.slice(0, 1 - end.length), 'latin1').toString('utf8'));
     }
   }
 }

@@ -7,7 +7,7 @@ import type { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
 
-export interface Asked {
+export interface CallResult {
   readonly ran: Ran;
   readonly reply: ScriptReply;
 }
@@ -16,11 +16,11 @@ export interface Asked {
 const notFound = 127;
 
 /** After this long (ms) a host without a held channel is asked again: `node install` may have been run. */
-const refusalMs = 600_000;
+const recheckMs = 600_000;
 /** A greeting that takes longer (ms) shows a slow start of every command: a shell profile, or sudo with LDAP. */
 const slowStartMs = 500;
 /** A call is not sent if the login has left it less than this part of its time: its timeout would close the connection. */
-const leastShare = 0.25;
+const minTimeShare = 0.25;
 /** Starts the long-running program that answers probes, where the script is installed. */
 const serve = 'understudy-node serve';
 /** The read-only verbs that it accepts. */
@@ -37,7 +37,7 @@ const commandVerbs = [
 ];
 
 /** How the script runs at the other end of a connection, and whether it answers probes over a held channel. */
-interface ScriptEnd {
+interface Remote {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
   readonly servesCommands: boolean;
@@ -58,8 +58,8 @@ export class NodeCommands {
   readonly #script: NodeScript;
   readonly #user: string;
   /** Cached per connection, since the host may have been reinstalled before the next one. */
-  readonly #ends = new WeakMap<SshSession, ScriptEnd>();
-  readonly #greetings = new WeakMap<SshSession, Promise<ScriptEnd | Unreached>>();
+  readonly #remotes = new WeakMap<SshSession, Remote>();
+  readonly #greetings = new WeakMap<SshSession, Promise<Remote | Unreached>>();
 
   constructor(connection: SshConnection, script: NodeScript, user: string) {
     this.#connection = connection;
@@ -72,22 +72,22 @@ export class NodeCommands {
   }
 
   /** Runs a verb by the deadline, plus what a slow link or host needs (SshSession). Never rejects. `Unreached`: not sent. */
-  async ask(call: ScriptCall, deadline: Deadline): Promise<Asked | Unreached> {
+  async ask(call: ScriptCall, deadline: Deadline): Promise<CallResult | Unreached> {
     const args = [call.verb, ...call.args];
     if (!args.every(isScriptArg)) {
       const detail = `${args.find((word) => !isScriptArg(word))} cannot be said to a host`;
       return { state: 'unusable', detail };
     }
-    const leastMs = deadline.left * leastShare;
+    const leastMs = deadline.left * minTimeShare;
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) return session;
-    const end = await this.#endOf(session, deadline);
-    if ('state' in end) return end;
+    const remote = await this.#remoteOf(session, deadline);
+    if ('state' in remote) return remote;
     if (deadline.left < leastMs) return this.#loggingIn();
-    const known = end.isFormer ? withoutTime(call) : call;
-    const command = this.#script.command(end.mode, this.#user, known);
+    const known = remote.isFormer ? withoutDeadline(call) : call;
+    const command = this.#script.command(remote.mode, this.#user, known);
     const ran =
-      (await this.#held(session, end, known, deadline)) ??
+      (await this.#tryHeldChannel(session, remote, known, deadline)) ??
       (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
     return { ran, reply: scriptReply(ran) };
   }
@@ -97,10 +97,10 @@ export class NodeCommands {
     const deadline = this.deadline(3 * loginMs);
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) return session;
-    const end = await this.#endOf(session, deadline);
-    if ('state' in end) return end;
+    const remote = await this.#remoteOf(session, deadline);
+    if ('state' in remote) return remote;
     // The greeting has run an installed script. A piped one has yet to pass sudo.
-    if (end.mode === 'forced') return undefined;
+    if (remote.mode === 'forced') return undefined;
     const asked = await this.ask({ verb: 'hello', args: [], limitSeconds: loginMs / 1000 }, deadline);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
@@ -113,9 +113,9 @@ export class NodeCommands {
   async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
-    const end = await this.#endOf(session, deadline);
-    if ('state' in end) throw new UnderstudyError('BackupFailed', end.detail);
-    const { command, stdin } = this.#script.command(end.mode, this.#user, call);
+    const remote = await this.#remoteOf(session, deadline);
+    if ('state' in remote) throw new UnderstudyError('BackupFailed', remote.detail);
+    const { command, stdin } = this.#script.command(remote.mode, this.#user, call);
     return session.stream(command, stdin);
   }
 
@@ -123,30 +123,30 @@ export class NodeCommands {
    * Sends the call over the held channel, to save a session, sudo and a shell: probes come each second, and clients wait
    * for commands. undefined: the call needs its own session, also if the channel is busy, so that none waits for a hung one.
    */
-  async #held(
+  async #tryHeldChannel(
     session: SshSession,
-    end: ScriptEnd,
+    remote: Remote,
     { verb, args }: ScriptCall,
     deadline: Deadline,
   ): Promise<Ran | undefined> {
-    if (!end.servesProbes || session.isAsked) return undefined;
+    if (!remote.servesProbes || session.isAsked) return undefined;
     const line = [verb, ...args].join(' ');
-    if (end.servesCommands && commandVerbs.includes(verb)) {
+    if (remote.servesCommands && commandVerbs.includes(verb)) {
       const done = await session.runHeld(line, limitOf(session, deadline));
       // The script may have been replaced with an older one, which accepts no commands on this channel.
-      if (done?.kind === 'lost') this.#ends.delete(session);
+      if (done?.kind === 'lost') this.#remotes.delete(session);
       return done;
     }
     if (!probeVerbs.includes(verb)) return undefined;
     const ran = await session.ask(line, serve, limitOf(session, deadline));
     if (ran === undefined)
-      this.#ends.set(session, { ...end, servesProbes: false, foundAt: performance.now() });
+      this.#remotes.set(session, { ...remote, servesProbes: false, foundAt: performance.now() });
     return ran;
   }
 
-  async #endOf(session: SshSession, deadline: Deadline): Promise<ScriptEnd | Unreached> {
-    const known = this.#ends.get(session);
-    if (known !== undefined && (known.servesProbes || performance.now() - known.foundAt < refusalMs))
+  async #remoteOf(session: SshSession, deadline: Deadline): Promise<Remote | Unreached> {
+    const known = this.#remotes.get(session);
+    if (known !== undefined && (known.servesProbes || performance.now() - known.foundAt < recheckMs))
       return known;
     const greeted =
       this.#greetings.get(session) ?? this.#greet(session).finally(() => this.#greetings.delete(session));
@@ -159,17 +159,17 @@ export class NodeCommands {
   }
 
   /** Runs `hello` and caches how the host runs the script. As part of the login, it outlasts the call that began it. */
-  async #greet(session: SshSession): Promise<ScriptEnd | Unreached> {
+  async #greet(session: SshSession): Promise<Remote | Unreached> {
     const ran = await session.run({ command: 'understudy-node hello', limitMs: loginMs });
     if (ran.kind === 'lost') return { state: 'silent', detail: `${this.#connection.name}: ${ran.detail}` };
     const { ranMs = 0 } = ran;
     session.startMs = ranMs > slowStartMs ? ranMs : 0;
-    const end = this.#endIn(ran);
-    if ('mode' in end) this.#ends.set(session, end);
-    return end;
+    const remote = this.#parseGreeting(ran);
+    if ('mode' in remote) this.#remotes.set(session, remote);
+    return remote;
   }
 
-  #endIn(ran: Extract<Ran, { kind: 'ended' }>): ScriptEnd | Unreached {
+  #parseGreeting(ran: Extract<Ran, { kind: 'ended' }>): Remote | Unreached {
     const reply = scriptReply(ran);
     const foundAt = performance.now();
     const isFormer = ran.stdout.startsWith(`${formerGreeting}\n`);
@@ -194,7 +194,7 @@ const limitOf = (session: SshSession, deadline: Deadline): number =>
   Math.max(deadline.left, session.leastLimitMs);
 
 /** Reduces a command's `EPOCH/UNTIL/BOOT` to the epoch, for a script of the previous protocol version. */
-const withoutTime = (call: ScriptCall): ScriptCall => ({
+const withoutDeadline = (call: ScriptCall): ScriptCall => ({
   ...call,
   args: call.args.map((word) => /^(\d+)\/\S+\/\S+$/.exec(word)?.[1] ?? word),
 });

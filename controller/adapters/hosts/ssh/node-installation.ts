@@ -55,7 +55,7 @@ export async function installNode(
   admin: SshLogin | AdminShell,
   controller: SshLogin,
   installation: Installation,
-  how: 'install' | 'guard' | 'undo' | 'remove',
+  step: 'install' | 'guard' | 'undo' | 'remove',
 ): Promise<Installed> {
   const { group, user, redisUnit, dataFolder = '-', units, more, redis } = installation;
   if (dataFolder !== '-' && !isPlainPath(dataFolder))
@@ -65,7 +65,7 @@ export async function installNode(
     NodeScript.read(),
   ]);
   const args = [
-    ...(how === 'install' ? [] : [`--${how}`]),
+    ...(step === 'install' ? [] : [`--${step}`]),
     group,
     user,
     redisUnit,
@@ -74,7 +74,7 @@ export async function installNode(
     ...more,
   ];
   const input =
-    how === 'remove' && redis !== undefined
+    step === 'remove' && redis !== undefined
       ? `redis ${redis.redisPort}\n${loginInput(redis)}`
       : `${publicKeyOf((await controller.read()).privateKey, controller.places.privateKey)}\n${script.text}`;
   const length = String(Buffer.byteLength(installer));
@@ -105,7 +105,7 @@ export async function installTried(
 ): Promise<Installed> {
   const made = await installNode(admin, controller, installation, 'install');
   if (made.kind === 'unknown' || made.kind === 'unreached') return made;
-  const problem = made.kind === 'done' ? await tryInstalled(controller) : made.message;
+  const problem = made.kind === 'done' ? await testLogin(controller) : made.message;
   if (problem === undefined && made.kind === 'done') {
     const guarded = await installNode(admin, controller, installation, 'guard');
     return guarded.kind === 'done' ? { kind: 'done', lines: [...made.lines, ...guarded.lines] } : guarded;
@@ -118,7 +118,7 @@ export async function installTried(
 }
 
 /** Why the controller's key cannot run the installed script; nothing when it can. */
-async function tryInstalled(controller: SshLogin): Promise<string | undefined> {
+async function testLogin(controller: SshLogin): Promise<string | undefined> {
   const ran = await runOnce(controller, { command: 'understudy-node hello', limitMs: connectMs });
   if (ran.kind === 'unreached') return ran.message;
   const reply = scriptReply(ran);

@@ -1,7 +1,7 @@
 import { isAddressUnit } from '../../../../crd/spec/address-spec.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import type { HostView, LeaseView, UnitView } from '../../../../reconcilers/facts/observation.ts';
-import { copyOfLine, listedCopies } from '../../../ports/files/copy-index.ts';
+import { listedCopies, parseIndexLine } from '../../../ports/files/copy-index.ts';
 import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, timerView, unitView } from './unit-show.ts';
@@ -25,7 +25,7 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
 
 /** Reads the lines of an `observe`, in whatever order; `names`: Redis's unit first. undefined: something is missing. */
 export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
-  const { facts, shown, jobs } = divide(lines);
+  const { facts, shown, jobs } = groupLines(lines);
   const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
   const epoch = number(facts.get('epoch'), /^\d{1,15}$/);
   const disk = number(facts.get('disk'), /^\d+$/);
@@ -39,7 +39,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   const lease = leaseOf(facts.get('lease'));
   if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
   if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
-  const strange = new Set(facts.get('not-set-up')?.split(' '));
+  const notSetUpUnits = new Set(facts.get('not-set-up')?.split(' '));
   const gates = gatesIn(lines);
   const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
   const views = names.map((name, index) => {
@@ -53,7 +53,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     if (view === undefined) return view;
     return {
       ...view,
-      ...(strange.has(name) ? { notSetUp: true } : {}),
+      ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),
     };
@@ -113,7 +113,7 @@ function copiesOf(
   facts: ReadonlyMap<string, string>,
 ): Pick<NodeProbe, 'copies' | 'unlistedCopies' | 'copying'> {
   const copies = lines.flatMap((line) =>
-    line.startsWith('copy ') ? (copyOfLine(line.slice('copy '.length)) ?? []) : [],
+    line.startsWith('copy ') ? (parseIndexLine(line.slice('copy '.length)) ?? []) : [],
   );
   const [state, ...why] = (facts.get('copying') ?? '').split(' ');
   const unlistedCopies = number(facts.get('unlisted-copies'), /^\d+$/);
@@ -127,7 +127,7 @@ function copiesOf(
 }
 
 /** The facts by their first word, and the `systemctl show` lines of each unit and of its jobs by its index. */
-function divide(lines: readonly string[]): {
+function groupLines(lines: readonly string[]): {
   facts: ReadonlyMap<string, string>;
   shown: ReadonlyMap<number, readonly string[]>;
   jobs: ReadonlyMap<number, readonly (readonly string[])[]>;

@@ -75,7 +75,7 @@ export class NodeWitness {
       requested === undefined || requested.seconds === 0 || options === undefined || !isEpoch(requested.epoch)
         ? undefined
         : { requested, askedAt, lease: options };
-    const first = await this.#ask(renewal, deadline);
+    const first = await this.#observe(renewal, deadline);
     this.#onProbe('state' in first ? undefined : first.probe);
     if ('state' in first)
       return first.state === 'silent' ? { state: 'silent' } : { ...first, state: 'unusable' };
@@ -102,7 +102,7 @@ export class NodeWitness {
     }
     if (first.isRenewed || deadline.left === 0) return this.#view(first.probe, lease);
     // The first probe could not renew the lease, since the node's uptime was not known yet.
-    const second = await this.#ask(renewal, deadline);
+    const second = await this.#observe(renewal, deadline);
     const { probe } = 'state' in second ? first : second;
     return this.#view(probe, probe.lease);
   }
@@ -119,7 +119,7 @@ export class NodeWitness {
     return time === undefined ? undefined : `${time.until}/${time.bootId}`;
   }
 
-  async #ask(
+  async #observe(
     renewal: Renewal | undefined,
     deadline: Deadline,
   ): Promise<{ readonly probe: NodeProbe; readonly isRenewed: boolean } | Unreached> {
@@ -134,7 +134,7 @@ export class NodeWitness {
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
-    if (this.#refused.note(reply, names.slice(1))) return this.#ask(renewal, deadline);
+    if (this.#refused.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
     const seen = parseProbe(reply.value, names);
     if (seen === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
@@ -226,16 +226,16 @@ interface Reading {
  * The uptime in a reply that took longer (ms) is too imprecise to use. This must not be below the probe timeout, or a
  * slow host would answer every probe, and get no renewal.
  */
-const longestTripMs = defaultProbeMs;
+const maxRoundTripMs = defaultProbeMs;
 /** An older reading (ms) is not relied on: a machine that was suspended meanwhile has counted less. */
-const longestAgeMs = 5_000;
+const maxReadingAgeMs = 5_000;
 
 /** Converts deadlines to a node's uptime, so that a delay in transit cannot extend them. */
 class NodeTime {
   #reading: Reading | undefined;
 
   note(bootId: string, uptime: number, trip: { readonly sentAt: number; readonly heardAt: number }): void {
-    if (trip.heardAt - trip.sentAt <= longestTripMs)
+    if (trip.heardAt - trip.sentAt <= maxRoundTripMs)
       this.#reading = { bootId, uptime, heardAt: trip.heardAt };
   }
 
@@ -245,14 +245,14 @@ class NodeTime {
    */
   after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
     const reading = this.#reading;
-    if (reading === undefined || performance.now() - reading.heardAt > longestAgeMs) return undefined;
+    if (reading === undefined || performance.now() - reading.heardAt > maxReadingAgeMs) return undefined;
     const until = reading.uptime + (from - reading.heardAt) / 1000 + seconds;
     return { until: (Math.floor(Math.max(until, 0) * 100) / 100).toFixed(2), bootId: reading.bootId };
   }
 }
 
 /** After this long (ms) refused units are probed again: `node install` may have been run. */
-const rememberedMs = 10_000;
+const retryRefusedMs = 10_000;
 
 /** Units for which an older installed script refuses the whole probe. Later probes leave them out. */
 class RefusedUnits {
@@ -269,7 +269,7 @@ class RefusedUnits {
   }
 
   without(units: readonly string[]): readonly string[] {
-    if (performance.now() - this.#since > rememberedMs) this.#names.clear();
+    if (performance.now() - this.#since > retryRefusedMs) this.#names.clear();
     return units.filter((name) => !this.#names.has(name));
   }
 }

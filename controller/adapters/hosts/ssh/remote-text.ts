@@ -1,13 +1,13 @@
 import { stripVTControlCharacters } from 'node:util';
 
-const longest = 300;
+const maxLength = 300;
 
 /** Another machine's output as one line for a message: truncated, and without colours or control characters. */
 export function remoteText(text: string): string {
-  const plain = stripVTControlCharacters(text)
+  const cleaned = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, ' ')
     .trim();
-  return plain.length > longest ? `${plain.slice(0, longest)}…` : plain;
+  return cleaned.length > maxLength ? `${cleaned.slice(0, maxLength)}…` : cleaned;
 }
 
 /** The last non-empty line, where programs usually print why they failed. */

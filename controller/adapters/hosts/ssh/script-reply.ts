@@ -50,12 +50,12 @@ export const connectedPrograms = (lines: readonly string[]): readonly ConnectedP
     return word === 'client' ? [{ own, peer, place: place.join(' ') }] : [];
   });
 
-const states: readonly CheckView['state'][] = ['running', 'passed', 'failed', 'never', 'missing'];
+const checkStates: readonly CheckView['state'][] = ['running', 'passed', 'failed', 'never', 'missing'];
 /** A check may write a whole traceback: its end says why. */
-const longestLog = 500;
+const maxLogLength = 500;
 
 /** Reads `check UNIT STATE SECONDS`, the `log UNIT TEXT` after it, and `file PATH HASH`; - stands for what is not there. */
-export function rehearsedIn(lines: readonly string[]): Rehearsed {
+export function parseRehearsal(lines: readonly string[]): Rehearsed {
   const logs = new Map<string, string[]>();
   for (const line of lines) {
     const [, unit, text] = /^log (\S+) (.*)$/.exec(line) ?? [];
@@ -63,9 +63,9 @@ export function rehearsedIn(lines: readonly string[]): Rehearsed {
   }
   const checks = lines.flatMap((line): CheckView[] => {
     const [, unit = '', word, seconds = ''] = /^check (\S+) (\w+) (\S+)$/.exec(line) ?? [];
-    const state = states.find((known) => known === word);
+    const state = checkStates.find((known) => known === word);
     if (state === undefined) return [];
-    const log = logs.get(unit)?.join(' / ').slice(-longestLog);
+    const log = logs.get(unit)?.join(' / ').slice(-maxLogLength);
     const ended = /^\d+$/.test(seconds) ? { endedSeconds: Number(seconds) } : {};
     return [{ unit, state, ...ended, ...(log === undefined ? {} : { log }) }];
   });

@@ -40,13 +40,13 @@ interface Call {
 }
 
 /** The connection of the routine checks. */
-interface Kept {
+interface KeptSession {
   /** Absent: the host is not known to allow a second connection, so none is kept open. */
   session?: SshSession;
   readonly until: Deadline;
 }
 
-const pauseMs = 200;
+const pollMs = 200;
 const defaultKeepMs = 360_000;
 const defaultHeadStartMs = 500;
 /** A power-off command that still runs after this long (ms) is confirmed alongside. */
@@ -63,7 +63,7 @@ export class SshFence implements FencePort {
   readonly #name: string;
   readonly #roundTrip = new RoundTrip();
   readonly #sessions = new Set<SshSession>();
-  #kept: Kept | undefined;
+  #kept: KeptSession | undefined;
   #isClosed = false;
 
   constructor(options: SshFenceOptions) {
@@ -78,16 +78,16 @@ export class SshFence implements FencePort {
     const session = await this.#logIn(sending, 'urgent');
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
-    let before: Answer['state'] | undefined;
+    let priorState: Answer['state'] | undefined;
     const asking = this.#ask(call).then(({ state }) => {
-      before = state;
+      priorState = state;
     });
     await new CappedDeadline(new Deadline(headStartMs), () => sending.left).race(asking, undefined);
     if (sending.left <= 1 || !session.isOpen) {
       session.close();
       return unsent({ state: 'silent', detail: `${this.#name}: the command could not be sent in time.` });
     }
-    const wasOff = before === 'off';
+    const wasOff = priorState === 'off';
     // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
     // A host that is slow to open the channel would otherwise get the command late.
@@ -101,26 +101,26 @@ export class SshFence implements FencePort {
       hasFailed = isFailure(result);
       return call.lastState === 'off' ? done : this.#conclude(call, result);
     });
-    const alongside = delay(slowCommandMs, undefined, { ref: false })
+    const confirmedEarly = delay(slowCommandMs, undefined, { ref: false })
       .then(() => this.#poll(call, () => isRunning && session.isOpen))
       .then((answer) => (answer?.state === 'off' ? done : concluded));
-    const outcome = await Promise.race([concluded, alongside]);
+    const outcome = await Promise.race([concluded, confirmedEarly]);
     call.isOver = true;
     // The command may still be cleaning up, and must not lose its output meanwhile.
     void concluded.then(() => call.session.close());
     if (outcome.kind !== 'done') return outcome;
     if (wasOff) return { kind: 'done', switchedOff: false };
-    return before === 'on' && !hasFailed ? { kind: 'done', switchedOff: true } : done;
+    return priorState === 'on' && !hasFailed ? { kind: 'done', switchedOff: true } : done;
   }
 
   isOff(purpose?: 'routine'): Promise<Outcome> {
-    return purpose === 'routine' ? this.#checkRoutinely() : this.#call((call) => this.#check(call));
+    return purpose === 'routine' ? this.#checkRoutinely() : this.#withLogin((call) => this.#check(call));
   }
 
   async powerOn(): Promise<Outcome> {
     const { powerOn } = this.#options;
     if (powerOn === undefined) return refused('NotSupported', `${this.#name}: the fence has no powerOn.`);
-    return this.#call(async (call) => {
+    return this.#withLogin(async (call) => {
       const ran = await this.#run(call, powerOn);
       const message = `${this.#name}: ${failureOf(powerOn, ran)}`;
       if (ran.kind === 'lost') return unknown(message);
@@ -146,27 +146,27 @@ export class SshFence implements FencePort {
     const deadline = new Deadline(this.#options.limitMs);
     if (this.#kept !== undefined && this.#kept.until.left > 0) {
       const { session } = this.#kept;
-      if (session === undefined) return this.#call((call) => this.#check(call));
+      if (session === undefined) return this.#withLogin((call) => this.#check(call));
       const outcome = session.isOpen ? await this.#check({ deadline, session, isOver: false }) : undefined;
       if (outcome !== undefined && (outcome.kind !== 'unknown' || deadline.left <= 1)) return outcome;
     }
     const previous = this.#kept?.session;
     const session = await this.#logIn(deadline);
-    const isBeside = previous?.isOpen === true;
+    const wereBothOpen = previous?.isOpen === true;
     previous?.close();
     this.#kept = undefined;
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     const outcome = await this.#check(call);
     if (outcome.kind === 'unknown') call.session.close();
-    else void this.#keep(call.session, isBeside);
+    else void this.#keep(call.session, wereBothOpen);
     return outcome;
   }
 
   /** Keeps a connection only if the host allows a second, for a power-off. `hasRoom`: two have just been open at once. */
   async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
-    const kept: Kept = { until: new Deadline(keepMs) };
+    const kept: KeptSession = { until: new Deadline(keepMs) };
     this.#kept = kept;
     const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs));
     if (second !== session) session.close();
@@ -197,7 +197,7 @@ export class SshFence implements FencePort {
       const answer = await this.#ask(call);
       if (last === undefined || answer.state !== 'silent') last = answer;
       if (answer.state === 'off' || !goesOn(last)) break;
-      await delay(Math.min(pauseMs, call.deadline.left));
+      await delay(Math.min(pollMs, call.deadline.left));
     }
     return last;
   }
@@ -225,7 +225,7 @@ export class SshFence implements FencePort {
     return { state: 'on', text: `${command.join(' ')} says ${said}, not ${wanted}` };
   }
 
-  async #call(work: (call: Call) => Promise<Outcome>): Promise<Outcome> {
+  async #withLogin(work: (call: Call) => Promise<Outcome>): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
     const session = await this.#logIn(deadline);
     if (!(session instanceof SshSession)) return unsent(session);

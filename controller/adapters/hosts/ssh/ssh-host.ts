@@ -33,7 +33,7 @@ import type { ScriptCall } from './node-script.ts';
 import { NodeWitness, type WitnessOptions } from './node-witness.ts';
 import { remoteText } from './remote-text.ts';
 import { isEpoch, isPlainPath, isUnitName } from './script-args.ts';
-import { connectedPrograms, rehearsedIn } from './script-reply.ts';
+import { connectedPrograms, parseRehearsal } from './script-reply.ts';
 import { StartRecorder } from './start-recorder.ts';
 import { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type SshLogin } from './transport/ssh-login.ts';
@@ -99,24 +99,24 @@ export class SshHost implements Required<HostPort> {
   }
 
   async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('start', units, epoch);
+    return this.#onUnits('start', units, epoch);
   }
 
   async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('stop', this.#witness.setUp([...new Set(units)]), epoch);
+    return this.#onUnits('stop', this.#witness.setUp([...new Set(units)]), epoch);
   }
 
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    const begun = await this.#overUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
+    const begun = await this.#onUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
     // An older script does not know this command.
-    const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
-    return isOlder ? this.stopUnits(units, epoch) : begun;
+    const isOldScript = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
+    return isOldScript ? this.stopUnits(units, epoch) : begun;
   }
 
   async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
-    const outcome = await this.#overUnits(hostCommands[command], [this.#options.redisUnit], epoch);
-    const isOlder = outcome.kind === 'refused' && outcome.reason === 'InvalidArgument';
-    return command === 'stopReplaced' && isOlder ? this.runCommand('stopRedis', epoch) : outcome;
+    const outcome = await this.#onUnits(hostCommands[command], [this.#options.redisUnit], epoch);
+    const isOldScript = outcome.kind === 'refused' && outcome.reason === 'InvalidArgument';
+    return command === 'stopReplaced' && isOldScript ? this.runCommand('stopRedis', epoch) : outcome;
   }
 
   async copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>> {
@@ -131,8 +131,8 @@ export class SshHost implements Required<HostPort> {
       limits.command,
     );
     // An older script accepts no replication ID or offset, and answers only when the copy is complete.
-    const isOlder = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
-    const reply = isOlder ? await this.#sendCommand('copy', epoch, args, limits.copy) : begun;
+    const isOldScript = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
+    const reply = isOldScript ? await this.#sendCommand('copy', epoch, args, limits.copy) : begun;
     if (reply.kind !== 'done') return reply;
     if (reply.value.includes('copying running')) return { kind: 'done', value: 'underway' };
     const copied = reply.value
@@ -182,7 +182,7 @@ export class SshHost implements Required<HostPort> {
     const greeting = await reader.line();
     const line = await reader.line();
     const [, size] = /^size (\d+)$/.exec(line) ?? [];
-    if (size !== undefined) return closing(channel, reader.exactly(Number(size)));
+    if (size !== undefined) return readAndClose(channel, reader.exactly(Number(size)));
     const why = remoteText(line === '' ? greeting : line);
     throw new UnderstudyError('BackupFailed', `${this.#connection.name} does not give ${path}: ${why}.`);
   }
@@ -214,24 +214,24 @@ export class SshHost implements Required<HostPort> {
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('warm', units, epoch);
+    return this.#onUnits('warm', units, epoch);
   }
 
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('shut-out', units, epoch);
+    return this.#onUnits('shut-out', units, epoch);
   }
 
   async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('kill', units, epoch);
+    return this.#onUnits('kill', units, epoch);
   }
 
   async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#overUnits('check', units, epoch);
+    return this.#onUnits('check', units, epoch);
   }
 
   async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
     const asked = await this.#ask('rehearsal', [...checks, '--', ...files], limits.rehearsal);
-    return asked.kind === 'done' ? { kind: 'done', value: rehearsedIn(asked.value) } : asked;
+    return asked.kind === 'done' ? { kind: 'done', value: parseRehearsal(asked.value) } : asked;
   }
 
   async liveness(source: HostSource): Promise<Reply<Liveness>> {
@@ -257,7 +257,7 @@ export class SshHost implements Required<HostPort> {
     this.#connection.close();
   }
 
-  async #overUnits(verb: string, units: readonly string[], epoch: number): Promise<Outcome> {
+  async #onUnits(verb: string, units: readonly string[], epoch: number): Promise<Outcome> {
     const bad = units.find((unit) => !isUnitName(unit));
     if (bad !== undefined)
       return refused('UnitInvalid', `${JSON.stringify(bad)} is no name of a service or timer.`);
@@ -290,8 +290,8 @@ export class SshHost implements Required<HostPort> {
   ): Promise<Reply<readonly string[]>> {
     if (!isEpoch(epoch)) return refused('EpochTooOld', `${epoch} is no epoch.`);
     const until = await this.#witness.until(commandSeconds);
-    const under = until === undefined ? String(epoch) : `${epoch}/${until}`;
-    const call: ScriptCall = { verb, args: [this.#options.group, under, ...args], limitSeconds };
+    const epochArg = until === undefined ? String(epoch) : `${epoch}/${until}`;
+    const call: ScriptCall = { verb, args: [this.#options.group, epochArg, ...args], limitSeconds };
     const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
     const { name } = this.#connection;
     if ('state' in asked)
@@ -304,7 +304,7 @@ export class SshHost implements Required<HostPort> {
 }
 
 /** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
-async function* closing(
+async function* readAndClose(
   channel: { destroy(): void },
   content: AsyncIterable<Buffer>,
 ): AsyncGenerator<Buffer> {

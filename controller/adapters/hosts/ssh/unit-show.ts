@@ -21,7 +21,7 @@ const bootStates = new Set(['enabled', 'enabled-runtime']);
 const defaultStopSeconds = 90;
 
 /** LoadState of units that cannot be started. */
-const absent = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
+const unloadable = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
 
 /**
  * The view of a unit from the `Key=Value` lines of `systemctl show`. `name` is passed in because Id differs from it
@@ -35,18 +35,18 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   const isDown = running === 'stopped' || running === 'failed';
   const common = {
     name,
-    restarts: count(values.get('NRestarts')) ?? 0,
+    restarts: numberOf(values.get('NRestarts')) ?? 0,
     enabledAtBoot: bootStates.has(values.get('UnitFileState') ?? ''),
     restartsItself: (values.get('Restart') ?? 'no') !== 'no',
     ...mainPidOf(values),
     ...ageOf(values, uptime),
     ...lastExitOf(values),
-    ...(absent.has(load) ? {} : typeOf(values)),
+    ...(unloadable.has(load) ? {} : typeOf(values)),
   };
   // KillMode=process leaves processes behind: a unit that still has some is not down.
-  const left = isDown && (count(values.get('TasksCurrent')) ?? 0) > 0;
+  const left = isDown && (numberOf(values.get('TasksCurrent')) ?? 0) > 0;
   // A unit that still runs is reported even when its file is gone.
-  if (isDown && !left && absent.has(load))
+  if (isDown && !left && unloadable.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
   // An older script lacks this line, and would start the program beside the leftover processes.
@@ -59,12 +59,12 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
 function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
   const recorded = values.get('LastResult');
   const prefix = recorded === undefined ? '' : 'Last';
-  const start = count(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
-  const exit = count(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
+  const start = numberOf(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
+  const exit = numberOf(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
   const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
   // A manual stop has a systemd job, and the program's own exit has none.
   if (recorded !== undefined)
-    return { lastExit: { result: recorded, ...ran, isOwn: (count(values.get('LastJob')) ?? 0) === 0 } };
+    return { lastExit: { result: recorded, ...ran, isOwn: (numberOf(values.get('LastJob')) ?? 0) === 0 } };
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
@@ -79,12 +79,12 @@ const shownValue = (lines: readonly string[], key: string): string | undefined =
   lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
 
 function mainPidOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'mainPid'> {
-  const mainPid = count(values.get('MainPID')) ?? 0;
+  const mainPid = numberOf(values.get('MainPID')) ?? 0;
   return mainPid === 0 ? {} : { mainPid };
 }
 
 /** undefined for `[not set]`, also when it is written as the largest number that fits (2^64 - 1). */
-function count(value: string | undefined): number | undefined {
+function numberOf(value: string | undefined): number | undefined {
   const number = value !== undefined && /^\d+$/.test(value) ? Number(value) : Number.NaN;
   return Number.isSafeInteger(number) ? number : undefined;
 }
@@ -97,8 +97,8 @@ function ageOf(
   values: ReadonlyMap<string, string>,
   uptime: number,
 ): Pick<UnitView, 'startedSeconds' | 'endedSeconds'> {
-  const isRunning = (count(values.get('MainPID')) ?? 0) > 0;
-  const at = count(values.get(`ExecMain${isRunning ? 'Start' : 'Exit'}TimestampMonotonic`)) ?? 0;
+  const isRunning = (numberOf(values.get('MainPID')) ?? 0) > 0;
+  const at = numberOf(values.get(`ExecMain${isRunning ? 'Start' : 'Exit'}TimestampMonotonic`)) ?? 0;
   const seconds = uptime - at / 1e6;
   if (at === 0 || seconds < -1) return {};
   return { [isRunning ? 'startedSeconds' : 'endedSeconds']: Math.max(seconds, 0) };

@@ -8,21 +8,21 @@ export const crowdSize = 500;
 /** Each CLIENT KILL ID walks through all clients. With more active ones than this, closing them all is about as fast. */
 const maxActive = 1_000;
 /** This many IDs after the highest listed one count as active, for connections opened between the list and the pause. */
-const newcomers = 200;
+const newClientIds = 200;
 /** How long into a pause the list is trusted. An idle client may begin a blocking read, which no pause holds. */
-const trustedMs = 100;
+const listValidMs = 100;
 
 /** With more clients than this that were last used 2 to 4 s ago, one may well wake during the handover. */
 const maxOccasional = 10;
 
 /** Commands that block although writes are paused. A module's may, too. */
 const blocksInPause = /^(xread$|wait)|\./;
-const blocks = /^(b[lrz]|xread|wait)/;
+const blockingCommands = /^(b[lrz]|xread|wait)/;
 
 const isBlocked = (line: ClientLine): boolean => hasFlag(line, /b/);
 
 const isActive = (line: ClientLine): boolean =>
-  Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blocks.test(fieldOf(line, 'cmd'));
+  Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blockingCommands.test(fieldOf(line, 'cmd'));
 
 /** Whether an idle client may wake soon. Just after the demotion it would get READONLY, which no pause prevents. */
 function isOccasional(line: ClientLine): boolean {
@@ -41,7 +41,7 @@ export class Crowd {
   #blocked: ReadonlySet<number> | undefined;
   /** Writers that wait for the end of the pause. REPLICAOF does not answer them. */
   #held: readonly number[] | undefined;
-  #trusted: Deadline | undefined;
+  #listValid: Deadline | undefined;
 
   private constructor(active: readonly number[]) {
     this.#active = active;
@@ -53,7 +53,7 @@ export class Crowd {
     if (lines.length === 0 || active.length > maxActive) return undefined;
     if (lines.filter(isOccasional).length > maxOccasional) return undefined;
     const last = lines.reduce((most, line) => Math.max(most, idOf(line)), 0);
-    return new Crowd([...active, ...Array.from({ length: newcomers }, (_, at) => last + 1 + at)]);
+    return new Crowd([...active, ...Array.from({ length: newClientIds }, (_, at) => last + 1 + at)]);
   }
 
   /** The commands to send behind CLIENT PAUSE, and once more in the next round trip. */
@@ -77,12 +77,12 @@ export class Crowd {
     this.#blocked = new Set(blocked.map(idOf));
     // A client that the list showed as idle may have blocked since.
     const total = Number(/\nblocked_clients:(\d+)/.exec(textOf(count))?.[1]);
-    if (total <= blocked.length + known) this.#trusted = new Deadline(trustedMs);
+    if (total <= blocked.length + known) this.#listValid = new Deadline(listValidMs);
   }
 
   /** The clients to disconnect before REPLICAOF. undefined: all, since any of them may be blocked. */
   get beforeDemotion(): readonly number[] | undefined {
-    if ((this.#trusted?.left ?? 0) === 0) return undefined;
+    if ((this.#listValid?.left ?? 0) === 0) return undefined;
     const held = new Set(this.#held);
     return this.#active.filter((id) => !held.has(id));
   }

@@ -36,7 +36,7 @@ export class Demotion {
   #areSocketsHeld = false;
   #isReplica = false;
   /** A disconnect that waits for a child process. */
-  #isDropOwed = false;
+  #isDropDeferred = false;
   #crowd: Crowd | undefined;
   /** IDs of the subscribers that also block or write, as RESP3 allows. */
   #busySubscribers: readonly number[] = [];
@@ -59,12 +59,12 @@ export class Demotion {
     this.#areSocketsHeld = view.socketsHeldSeconds !== undefined;
     this.#isReplica = role === 'replica';
     if (!this.#isReplica || view.runId !== this.#view?.runId) {
-      this.#isDropOwed = false;
+      this.#isDropDeferred = false;
       this.#late = undefined;
     }
     this.#view = view;
     this.#forgetSurvey();
-    if (this.#isDropOwed && !this.#areSocketsHeld) void this.dropClients();
+    if (this.#isDropDeferred && !this.#areSocketsHeld) void this.dropClients();
   }
 
   /** Lists the clients just before a handover pauses writes. Without an answer in time, the handover is only slower. */
@@ -107,8 +107,8 @@ export class Demotion {
     const busy = this.#busySubscribers.length;
     this.#forgetSurvey();
     if (why === 'demoted') this.#late = new LateClients(performance.now());
-    this.#isDropOwed = this.#isReplica && this.#areSocketsHeld;
-    if (this.#isDropOwed) return { kind: 'done' };
+    this.#isDropDeferred = this.#isReplica && this.#areSocketsHeld;
+    if (this.#isDropDeferred) return { kind: 'done' };
     const dropped = await send([...waiting.map(killById), killClients, ...readCounters]);
     if (dropped.kind !== 'done') return dropped;
     this.#late?.noteCounters(dropped.value.slice(-readCounters.length));
@@ -163,7 +163,7 @@ export class Demotion {
   /** The node is the primary again, so all its clients are in the right place. */
   notePromotion(): void {
     this.#isReplica = false;
-    this.#isDropOwed = false;
+    this.#isDropDeferred = false;
     this.#late = undefined;
   }
 

@@ -9,11 +9,11 @@ export const readCounters: readonly Command[] = [
 /** When (ms after the demotion) subscribers are disconnected again. Rarely, because one may have chosen the replica. */
 const sweepsMs = [2_000, 10_000];
 /** After a long list, the next one waits this long (ms) for each client. That caps their traffic. */
-const restPerClientMs = 10;
+const waitPerClientMs = 10;
 /** The pauses (ms) between the disconnects for refused writes. A writer that outlasts them has chosen this node. */
-const pausesMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
+const dropBackoffMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
 /** A client that first writes this long (ms) after the demotion has also chosen this node. */
-const longestMs = 900_000;
+const windowMs = 900_000;
 
 /** The counters of refused writes. A node that cannot save answers MISCONF instead of READONLY. */
 const refusals = /^errorstat_(READONLY|MISCONF):.*/gm;
@@ -42,7 +42,7 @@ export class LateClients {
   #counters: string | undefined;
 
   constructor(demotedAt: number, how?: 'inherited') {
-    this.until = demotedAt + longestMs;
+    this.until = demotedAt + windowMs;
     this.isInherited = how === 'inherited';
     this.#sweeps = this.isInherited ? [] : sweepsMs.map((ms) => demotedAt + ms);
   }
@@ -65,7 +65,7 @@ export class LateClients {
     this.#sweeps = this.#sweeps.filter((at) => at > now);
     const hasRefused = hasChanged(refusals) || (version.startsWith('Redis 6.') && hasChanged(failedScripts));
     if (hasRefused && now >= this.#dropAt) {
-      this.#dropAt = now + (pausesMs[this.#drops++] ?? longestMs);
+      this.#dropAt = now + (dropBackoffMs[this.#drops++] ?? windowMs);
       return 'all';
     }
     const mayList = subscribers || (this.#sweeps.length > 0 && now >= this.#listAt);
@@ -73,7 +73,7 @@ export class LateClients {
   }
 
   killPublishers(lines: readonly ClientLine[], now: number): Command[] {
-    this.#listAt = now + (lines.length > fewClients ? lines.length * restPerClientMs : 0);
+    this.#listAt = now + (lines.length > fewClients ? lines.length * waitPerClientMs : 0);
     return lines.filter(isPublisher).map(idOf).map(killById);
   }
 }

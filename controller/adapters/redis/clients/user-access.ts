@@ -6,9 +6,9 @@ import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, type Lister, lines
 import { UserList, usersIn } from '../probe/user-list.ts';
 
 /** A pass waits at most this long (ms) for a list of the clients. */
-const listMs = 2_000;
+const listTimeoutMs = 2_000;
 /** A long list that blocks a switchover is reused this long (ms) per client. That caps the traffic of a pending request. */
-const restPerClientMs = 3;
+const cacheMsPerClient = 3;
 /** The same (ms) for a list that did not arrive in time. */
 const restAfterTimeoutMs = 30_000;
 
@@ -54,13 +54,13 @@ export class UserAccess implements UserAccessPort {
       ['client', 'INFO'],
       ['client', 'LIST'],
     ];
-    const [own, listed] = (await this.#server.list(questions, listMs)) ?? [];
+    const [own, listed] = (await this.#server.list(questions, listTimeoutMs)) ?? [];
     const lines = linesOf(listed);
     const [ownId] = linesOf(own).map(idOf);
     const clients = lines.filter((line) => idOf(line) !== ownId && !this.#isOurs(line));
     const seen = new Set(clients.map((line) => fieldOf(line, 'user')));
     const connected = lines.length === 0 ? users : users.filter((user) => seen.has(user));
-    const restMs = lines.length > fewClients ? lines.length * restPerClientMs : 0;
+    const restMs = lines.length > fewClients ? lines.length * cacheMsPerClient : 0;
     this.#last = { connected, rest: new Deadline(lines.length === 0 ? restAfterTimeoutMs : restMs) };
     return connected;
   }

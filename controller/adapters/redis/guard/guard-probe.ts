@@ -7,7 +7,7 @@ import { isGuardUser, permissionTrial } from './guard-users.ts';
 /** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
 const probesBetween = 6;
 /** How long the state that a probe has read may be reused. */
-const freshMs = 1_000;
+const maxStateAgeMs = 1_000;
 
 export const isDenial = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
@@ -18,7 +18,7 @@ export class GuardProbe {
 
   readonly options: GuardOptions;
   /** The connection on which the permissions were confirmed. */
-  #allowedOver: object | undefined;
+  #permittedOn: object | undefined;
   #probesLeft = 0;
   #users: Answer | undefined;
   #counts: Answer | undefined;
@@ -30,7 +30,7 @@ export class GuardProbe {
 
   /** The commands to add to a full probe. Call it once for each, since it counts them. */
   commands(connection: object): readonly Command[] {
-    if (this.#allowedOver === connection) return [listUsers, countCommands];
+    if (this.#permittedOn === connection) return [listUsers, countCommands];
     this.#probesLeft -= 1;
     return this.#probesLeft < 0 ? GuardProbe.questions : [];
   }
@@ -41,7 +41,7 @@ export class GuardProbe {
     this.forget();
     if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.denied();
     else if ('value' in users) {
-      this.#allowedOver = connection;
+      this.#permittedOn = connection;
       this.#users = users;
       this.#counts = answerTo(countCommands);
     }
@@ -50,7 +50,7 @@ export class GuardProbe {
   /** The state that a probe over this connection has just read, unless we have changed something since. */
   justRead(connection: object): GuardState | undefined {
     const last = this.#last;
-    return this.#allowedOver === connection && last !== undefined && last.fresh.left > 0
+    return this.#permittedOn === connection && last !== undefined && last.fresh.left > 0
       ? last.state
       : undefined;
   }
@@ -61,7 +61,7 @@ export class GuardProbe {
 
   /** The server has refused an ACL command. */
   denied(): void {
-    this.#allowedOver = undefined;
+    this.#permittedOn = undefined;
     this.#users = undefined;
     this.#probesLeft = probesBetween;
   }
@@ -74,7 +74,7 @@ export class GuardProbe {
     const replies = { info, masteruser, masterauth, users: this.#users, counts: this.#counts };
     const aclFile = settings.get('aclfile');
     const state = new GuardState(this.options, replies);
-    this.#last = { state, fresh: new Deadline(freshMs) };
+    this.#last = { state, fresh: new Deadline(maxStateAgeMs) };
     return {
       ...state.view,
       ...(aclFile ? { aclFile } : {}),

@@ -59,19 +59,19 @@ export class ResyncGuard {
     if (opened.kind !== 'done') return opened;
     // A failover waits for this.
     const known = this.#probe.justRead(opened.value.connection);
-    return known === undefined ? this.#with(step) : step(known, opened.value, false);
+    return known === undefined ? this.#withState(step) : step(known, opened.value, false);
   }
 
   /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
-    const outcome = await this.#with(async (state, run, hasAclFile, link) => {
+    const outcome = await this.#withState(async (state, run, hasAclFile, link) => {
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       // The old login would pass the guard. And a password that appears in a handshake stalls it until repl-timeout.
       const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
-      const reply = await run([...this.#setLogin(on, state.masterauthFor(on)), ...restart, ...stamp]);
+      const reply = await run([...this.#loginCommands(on, state.masterauthFor(on)), ...restart, ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
       isAclFileDue = isAclChanged && hasAclFile;
       if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
@@ -82,16 +82,16 @@ export class ResyncGuard {
 
   /** Corrects masterauth and masteruser, and leaves the guard on or off. */
   correctLogin(login: ReplicationLogin): Promise<Outcome> {
-    return this.#with(async (state, run) => {
+    return this.#withState(async (state, run) => {
       const masterauth = state.masterauthFor(state.isOn, login.settings().masterauth);
-      const outcome = outcomeOf(await run(this.#setLogin(state.isOn, masterauth)));
+      const outcome = outcomeOf(await run(this.#loginCommands(state.isOn, masterauth)));
       return outcome.kind === 'done' ? outcome : { ...outcome, message: `masterauth: ${outcome.message}` };
     });
   }
 
   /** Runs CONFIG REWRITE or ACL SAVE. If the guard is on, its users are disabled meanwhile; established links stay up. */
   save(kind: SaveKind): Promise<Outcome> {
-    return this.#with(async (state, run) => {
+    return this.#withState(async (state, run) => {
       const hidden = state.isOn ? state.admitted : [];
       const reply = await run([
         ...hidden.map((node) => switchUser(node, 'off')),
@@ -115,7 +115,7 @@ export class ResyncGuard {
     });
   }
 
-  #setLogin(isGuarded: boolean, masterauth: string): Command[] {
+  #loginCommands(isGuarded: boolean, masterauth: string): Command[] {
     const { node, username = '' } = this.#probe.options;
     return [
       ['config', 'SET', 'masteruser', isGuarded ? guardUser(node) : username],
@@ -123,7 +123,7 @@ export class ResyncGuard {
     ];
   }
 
-  async #with(step: Step): Promise<Outcome> {
+  async #withState(step: Step): Promise<Outcome> {
     const opened = await this.#open();
     if (opened.kind !== 'done') return opened;
     const run = opened.value;

@@ -28,12 +28,12 @@ export class LinkAddress {
     if (named !== undefined) return { ...view, of: named, linkIp: view.of.host, isPinned: true };
     if (view.link !== 'up' || isIP(view.of.host) !== 0) return view;
     const link = `${view.runId} ${view.replicationId} ${view.of.host}`;
-    const ip = (known?.link === link ? known.ip : undefined) ?? (await this.#ask());
+    const ip = (known?.link === link ? known.ip : undefined) ?? (await this.#queryLinkIp());
     this.#known = { link, ip };
     return ip === undefined ? view : { ...view, linkIp: ip };
   }
 
-  async #ask(): Promise<string | undefined> {
+  async #queryLinkIp(): Promise<string | undefined> {
     const reply = await this.#query([['client', 'LIST', 'TYPE', 'master']]);
     return reply.kind === 'done'
       ? /\baddr=\[?([\da-f.:]+)\]?:\d+ /.exec(textOf(reply.value[0]))?.[1]

@@ -39,11 +39,11 @@ export class Membership {
   }
 
   noteReached(endpoint: Endpoint, ip: string): void {
-    this.#reached.set(this.#at(endpoint)?.name ?? '', ip);
+    this.#reached.set(this.#nodeAt(endpoint)?.name ?? '', ip);
   }
 
   reachedAt(endpoint: Endpoint): string | undefined {
-    return this.#reached.get(this.#at(endpoint)?.name ?? '');
+    return this.#reached.get(this.#nodeAt(endpoint)?.name ?? '');
   }
 
   /** Whether the server at `endpoint` is the group's. Without a group ID in status, the address in its mark decides. */
@@ -52,7 +52,7 @@ export class Membership {
     if (pod !== undefined && expectedPod !== undefined && pod !== expectedPod) return 'foreign';
     const mark = markIn(masterauth);
     if (mark === undefined) return pod !== undefined && pod === expectedPod ? 'member' : 'unproved';
-    const isAtItsAddress = mark.addressTag === this.#at(endpoint)?.addressTag;
+    const isAtItsAddress = mark.addressTag === this.#nodeAt(endpoint)?.addressTag;
     const { groupId } = this.#status;
     if (groupId === undefined ? !isAtItsAddress : groupId !== mark.groupId) return 'foreign';
     return isAtItsAddress ? 'member' : 'unproved';
@@ -67,7 +67,7 @@ export class Membership {
 
   /** The node that `replica` means by an IP address: the other node that has had it last. */
   named(replica: string, source: Endpoint): Endpoint | undefined {
-    if (isIP(source.host) === 0 || this.#at(source) !== undefined) return undefined;
+    if (isIP(source.host) === 0 || this.#nodeAt(source) !== undefined) return undefined;
     const [holder] = this.#nodes
       .filter(({ name, redis }) => name !== replica && redis.port === source.port)
       .map((node) => ({ ...node.redis, age: this.#ipsOf(node).indexOf(source.host) }))
@@ -82,7 +82,7 @@ export class Membership {
    */
   namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;
-    if (currentPrimary !== undefined || isIP(source.host) === 0 || this.#at(source)) return undefined;
+    if (currentPrimary !== undefined || isIP(source.host) === 0 || this.#nodeAt(source)) return undefined;
     const mayHaveMoved = ({ host }: Endpoint): boolean => isIP(host) === 0 || groupId !== undefined;
     return this.#nodes.find(
       ({ name, redis }) => name !== replica && redis.port === source.port && mayHaveMoved(redis),
@@ -98,7 +98,7 @@ export class Membership {
     return { ...primary, host: ip ?? primary.host };
   }
 
-  #at({ host, port }: Endpoint): (Member & { readonly addressTag: string }) | undefined {
+  #nodeAt({ host, port }: Endpoint): (Member & { readonly addressTag: string }) | undefined {
     return this.#nodes.find(({ redis }) => redis.host === host && redis.port === port);
   }
 

@@ -11,7 +11,7 @@ import {
 } from './info.ts';
 
 /** Fields reused from the last full probe. They hardly change while a server runs, or may safely be a few seconds old. */
-const recalled: readonly InfoField[] = [
+const reusedFields: readonly InfoField[] = [
   'redis_version',
   'valkey_version',
   'redis_mode',
@@ -26,9 +26,9 @@ const recalled: readonly InfoField[] = [
 ];
 
 /** Long texts that a view keeps, and that rarely change. */
-const lasting: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
+const internedFields: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
 
-interface Known {
+interface FullProbe {
   /** The connection, which ends with the server's process. */
   readonly over: object;
   readonly fields: InfoFields;
@@ -40,9 +40,9 @@ export class BriefProbe {
   /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
   static readonly question: Command = ['info', ...positionSections, 'stats'];
 
-  #known: Known | undefined;
+  #known: FullProbe | undefined;
 
-  remember(known: Known): void {
+  remember(known: FullProbe): void {
     this.#known = known;
   }
 
@@ -60,13 +60,13 @@ export class BriefProbe {
     if (known === undefined || answer === undefined) return undefined;
     if ('error' in answer) return viewOfErrorReply(answer.error);
     const fields = parseInfo(textOf(answer));
-    if (!isAsKnown(fields, known.fields)) return undefined;
-    for (const name of recalled) {
+    if (!isUnchanged(fields, known.fields)) return undefined;
+    for (const name of reusedFields) {
       const value = known.fields.get(name);
       if (value !== undefined && !fields.has(name)) fields.set(name, value);
     }
     // A slice of this reply would keep all of it in memory until the next probe.
-    for (const name of lasting) {
+    for (const name of internedFields) {
       const value = known.fields.get(name);
       if (value !== undefined && value === fields.get(name)) fields.set(name, value);
     }
@@ -75,17 +75,17 @@ export class BriefProbe {
 }
 
 /** INFO has this field only while min-replicas-to-write is set. */
-const onlyIfRefusing = 'min_slaves_good_slaves';
+const fenceField = 'min_slaves_good_slaves';
 
 /**
  * Whether the role is the same, the replica's link is up, and the write fence is still on, or still
  * off: a failover relies on that.
  */
-function isAsKnown(now: InfoFields, before: InfoFields): boolean {
+function isUnchanged(now: InfoFields, before: InfoFields): boolean {
   const role = now.get('role');
   const isLinked = role === 'master' || now.get('master_link_status') === 'up';
   const isSame = role === before.get('role') && now.get('loading') === '0';
   // ACL LOAD removes the guard users, which disconnects the replicas.
   const hasLostReplica = Number(now.get('connected_slaves')) < Number(before.get('connected_slaves'));
-  return isSame && isLinked && !hasLostReplica && now.has(onlyIfRefusing) === before.has(onlyIfRefusing);
+  return isSame && isLinked && !hasLostReplica && now.has(fenceField) === before.has(fenceField);
 }

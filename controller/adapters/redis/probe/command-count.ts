@@ -5,7 +5,7 @@ export class CommandCount {
   static readonly question: Command = ['command', 'COUNT'];
 
   #commands: number | undefined;
-  #settledOver: object | undefined;
+  #answeredOn: object | undefined;
 
   /** Empty if the user may not ask. */
   get found(): { readonly commands?: number } {
@@ -13,12 +13,12 @@ export class CommandCount {
   }
 
   isDue(connection: object): boolean {
-    return this.#settledOver !== connection;
+    return this.#answeredOn !== connection;
   }
 
   take(connection: object, answer: Answer | undefined): void {
     if (answer === undefined || /^(LOADING|BUSY)\b/.test(errorOf(answer))) return;
     this.#commands = 'error' in answer ? undefined : Number(answer.value) || undefined;
-    this.#settledOver = connection;
+    this.#answeredOn = connection;
   }
 }

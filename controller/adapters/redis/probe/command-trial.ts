@@ -15,9 +15,9 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 ];
 
 /** While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG. */
-const probesBetween = 30;
+const probesAfterDenial = 30;
 /** The same for a user who may not list users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
-const probesBetweenBlind = 600;
+const probesWithoutAcl = 600;
 
 /** Whether the server would accept the commands of a failover. Asked for each connection, and when its ACL has changed. */
 export class CommandTrial {
@@ -26,7 +26,7 @@ export class CommandTrial {
   #denied: readonly string[] = [];
   #renamed: readonly string[] = [];
   /** The connection over which the server has answered every question. */
-  #settledOver: object | undefined;
+  #answeredOn: object | undefined;
   #acl: object | undefined;
   #probesLeft = 0;
 
@@ -40,7 +40,7 @@ export class CommandTrial {
 
   /** Call this exactly once for each probe, since it counts them. `acl` is `UserList.known`, compared by identity. */
   isDue(connection: object, acl: object | undefined): boolean {
-    if (this.#settledOver !== connection || this.#acl !== acl) return true;
+    if (this.#answeredOn !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
     this.#probesLeft -= 1;
     return this.#probesLeft < 0;
@@ -55,8 +55,8 @@ export class CommandTrial {
       trials.flatMap(([command], at) => (pattern.test(errors[at] ?? '') ? [command] : []));
     this.#denied = commandsWith(/^NOPERM/);
     this.#renamed = commandsWith(/^ERR unknown command/);
-    this.#settledOver = connection;
+    this.#answeredOn = connection;
     this.#acl = acl;
-    this.#probesLeft = this.#denied.length > 0 ? probesBetween : probesBetweenBlind;
+    this.#probesLeft = this.#denied.length > 0 ? probesAfterDenial : probesWithoutAcl;
   }
 }

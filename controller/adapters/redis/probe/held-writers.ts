@@ -15,7 +15,7 @@ const heldWriter =
   /^id=(\d+) .* flags=\w*b.* cmd=(?:[mh]?set(?:nx|ex)?|hmset|h?(?:in|de)cr\w*|[lr](?:push|pop)|[szx]add|[sz]rem|h?del|unlink|p?expire|eval(?:sha)?|fcall|exec|publish) /m;
 
 /** After a long list that showed no pause, the next one waits this long (ms) for each client. That caps their traffic. */
-const restPerClientMs = 150;
+const waitPerClientMs = 150;
 
 /** Finds a pause by the clients that wait for its end, for a user who may not write. */
 export class HeldWriters {
@@ -25,8 +25,8 @@ export class HeldWriters {
   #writer: string | undefined;
   #changes: string | undefined;
   /** How many clients were blocked at the last long list that showed no pause. */
-  #explained = '0';
-  #rest: Deadline | undefined;
+  #blockedBaseline = '0';
+  #backoff: Deadline | undefined;
 
   /** Whether a pause is holding any writer, given the answers to `questions`. */
   async areThere(
@@ -44,10 +44,10 @@ export class HeldWriters {
     if (this.#writer !== undefined && (await this.#find(connection, listById([this.#writer]), timeoutMs)))
       return true;
     // Workers block all day. A pause also stops all writes, and blocks further clients.
-    if (!isIdle || blocked === this.#explained || (this.#rest?.left ?? 0) > 0) return false;
+    if (!isIdle || blocked === this.#blockedBaseline || (this.#backoff?.left ?? 0) > 0) return false;
     if (await this.#find(connection, listClients, longListMs)) return true;
-    this.#explained = blocked;
-    this.#rest = new Deadline(count * restPerClientMs);
+    this.#blockedBaseline = blocked;
+    this.#backoff = new Deadline(count * waitPerClientMs);
     return false;
   }
 

@@ -9,7 +9,7 @@ import { type History, historyOf, isRedis6 } from '../../../../reconcilers/linea
 import type { ReplicationPosition } from '../../../ports/redis-node.ts';
 
 /** The fields that this program reads. `slaveN` and `dbN` are read too. */
-const listed = [
+const parsedFields = [
   'redis_version',
   'valkey_version',
   'redis_mode',
@@ -72,16 +72,16 @@ const listed = [
   'module_fork_in_progress',
 ] as const;
 
-export type InfoField = (typeof listed)[number] | `slave${number}` | `db${number}`;
+export type InfoField = (typeof parsedFields)[number] | `slave${number}` | `db${number}`;
 
 /**
  * INFO's `field:value` lines, with Redis's own names (https://redis.io/docs/latest/commands/info/). The type allows only
- * the fields in `listed`, since no others are parsed.
+ * the fields in `parsedFields`, since no others are parsed.
  */
 export type InfoFields = ReadonlyMap<InfoField, string>;
 
 /** Matches the parsed lines. A regex runs natively from the start; a loop stays slow in a mostly idle process. */
-const wantedLine = new RegExp(`\\n(${listed.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
+const wantedLine = new RegExp(`\\n(${parsedFields.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
 
 /** Reads the listed fields. A complete probe brings about two hundred lines, and most of them are skipped. */
 export function parseInfo(text: string): Map<InfoField, string> {
@@ -197,7 +197,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   if (childSeconds) data.childSeconds = childSeconds;
   if (childSeconds !== undefined && childHoldsSockets(version(info).version))
     data.socketsHeldSeconds = childSeconds;
-  return Object.assign(data, version(info), history(info), appendOnlyFile(info));
+  return Object.assign(data, version(info), previousHistory(info), appendOnlyFile(info));
 }
 
 /** Changes with each save. The time has whole seconds and is set at start; the count (not in 6.2) rises as one begins. */
@@ -225,7 +225,7 @@ function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
   const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
   if (linkDownSeconds !== undefined) replica.linkDownSeconds = linkDownSeconds;
   if (info.has('slave0')) replica.chained = attachedReplicas(info);
-  return Object.assign(replica, backlog(info));
+  return Object.assign(replica, backlogFields(info));
 }
 
 const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
@@ -248,7 +248,7 @@ const hasDiscardedState = (info: InfoFields): boolean =>
   ((natural(info, 'master_repl_offset') ?? 0) > 1 ||
     natural(info, 'master_link_down_since_seconds') !== undefined);
 
-function backlog(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
+function backlogFields(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
   if (hasDiscardedState(info))
     return info.get('master_sync_in_progress') === '1' ? {} : { resyncFailed: true };
   const backlogStart = natural(info, 'repl_backlog_first_byte_offset');
@@ -315,11 +315,11 @@ export function positionOfInfo(info: InfoFields): ReplicationPosition | undefine
 
 export function historyOfInfo(info: InfoFields): History | undefined {
   const position = positionOfInfo(info);
-  return position && historyOf({ ...position, ...history(info) });
+  return position && historyOf({ ...position, ...previousHistory(info) });
 }
 
 /** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no previous replication ID. */
-function history(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
+function previousHistory(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
   const previousReplicationId = info.get('master_replid2');
   const previousEndOffset = natural(info, 'second_repl_offset');
   return {

@@ -48,7 +48,7 @@ const ownSettings = [
 ];
 
 /** Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the node. */
-const asides: ReadonlySet<Command> = new Set([
+const optionals: ReadonlySet<Command> = new Set([
   UserList.question,
   CommandCount.question,
   ...CommandTrial.questions,
@@ -78,8 +78,8 @@ interface ShownSettings {
 export class ServerProbe {
   readonly #settings: readonly string[];
   readonly #managed: ReadonlySet<string>;
-  readonly #plain: readonly Command[];
-  readonly #terse: readonly Command[];
+  readonly #separate: readonly Command[];
+  readonly #combined: readonly Command[];
   readonly #users = new UserList();
   readonly #trial = new CommandTrial();
   readonly #count = new CommandCount();
@@ -90,7 +90,7 @@ export class ServerProbe {
   readonly #isRotating: boolean;
   #changes = 0;
   /** The connection whose server is known to accept several names in one command. */
-  #terseOver: object | undefined;
+  #combinesOn: object | undefined;
   #isLinkDown = false;
   /** Asked only while a replica's link is down. */
   #linkStep: Answer | undefined;
@@ -104,8 +104,8 @@ export class ServerProbe {
     const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel, unlistedChannel];
     const asked = password?.question === undefined ? [] : [password.question];
     const one = this.#settings.map((name): Command => ['config', 'GET', name]);
-    this.#plain = [['info'], subscribers, ...one, ...asked];
-    this.#terse = [['info', ...sections], subscribers, ['config', 'GET', ...this.#settings], ...asked];
+    this.#separate = [['info'], subscribers, ...one, ...asked];
+    this.#combined = [['info', ...sections], subscribers, ['config', 'GET', ...this.#settings], ...asked];
   }
 
   /**
@@ -122,7 +122,7 @@ export class ServerProbe {
     const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
     if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefProbe.question];
     const guard = this.#guard?.commands(connection) ?? [];
-    return [...optional, ...guard, ...(this.#terseOver === connection ? this.#terse : this.#plain)];
+    return [...optional, ...guard, ...(this.#combinesOn === connection ? this.#combined : this.#separate)];
   }
 
   /** The view from a brief probe's answer, as returned by `settle`. undefined: a full probe is needed. */
@@ -160,8 +160,8 @@ export class ServerProbe {
     this.#count.take(connection, answerTo(CommandCount.question));
     this.#guard?.take(connection, answerTo);
     this.#linkStep = answerTo(linkQuestion);
-    const own = answers.filter((_, at) => !asides.has(commands[at] ?? linkQuestion));
-    if (this.#terseOver !== connection && takesSeveralNames(own)) this.#terseOver = connection;
+    const own = answers.filter((_, at) => !optionals.has(commands[at] ?? linkQuestion));
+    if (this.#combinesOn !== connection && takesSeveralNames(own)) this.#combinesOn = connection;
     return own;
   }
 
@@ -202,7 +202,7 @@ export class ServerProbe {
     };
     if (changes !== this.#changes) this.#guard?.forget();
     const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
-    const over = this.#terseOver;
+    const over = this.#combinesOn;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
       this.#brief.remember({ over, fields, beside });

@@ -1,7 +1,7 @@
 import { type InfoFields, partOf } from './info.ts';
 
 /** How long (ms) a rise counts. The hook repeats its error several times a second, but two probes can be closer. */
-const lastsMs = 2_000;
+const riseValidMs = 2_000;
 
 /**
  * Detects the stop hook on a Redis 8 that is out of memory, and so refuses its SUBSCRIBE. The hook then keeps causing the
@@ -17,6 +17,6 @@ export class StopSign {
     // A restart ends the sign at once.
     else if (count === 0) this.#roseAt = Number.NEGATIVE_INFINITY;
     this.#count = count;
-    return performance.now() - this.#roseAt < lastsMs;
+    return performance.now() - this.#roseAt < riseValidMs;
   }
 }

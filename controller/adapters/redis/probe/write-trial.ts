@@ -11,12 +11,12 @@ import { HeldWriters } from './held-writers.ts';
 export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
 
 /** The time (ms) between two trials at rest, and while something is wrong. */
-const restMs = 5_000;
-const suspectMs = 500;
+const intervalMs = 5_000;
+const suspectIntervalMs = 500;
 /** How long (ms) a trial waits for its answer. */
 const answerMs = 800;
 /** Each denied write adds to the server's ACL LOG, so the next one is sent only after this long (ms). */
-const deniedMs = 600_000;
+const deniedBackoffMs = 600_000;
 
 const refusals: Readonly<Record<string, WriteBlock>> = {
   MISCONF: 'disk',
@@ -55,7 +55,7 @@ export class WriteTrial {
       return view;
     }
     const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
-    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? restMs - suspectMs : 0);
+    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? intervalMs - suspectIntervalMs : 0);
     const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);
     const isOutdated = this.#block === 'replicas' && this.#fence !== fence;
@@ -78,9 +78,9 @@ export class WriteTrial {
   async #run(fence: number): Promise<void> {
     const generation = this.#generation;
     this.#isRunning = true;
-    this.#last = new Deadline(restMs);
+    this.#last = new Deadline(intervalMs);
     const opened = await this.#held.get(this.#held.roundTrip.deadline(answerMs, connectTrips));
-    const result = opened.kind === 'open' ? await this.#try(opened.connection) : undefined;
+    const result = opened.kind === 'open' ? await this.#tryWrite(opened.connection) : undefined;
     this.#isRunning = false;
     if (generation !== this.#generation) return;
     this.#fence = fence;
@@ -90,13 +90,13 @@ export class WriteTrial {
     else this.#block = result;
   }
 
-  async #try(connection: Wire): Promise<WriteBlock | 'late' | undefined> {
+  async #tryWrite(connection: Wire): Promise<WriteBlock | 'late' | undefined> {
     if ((this.#denied?.left ?? 0) <= 0) {
       const reply = await connection.run([emptyWrite], answerMs + this.#held.roundTrip.allowanceMs(1));
       if (reply.kind !== 'answered') return reply.kind === 'late' ? 'late' : undefined;
       const error = errorOf(reply.answers[0]);
       if (!/^(NOPERM|ERR unknown command)/.test(error)) return refusalIn(error);
-      this.#denied = new Deadline(deniedMs);
+      this.#denied = new Deadline(deniedBackoffMs);
     }
     return this.#withoutWriting(connection);
   }

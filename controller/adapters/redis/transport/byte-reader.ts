@@ -4,7 +4,7 @@ const longestLine = 1_048_576;
 /** Reads a stream as lines or as raw chunks. */
 export class ByteReader {
   readonly #source: AsyncIterator<Buffer>;
-  #left: Buffer = Buffer.alloc(0);
+  #unread: Buffer = Buffer.alloc(0);
 
   constructor(source: AsyncIterable<Buffer>) {
     this.#source = source[Symbol.asyncIterator]();
@@ -13,23 +13,23 @@ export class ByteReader {
   /** The next line, without its end. */
   async line(longest = longestLine): Promise<string> {
     for (;;) {
-      const end = this.#left.indexOf('\n');
-      if ((end === -1 ? this.#left.length : end) > longest)
+      const end = this.#unread.indexOf('\n');
+      if ((end === -1 ? this.#unread.length : end) > longest)
         throw new Error(`a line has no end within ${longest} bytes`);
       if (end !== -1) {
-        const line = this.#left.subarray(0, end).toString('latin1').replace(/\r$/, '');
-        this.#left = this.#left.subarray(end + 1);
+        const line = this.#unread.subarray(0, end).toString('latin1').replace(/\r$/, '');
+        this.#unread = this.#unread.subarray(end + 1);
         return line;
       }
-      this.#left = Buffer.concat([this.#left, await this.#more()]);
+      this.#unread = Buffer.concat([this.#unread, await this.#nextChunk()]);
     }
   }
 
   async *exactly(bytes: number): AsyncGenerator<Buffer> {
     for (let missing = bytes; missing > 0; ) {
-      const chunk = this.#left.length > 0 ? this.#left : await this.#more();
+      const chunk = this.#unread.length > 0 ? this.#unread : await this.#nextChunk();
       const part = chunk.subarray(0, missing);
-      this.#left = chunk.subarray(part.length);
+      this.#unread = chunk.subarray(part.length);
       missing -= part.length;
       yield part;
     }
@@ -37,25 +37,25 @@ export class ByteReader {
 
   /** Everything before `mark`, which ends it. */
   async *until(mark: Buffer): AsyncGenerator<Buffer> {
-    let held = this.#left;
+    let pending = this.#unread;
     for (;;) {
-      const end = held.indexOf(mark);
+      const end = pending.indexOf(mark);
       if (end !== -1) {
-        this.#left = held.subarray(end + mark.length);
-        if (end > 0) yield held.subarray(0, end);
+        this.#unread = pending.subarray(end + mark.length);
+        if (end > 0) yield pending.subarray(0, end);
         return;
       }
       // The mark may be torn between two chunks.
-      const next = await this.#more();
-      const seam = Buffer.concat([held.subarray(-mark.length), next.subarray(0, mark.length)]);
+      const next = await this.#nextChunk();
+      const seam = Buffer.concat([pending.subarray(-mark.length), next.subarray(0, mark.length)]);
       const mayBeTorn = next.length < mark.length || seam.includes(mark);
-      const whole = mayBeTorn ? Math.max(0, held.length - mark.length) : held.length;
-      if (whole > 0) yield held.subarray(0, whole);
-      held = mayBeTorn ? Buffer.concat([held.subarray(whole), next]) : next;
+      const safeBytes = mayBeTorn ? Math.max(0, pending.length - mark.length) : pending.length;
+      if (safeBytes > 0) yield pending.subarray(0, safeBytes);
+      pending = mayBeTorn ? Buffer.concat([pending.subarray(safeBytes), next]) : next;
     }
   }
 
-  async #more(): Promise<Buffer> {
+  async #nextChunk(): Promise<Buffer> {
     const next = await this.#source.next();
     if (next.done === true) throw new Error('the connection was closed too early');
     return next.value;

@@ -14,13 +14,13 @@ function codeOf(cause: unknown): string | undefined {
   return 'code' in error && typeof error.code === 'string' ? error.code : undefined;
 }
 
-const unanswered = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
+const noAnswerCodes = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
 
 /** Why a TCP or TLS connection failed. The codes are those of errno(3) and of Node's `dns` and `tls`. */
 export function viewOfConnectError(error: unknown, chain: () => readonly Validity[] = () => []): NoAnswer {
   const code = codeOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
-  if (code !== undefined && unanswered.has(code)) return { state: 'silent' };
+  if (code !== undefined && noAnswerCodes.has(code)) return { state: 'silent' };
   // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So it counts as unreachable.
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return { state: 'silent', detail: `its host name does not resolve (${code})`, isUnresolved: true };

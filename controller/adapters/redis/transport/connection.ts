@@ -143,7 +143,7 @@ export class Connection implements Wire {
     const sentAt = performance.now();
     void this.#send(commands).then((results) => {
       cancel();
-      const reply = this.#read(results);
+      const reply = this.#answersOf(results);
       if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
       resolve(reply);
     });
@@ -200,21 +200,21 @@ export class Connection implements Wire {
     const acceptedAt = performance.now();
     roundTrip.noteHandshake(acceptedAt - begunAt);
     if (secure === undefined) return deadline.race(connected, 'late');
-    const outcome = await this.#secured(connected, roundTrip.deadline(connectTimeoutMs / 2, 2), deadline);
+    const outcome = await this.#awaitTls(connected, roundTrip.deadline(connectTimeoutMs / 2, 2), deadline);
     if (outcome === 'connected') roundTrip.noteHandshake(performance.now() - acceptedAt);
     return outcome;
   }
 
   /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
-  async #secured(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
+  async #awaitTls(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
     const soon = await due.ignoreStalls().race(connected, 'late' as const);
     if (soon !== 'late') return soon;
-    const given = new AbortController();
-    const plain: Promise<Settled> = answersPlainly(this.#options, given.signal).then((yes) =>
+    const plainCheck = new AbortController();
+    const plain: Promise<Settled> = answersPlainly(this.#options, plainCheck.signal).then((yes) =>
       yes ? 'plain' : connected,
     );
     const outcome = await deadline.race<Settled, 'late'>(Promise.race([connected, plain]), 'late');
-    given.abort();
+    plainCheck.abort();
     return outcome;
   }
 
@@ -228,7 +228,7 @@ export class Connection implements Wire {
     if (reply.kind === 'answered') {
       this.#options.roundTrip.noteHandshake(performance.now() - sentAt);
       const fault = reply.answers.find((answer) => 'error' in answer);
-      if (fault === undefined) return this.#unlessForeign(reply.answers);
+      if (fault === undefined) return this.#finishLogin(reply.answers);
       const [former, ...earlier] = options.formerPasswords ?? [];
       const refused = viewOfErrorReply(fault.error).state === 'unauthorised';
       if (refused && former !== undefined) {
@@ -245,7 +245,7 @@ export class Connection implements Wire {
   }
 
   /** Records the identity, or disconnects from a foreign server. One check suffices: a connection ends with its process. */
-  #unlessForeign(answers: readonly Answer[]): Opened {
+  #finishLogin(answers: readonly Answer[]): Opened {
     const { membership, port } = this.#options;
     const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
     this.standing = membership?.standingOf(this.#options, { masterauth, announced });
@@ -259,7 +259,7 @@ export class Connection implements Wire {
     return { kind: 'open', connection: this };
   }
 
-  #read(results: readonly Result[]): Answers {
+  #answersOf(results: readonly Result[]): Answers {
     const answers: Answer[] = [];
     for (const [error, value] of results) {
       if (error === null) answers.push({ value });

@@ -44,7 +44,7 @@ export class HeldConnection {
       this.#opening ??= this.#open();
       const late = { kind: 'none' as const, view: { state: 'silent' as const } };
       const opened = await deadline.race(this.#opening, late);
-      if (opened.kind !== 'closed') return this.#stillForeign(opened);
+      if (opened.kind !== 'closed') return this.#trackForeign(opened);
       if (attempt === maxAttempts)
         return { kind: 'none', view: droppedView(this.#options.secure !== undefined) };
     }
@@ -103,7 +103,7 @@ export class HeldConnection {
   }
 
   /** An address at which a foreign server answered stays foreign while it is unreachable or its name does not resolve. */
-  #stillForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
+  #trackForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
     if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreign = undefined;
     else if (opened.view.isForeign === true) this.#foreign = opened;
     return this.#foreign ?? opened;
@@ -125,12 +125,12 @@ export class HeldConnection {
     connection.onLost = () => {
       for (const listener of this.#lostListeners) listener();
     };
-    if (connection.standing === 'unproved') void this.#leaveIfMoved(connection);
+    if (connection.standing === 'unproved') void this.#closeIfMoved(connection);
     return opened;
   }
 
   /** Disconnects from a server that only its host name identified, if that name later resolves to another address. */
-  async #leaveIfMoved(connection: Connection): Promise<void> {
+  async #closeIfMoved(connection: Connection): Promise<void> {
     const [{ host, membership }, ip] = [this.#options, connection.resolvedIp];
     for (const seconds of ip === undefined ? [] : recheckSeconds) {
       await delay(seconds * 1000, undefined, { ref: false });

@@ -7,11 +7,11 @@ import { Deadline } from '../../time/deadline.ts';
 type Resolve = (host: string) => Promise<LookupAddress[]>;
 
 /** After this long (ms) without an answer, a connection goes to the last known address. */
-const patienceMs = 100;
+const dnsWaitMs = 100;
 /** One lost packet costs a resolver 5 s, so only a longer wait (ms) is reported. */
 const unreachableMs = 6_000;
 
-interface Name {
+interface CacheEntry {
   last?: LookupAddress[];
   pending?: Promise<LookupAddress[]> | undefined;
   /** When (ms) the first question went out that no name server has answered. */
@@ -31,7 +31,7 @@ export const lookupWith =
 /** Looks host names up for each new connection, but does not depend on the name server once it has an address. */
 export class HostNames {
   readonly #resolve: Resolve;
-  readonly #names = new Map<string, Name>();
+  readonly #names = new Map<string, CacheEntry>();
 
   constructor(resolve: Resolve = (host) => lookup(host, { all: true, hints: ADDRCONFIG })) {
     this.#resolve = resolve;
@@ -41,17 +41,17 @@ export class HostNames {
 
   /** Seeds the cache with an address from status, for a process that starts while the name server is unreachable. */
   assume(host: string, address: string | undefined): void {
-    if (address !== undefined) this.#nameOf(host).last ??= [{ address, family: isIP(address) }];
+    if (address !== undefined) this.#entryOf(host).last ??= [{ address, family: isIP(address) }];
   }
 
   /** Rejects if the name does not exist, or if nothing is known of it. */
   async addressesOf(host: string): Promise<LookupAddress[]> {
-    const name = this.#nameOf(host);
+    const name = this.#entryOf(host);
     const [wasAnswering, { last }] = [name.unansweredSince === undefined, name];
-    const answer = this.#ask(host, name);
+    const answer = this.#query(host, name);
     if (last === undefined) return answer;
     const orLast = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
-    return new Deadline(wasAnswering ? patienceMs : 0).ignoreStalls().race(orLast, last);
+    return new Deadline(wasAnswering ? dnsWaitMs : 0).ignoreStalls().race(orLast, last);
   }
 
   isWaitingFor(host: string): boolean {
@@ -62,18 +62,18 @@ export class HostNames {
   isDnsUnreachable(host: string): boolean {
     const name = this.#names.get(host);
     if (name?.unansweredSince === undefined) return false;
-    this.#ask(host, name).catch(() => undefined);
+    this.#query(host, name).catch(() => undefined);
     return performance.now() - name.unansweredSince >= unreachableMs;
   }
 
-  #nameOf(host: string): Name {
+  #entryOf(host: string): CacheEntry {
     const name = this.#names.get(host) ?? {};
     this.#names.set(host, name);
     return name;
   }
 
   /** Runs one DNS query per host at a time, since each holds a thread until the resolver gives up. */
-  #ask(host: string, name: Name): Promise<LookupAddress[]> {
+  #query(host: string, name: CacheEntry): Promise<LookupAddress[]> {
     name.unansweredSince ??= performance.now();
     name.pending ??= this.#resolve(host).then(
       (found) => {

@@ -2,8 +2,8 @@ import { buffer } from 'node:stream/consumers';
 import { ByteReader } from './byte-reader.ts';
 
 /** More arguments than any Sentinel command has. A client that exceeds this speaks another protocol. */
-const mostArgs = 64;
-const longestArg = 4_096;
+const maxArgs = 64;
+const maxArgBytes = 4_096;
 /** Bounds the memory that a connection can hold with an unfinished request. */
 const longestRequest = 16_384;
 
@@ -25,8 +25,8 @@ export async function* requests(stream: AsyncIterable<Buffer>): AsyncGenerator<r
     }
     const args: string[] = [];
     let room = longestRequest;
-    for (let missing = sizeIn(line, '*', mostArgs); missing > 0; missing -= 1) {
-      const size = sizeIn(await reader.line(longestRequest), '$', Math.min(longestArg, room));
+    for (let missing = sizeIn(line, '*', maxArgs); missing > 0; missing -= 1) {
+      const size = sizeIn(await reader.line(longestRequest), '$', Math.min(maxArgBytes, room));
       room -= size;
       args.push((await buffer(reader.exactly(size))).toString());
       await reader.line(longestRequest);

@@ -4,7 +4,7 @@ import { Deadline } from '../../time/deadline.ts';
 export const supportedRoundTripMs = 300;
 
 /** The estimate uses this many replies, so that a few slow ones do not count. */
-const keptReplies = 5;
+const sampleCount = 5;
 
 /**
  * The round trip to one server, and the time limits that follow from it. A reply takes the round trip plus the server's own
@@ -14,7 +14,7 @@ export class RoundTrip {
   #replies: readonly number[] = [];
 
   noteReply(ms: number): void {
-    this.#replies = [...this.#replies.slice(1 - keptReplies), ms];
+    this.#replies = [...this.#replies.slice(1 - sampleCount), ms];
   }
 
   /** A new connection may take another route, so a slow step of its handshake counts at once, until a reply is faster. */

@@ -28,21 +28,21 @@ const alreadyRunning = (path: string): UnderstudyError =>
 
 const useStateDir = 'Pass --state-dir with a persistent, writable directory outside the checkout.';
 
-async function chooseStateDir(folder: string, usual: string | undefined, given: string | undefined) {
+async function chooseStateDir(folder: string, defaultDir: string | undefined, given: string | undefined) {
   if (given !== undefined) return { current: resolve(given), warning: undefined };
   const code = await access(folder, constants.W_OK).then(() => undefined, codeOf);
   if (code === undefined) {
     const warning = `The state is kept in ${folder}, where Git can delete it, because this user has no writable home directory. ${useStateDir}`;
-    return { current: usual ?? folder, warning: usual === undefined ? warning : undefined };
+    return { current: defaultDir ?? folder, warning: defaultDir === undefined ? warning : undefined };
   }
   // In a container the home directory is not persistent, so it must not hold the only copy.
-  if (usual === undefined || !process.env.STATE_DIRECTORY)
+  if (defaultDir === undefined || !process.env.STATE_DIRECTORY)
     throw new UnderstudyError(
       'BadUsage',
       `${folder} is not writable (${code}), so status cannot be recorded. ${useStateDir}`,
     );
-  const warning = `${folder} is not writable (${code}), so status is only in ${usual}. To choose another directory, pass --state-dir.`;
-  return { current: usual, warning };
+  const warning = `${folder} is not writable (${code}), so status is only in ${defaultDir}. To choose another directory, pass --state-dir.`;
+  return { current: defaultDir, warning };
 }
 
 /** One controller's lock in each of several directories. */
@@ -88,12 +88,12 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
       ? (await groupFilesIn(path)).map((file) => [lockNameOf(file), file])
       : [[folderLockName, folder]],
   ).set(name, path);
-  const usual = await createDefaultStateDir(folder);
-  const { current, warning } = await chooseStateDir(folder, usual, stateDir);
+  const defaultDir = await createDefaultStateDir(folder);
+  const { current, warning } = await chooseStateDir(folder, defaultDir, stateDir);
   const claims = await claimsOn(folder, [...overlapping.keys()]);
   const previous = new Set([...claims.map((one) => one.stateDir), ...(await knownStateDirs(folder))]);
   previous.delete(current);
-  const places = new Set([current, usual ?? current, folder]);
+  const places = new Set([current, defaultDir ?? current, folder]);
   const locks = new Locks();
   const take = async (dir: string, claim?: Claim): Promise<boolean> => {
     if (dir !== folder) await mkdir(dir, { recursive: true });
@@ -101,7 +101,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   };
   try {
     for (const dir of places) {
-      const isTaken = await take(dir).catch(async (cause: unknown) => {
+      const hasLock = await take(dir).catch(async (cause: unknown) => {
         if (cause instanceof UnderstudyError) throw cause;
         if (dir === current)
           throw new UnderstudyError('BadUsage', `${dir} is not writable (${codeOf(cause)}). ${useStateDir}`, {
@@ -111,7 +111,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
         const exists = await succeeds(stat(join(dir, name)));
         return !(exists && (await isControllerRunning(path)));
       });
-      if (!isTaken)
+      if (!hasLock)
         throw alreadyRunning(dir === current && stateDir !== undefined ? `the state in ${dir}` : path);
     }
     for (const dir of new Set([...places, ...previous]))

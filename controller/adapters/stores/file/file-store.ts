@@ -20,7 +20,7 @@ import { statusFileOf } from './status-file.ts';
 
 /** How often files are checked when the watch reports nothing, or while a file still changes (ms). */
 const pollMs = 1_000;
-const movingMs = 10;
+const fastPollMs = 10;
 /** A file that never stops changing delays the start by at most this many checks. */
 const maxStartChecks = 100;
 /** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
@@ -79,13 +79,13 @@ export class FileStore implements StorePort {
       this.#polling = undefined;
     });
     this.#onChange = onChange;
-    this.#schedule(this.#pollOnceMore ? movingMs : untilBeat(pollMs));
+    this.#schedule(this.#pollOnceMore ? fastPollMs : untilBeat(pollMs));
   }
 
   /** The first poll may find a file that is still being written. */
   async #pollUntilSettled(): Promise<void> {
     for (let checks = 0; (await this.#poll()) === 'moving' && checks < maxStartChecks; checks += 1)
-      await delay(movingMs);
+      await delay(fastPollMs);
   }
 
   keys(): readonly string[] {
@@ -177,7 +177,7 @@ export class FileStore implements StorePort {
     this.#timer = setTimeout(() => {
       this.#polling = this.#poll().finally(() => {
         this.#polling = undefined;
-        this.#schedule(this.#pollOnceMore ? movingMs : untilBeat(pollMs));
+        this.#schedule(this.#pollOnceMore ? fastPollMs : untilBeat(pollMs));
       });
     }, milliseconds);
   }
@@ -185,35 +185,35 @@ export class FileStore implements StorePort {
   async #poll(): Promise<'moving' | 'settled'> {
     this.#pollOnceMore = false;
     let isMoving = false;
-    for (const file of await this.#listed())
+    for (const file of await this.#scanFiles())
       if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
-    const touched = new Set<string>();
+    const changedKeys = new Set<string>();
     for (const file of [...this.#files.values()]) {
       const before = file.group?.metadata.name;
-      const taken = await file.poll(performance.now());
-      if (taken === 'pollAgain') isMoving = true;
-      if (taken === 'gone') {
+      const result = await file.poll(performance.now());
+      if (result === 'pollAgain') isMoving = true;
+      if (result === 'gone') {
         this.#files.delete(file.file);
         await file.kept.forget();
       }
-      if (taken === 'changed' || taken === 'gone')
-        for (const name of [before, file.group?.metadata.name]) if (name !== undefined) touched.add(name);
+      if (result === 'changed' || result === 'gone')
+        for (const name of [before, file.group?.metadata.name]) if (name !== undefined) changedKeys.add(name);
     }
-    for (const key of await this.#assign()) touched.add(key);
-    void this.#nameIgnored();
+    for (const key of await this.#assignFiles()) changedKeys.add(key);
+    void this.#reportIgnored();
     const hasSkipped = this.#noteSkipped();
     for (const [index, [key, owner]] of [...this.#owners].entries()) {
       if (index % groupsPerTurn === groupsPerTurn - 1) await turn();
-      if ((await owner.refresh()) || hasSkipped) touched.add(key);
+      if ((await owner.refresh()) || hasSkipped) changedKeys.add(key);
     }
-    await this.#watch.follow(this.#watched(), [...this.#files.values()].map(({ inode }) => inode).join());
-    for (const key of touched) this.#onChange(key);
+    await this.#watch.follow(this.#watchPaths(), [...this.#files.values()].map(({ inode }) => inode).join());
+    for (const key of changedKeys) this.#onChange(key);
     this.#pollOnceMore ||= isMoving;
     return isMoving ? 'moving' : 'settled';
   }
 
   /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */
-  async #assign(): Promise<string[]> {
+  async #assignFiles(): Promise<string[]> {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leaving.add(key);
@@ -246,7 +246,7 @@ export class FileStore implements StorePort {
   }
 
   /** Reports ignored group files. Runs in the background, so that searching a large folder delays no edit. */
-  async #nameIgnored(): Promise<void> {
+  async #reportIgnored(): Promise<void> {
     const [{ onSkipped }, begun, before] = [this.#options, performance.now(), this.#ignored];
     if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#searchAt) return;
     this.#searchAt = Number.POSITIVE_INFINITY;
@@ -257,7 +257,7 @@ export class FileStore implements StorePort {
       if (!before.some((old) => old.file === file)) onSkipped({ file, problem: message });
   }
 
-  async #listed(): Promise<string[]> {
+  async #scanFiles(): Promise<string[]> {
     if (this.#folder !== this.#path) return [this.#path];
     const files = await groupFilesIn(this.#path).catch((): string[] => []);
     const first = new Map<string, string>();
@@ -270,7 +270,7 @@ export class FileStore implements StorePort {
     return [...first.values()];
   }
 
-  #watched(): string[] {
+  #watchPaths(): string[] {
     return [...this.#files.keys(), this.#path, join(this.#dirs.current, '*')];
   }
 }

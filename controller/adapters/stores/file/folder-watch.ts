@@ -10,14 +10,14 @@ const ownFiles = /\.status\.json(\.|$)|^\..*\.tmp$/;
  * in place, a file that is replaced by a rename, and a link that gets another target. Our own writes are left out.
  */
 export class FolderWatch {
-  readonly #onMove: () => void;
+  readonly #onChange: () => void;
   readonly #watchers = new Map<string, FSWatcher>();
   #isClosed = false;
   /** What the watches were set up for. undefined: one is broken, or has reported a change that may have moved a link. */
-  #followed: string | undefined;
+  #watchKey: string | undefined;
 
-  constructor(onMove: () => void) {
-    this.#onMove = onMove;
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
   }
 
   /**
@@ -26,8 +26,8 @@ export class FolderWatch {
    */
   async follow(paths: readonly string[], targets?: string): Promise<void> {
     const wanted = `${paths.join('\0')}\0${targets}`;
-    if (targets !== undefined && wanted === this.#followed) return;
-    this.#followed = wanted;
+    if (targets !== undefined && wanted === this.#watchKey) return;
+    this.#watchKey = wanted;
     const folders = new Set<string>();
     for (const path of paths) {
       folders.add(dirname(path));
@@ -54,18 +54,18 @@ export class FolderWatch {
     try {
       const watcher = watch(folder, (_event, name) => {
         if (name !== null && ownFiles.test(basename(name))) return;
-        this.#followed = undefined;
-        this.#onMove();
+        this.#watchKey = undefined;
+        this.#onChange();
       });
       // A broken watch does no harm: polling finds the same changes, only later.
       watcher.on('error', () => {
         watcher.close();
         this.#watchers.delete(folder);
-        this.#followed = undefined;
+        this.#watchKey = undefined;
       });
       this.#watchers.set(folder, watcher);
     } catch {
-      this.#followed = undefined;
+      this.#watchKey = undefined;
       this.#watchers.delete(folder);
     }
   }

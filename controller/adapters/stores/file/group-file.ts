@@ -27,7 +27,7 @@ export class GroupFile {
   #problem: string | undefined;
   #readFault: string | undefined;
   #stamp: Stamp | undefined;
-  #moving: { readonly stamp: Stamp; readonly since: number } | undefined;
+  #unsettled: { readonly stamp: Stamp; readonly since: number } | undefined;
   #missingSince: number | undefined;
   #text: string | undefined;
   #parsed: { readonly text: string; readonly result: ParsedGroup } | undefined;
@@ -59,10 +59,10 @@ export class GroupFile {
   /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
   async poll(now: number): Promise<PollResult> {
     const found = await stampOf(this.file);
-    if (found === 'missing') return this.#missing(now);
+    if (found === 'missing') return this.#noteMissing(now);
     this.#missingSince = undefined;
-    if ('fault' in found) return this.#cannotRead(found.fault);
-    if (isDeepStrictEqual(found, this.#stamp)) return this.#readable();
+    if ('fault' in found) return this.#noteReadFault(found.fault);
+    if (isDeepStrictEqual(found, this.#stamp)) return this.#clearReadFault();
     const replaced = found.inode !== this.#stamp?.inode;
     if (!replaced && !this.#hasSettled(found, now)) return 'pollAgain';
     let text: string;
@@ -70,23 +70,23 @@ export class GroupFile {
       text = await readGroupText(this.file);
     } catch (error) {
       if (isMissing(error)) return 'pollAgain';
-      return this.#cannotRead((error as Error).message);
+      return this.#noteReadFault((error as Error).message);
     }
     const after = await stampOf(this.file);
     if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'pollAgain';
-    const healed = this.#readable() === 'changed';
-    const taken = await this.#take(text, found, now);
-    return healed && taken === 'same' ? 'changed' : taken;
+    const healed = this.#clearReadFault() === 'changed';
+    const outcome = await this.#applyText(text, found, now);
+    return healed && outcome === 'same' ? 'changed' : outcome;
   }
 
-  async #missing(now: number): Promise<PollResult> {
+  async #noteMissing(now: number): Promise<PollResult> {
     this.#missingSince ??= now;
     if (now - this.#missingSince < goneMs) return 'pollAgain';
-    return (await isLink(this.file)) ? this.#cannotRead(danglingLink) : 'gone';
+    return (await isLink(this.file)) ? this.#noteReadFault(danglingLink) : 'gone';
   }
 
   /** The last valid document stays in use until permissions or disk are fixed. */
-  async #cannotRead(why: string): Promise<PollResult> {
+  async #noteReadFault(why: string): Promise<PollResult> {
     const fault = `${this.file}: cannot be read (${why})`;
     if (this.#readFault === fault) return 'same';
     this.#readFault = fault;
@@ -94,25 +94,25 @@ export class GroupFile {
     return 'changed';
   }
 
-  #readable(): PollResult {
+  #clearReadFault(): PollResult {
     if (this.#readFault === undefined) return 'same';
     this.#readFault = undefined;
     return 'changed';
   }
 
   #hasSettled(stamp: Stamp, now: number): boolean {
-    if (!isDeepStrictEqual(stamp, this.#moving?.stamp)) this.#moving = { stamp, since: now };
-    return this.#moving !== undefined && now - this.#moving.since >= settleMs;
+    if (!isDeepStrictEqual(stamp, this.#unsettled?.stamp)) this.#unsettled = { stamp, since: now };
+    return this.#unsettled !== undefined && now - this.#unsettled.since >= settleMs;
   }
 
-  async #take(text: string, stamp: Stamp, now: number): Promise<PollResult> {
+  async #applyText(text: string, stamp: Stamp, now: number): Promise<PollResult> {
     if (this.#parsed?.text !== text) this.#parsed = { text, result: parseUnlessStray(text, this.file) };
     const parsed = this.#parsed.result;
     // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed
     // for a while.
     if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'pollAgain';
     this.#stamp = stamp;
-    this.#moving = undefined;
+    this.#unsettled = undefined;
     if (text === this.#text) return 'same';
     this.#text = text;
     if (!parsed.ok) {
@@ -152,7 +152,7 @@ export class KeptText {
   async lastValid(): Promise<FailoverGroup | undefined> {
     const newest = await newestRecord(this.#file, this.#records);
     for (const record of newest === undefined ? [] : this.#records) {
-      const text = await readBeside(record);
+      const text = await readSaved(record);
       const parsed = parseFailoverGroup(text, this.#file);
       if (!parsed.ok || hashOf(parsed.group.spec) !== newest?.record.specHash) continue;
       this.keep(text);
@@ -180,8 +180,8 @@ export class KeptText {
   async #write(text: string): Promise<void> {
     const { mode } = await stat(this.#file);
     for (const record of this.#records.slice(0, 2))
-      if ((await readBeside(record)) !== text) await writeDurably(`${record}.spec`, text, mode & 0o666);
+      if ((await readSaved(record)) !== text) await writeDurably(`${record}.spec`, text, mode & 0o666);
   }
 }
 
-const readBeside = (record: string): Promise<string> => readFile(`${record}.spec`, 'utf8').catch(() => '');
+const readSaved = (record: string): Promise<string> => readFile(`${record}.spec`, 'utf8').catch(() => '');

@@ -14,7 +14,7 @@ import { newestRecord } from './find-state.ts';
 import { PreparedDrafts } from './prepared-drafts.ts';
 import { serversOf } from './state-dir.ts';
 import {
-  absent,
+  emptyRecord,
   readStatusFile,
   type StatusRecord,
   statusFileOf,
@@ -29,13 +29,13 @@ export class GroupRecord {
   readonly #path: string;
   readonly #copy: string | undefined;
   readonly #drafts: PreparedDrafts;
-  #record = absent;
+  #record = emptyRecord;
   #version = '';
   #problem: string | undefined;
   /** The record was found elsewhere, and is not in the state directory yet. */
   #isCarriedOver = false;
   /** The only record is the copy, which cannot be read. */
-  #isBlind = false;
+  #isCopyUnreadable = false;
   #copyStamp: unknown;
   readonly #writes = new PQueue({ concurrency: 1 });
   #hasClearedDrafts = false;
@@ -65,10 +65,10 @@ export class GroupRecord {
     const own = await readStatusFile(this.#path);
     const from = newest?.path ?? this.#copy ?? this.#path;
     const source = from === this.#path ? own : await readStatusFile(from);
-    this.#record = newest?.record ?? absent;
+    this.#record = newest?.record ?? emptyRecord;
     this.#version = own.version;
     this.#problem = own.problem ?? source.problem;
-    this.#isBlind = source !== own && source.version === unreadable;
+    this.#isCopyUnreadable = source !== own && source.version === unreadable;
     this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, own.record);
   }
 
@@ -130,7 +130,7 @@ export class GroupRecord {
 
   async #write(status: Status, version: string, sameRevision?: number): Promise<Outcome> {
     try {
-      if (this.#isBlind) return await this.#retryCopy();
+      if (this.#isCopyUnreadable) return await this.#retryCopy();
       if (versionOnDisk(this.#path, this.#version) !== version || version !== this.#version) {
         await this.#reload();
         return refused('Conflict', `${this.#path} was changed by somebody else.`);
@@ -167,8 +167,8 @@ export class GroupRecord {
   async #retryCopy(): Promise<Outcome> {
     const { record, version, problem } = await readStatusFile(statusFileOf(this.#file));
     this.#problem = problem;
-    this.#isBlind = version === unreadable;
-    if (this.#isBlind) return refused(Reason.StoreUnavailable, problem ?? '');
+    this.#isCopyUnreadable = version === unreadable;
+    if (this.#isCopyUnreadable) return refused(Reason.StoreUnavailable, problem ?? '');
     this.#record = { ...this.#record, status: record.status };
     return refused('Conflict', `${this.#copy} is readable again.`);
   }

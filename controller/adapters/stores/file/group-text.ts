@@ -12,14 +12,14 @@ import { isMissing } from '../../files/stamp.ts';
 export const isGroupFileName = (name: string): boolean =>
   /^[^.].*\.ya?ml$/.test(name) && !/^kustomization\.ya?ml$/.test(name);
 
-const ourVersion = /(?:^|[{,])[\ufeff \t]*["']?apiVersion["']? *: *["']?understudy\.dev\//m;
+const ourApiVersion = /(?:^|[{,])[\ufeff \t]*["']?apiVersion["']? *: *["']?understudy\.dev\//m;
 
 /** Whether the text declares a FailoverGroup. It is not parsed, so that an invalid group counts too. */
 export const declaresGroup = (text: string): boolean =>
-  ourVersion.test(text) && text.includes('FailoverGroup');
+  ourApiVersion.test(text) && text.includes('FailoverGroup');
 
 const resemblesGroup = (text: string): boolean =>
-  ourVersion.test(text) ||
+  ourApiVersion.test(text) ||
   /^kind: *["']?FailoverGroup/im.test(text) ||
   (/\bprimary:/.test(text) && /\bnodes:/.test(text));
 

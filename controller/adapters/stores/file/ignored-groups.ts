@@ -15,7 +15,7 @@ export const searchedEndings: readonly string[] = ['.yaml', '.yml', '.json', '.y
 /** Limits for the search, since the folder may be a whole home directory. */
 const maxFolders = 500;
 const maxFiles = 500;
-const maxNamed = 20;
+const maxReported = 20;
 
 const isSearched = (name: string): boolean =>
   !/^(\.|node_modules$|kustomization\.)|\.status\.json$/.test(name);
@@ -39,7 +39,7 @@ export async function ignoredAmong(
       ? `subfolders are not read. To use it, move it to ${folder === '' ? 'the top level' : terminalText(folder)}`
       : 'only names that end in .yaml or .yml, in lower case, are read. To use it, rename it';
     found.push({ file, message: `${file} holds a group, but is ignored: ${why}.` });
-    if (found.length === maxNamed) break;
+    if (found.length === maxReported) break;
   }
   return found;
 }

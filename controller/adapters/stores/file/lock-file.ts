@@ -99,8 +99,8 @@ export async function openExclusively(path: string): Promise<FileHandle> {
       return await open(path, 'wx', 0o600);
     } catch (error) {
       if (codeOf(error) !== 'EEXIST') throw error;
-      const held = await lstat(path).catch(() => undefined);
-      if (held !== undefined && Math.abs(Date.now() - held.mtimeMs) > staleMs)
+      const stats = await lstat(path).catch(() => undefined);
+      if (stats !== undefined && Math.abs(Date.now() - stats.mtimeMs) > staleMs)
         await rm(path, { force: true });
       await delay(10);
     }

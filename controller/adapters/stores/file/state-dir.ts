@@ -14,7 +14,7 @@ export interface StateDirs {
 /** The StateDirectory= entries of the shipped service. */
 const serviceDirs = ['/var/lib/understudy-state', '/var/lib/understudy-controller'];
 /** A file in each default directory that names its folder of groups. */
-const label = '.folder';
+const labelFile = '.folder';
 const temporaryStateMs = 600_000;
 
 export function userRoot(): string {
@@ -46,7 +46,7 @@ export async function createDefaultStateDir(folder: string): Promise<string | un
   const dir = defaultStateDir(folder);
   try {
     await mkdir(dir, { recursive: true, mode: 0o700 });
-    if (!existsSync(join(dir, label))) await writeFile(join(dir, label), folder);
+    if (!existsSync(join(dir, labelFile))) await writeFile(join(dir, labelFile), folder);
     return dir;
   } catch {
     return undefined;
@@ -74,7 +74,7 @@ export async function pruneTemporaryState(): Promise<void> {
   const root = dirname(defaultStateDir('/'));
   const prune = async (dir: string): Promise<void> => {
     if (Date.now() - (await stat(dir)).mtimeMs < temporaryStateMs) return;
-    const folder = await readFile(join(dir, label), 'utf8');
+    const folder = await readFile(join(dir, labelFile), 'utf8');
     if (folder.startsWith(`${tmpdir()}/`) && !existsSync(folder)) await rm(dir, { recursive: true });
   };
   for (const name of await readdir(root).catch(() => []))

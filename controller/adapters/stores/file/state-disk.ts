@@ -28,13 +28,13 @@ const levels = [
   },
 ] as const;
 
-/** The disk of the state directory is full, or nearly. The `listed` reason clears at twice its limit, so it does not flap. */
-function stateDiskFinding(dir: string, listed?: string): Found | undefined {
+/** The disk of the state directory is full, or nearly. The `lastReason` reason clears at twice its limit, so it does not flap. */
+function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
   const disk = attempt(() => statfsSync(dir));
   // A failed write reports what is wrong with the directory.
   if (disk === undefined) return undefined;
   const level = levels.find(({ reason, bytes, share, inodes }) => {
-    const margin = reason === listed ? 2 : 1;
+    const margin = reason === lastReason ? 2 : 1;
     const lacksBytes = disk.bavail < margin * Math.min(bytes / disk.bsize, share * disk.blocks);
     // Btrfs has no inode limit, and reports 0.
     return lacksBytes || (disk.files > 0 && disk.ffree < margin * inodes);

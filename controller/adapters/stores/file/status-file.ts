@@ -4,7 +4,7 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { withFormerNames } from '../../../../crd/former-names.ts';
-import { partlyRead, readStatus } from '../../../../crd/read-status.ts';
+import { leftOutWarning, readStatus } from '../../../../crd/read-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
@@ -38,7 +38,7 @@ export interface ReadStatus {
 
 /** The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten. */
 export const unreadable = 'unreadable';
-export const absent: StatusRecord = { generation: 0, specHash: '', status: {} };
+export const emptyRecord: StatusRecord = { generation: 0, specHash: '', status: {} };
 
 /** `group.yaml` → `group.status.json`, in the same folder or in `dir`. */
 export function statusFileOf(file: string, dir = dirname(file)): string {
@@ -54,7 +54,7 @@ export async function readStatusFile(file: string): Promise<ReadStatus> {
   } catch (error) {
     const why = (error as Error).message;
     const problem = `${file}: cannot be read (${why}). Nothing is changed on the nodes until it can.`;
-    return { record: absent, version: unreadable, problem };
+    return { record: emptyRecord, version: unreadable, problem };
   }
 }
 
@@ -67,19 +67,19 @@ function parseRecord(file: string, text: string): ReadStatus | undefined {
   const parsed = recordSchema.safeParse(attempt(() => JSON.parse(text)));
   const read = parsed.success ? readStatus(parsed.data.status) : undefined;
   if (!parsed.success || read === undefined) return undefined;
-  const why = partlyRead(read);
+  const why = leftOutWarning(read);
   const problem = why === undefined ? {} : { problem: `${file}: ${why}` };
   return { record: { ...parsed.data, status: read.status }, version: versionOf(text), ...problem };
 }
 
 async function readRecord(file: string): Promise<ReadStatus> {
   const text = readOrAbsent(file);
-  if (text === undefined) return { record: absent, version: '' };
+  if (text === undefined) return { record: emptyRecord, version: '' };
   const parsed = parseRecord(file, text);
   if (parsed !== undefined) return parsed;
   const aside = await putAside(file);
   const problem = `${file} cannot be understood and was moved to ${aside}. The controller reads the epoch and the primary from the nodes again.`;
-  return { record: absent, version: '', problem };
+  return { record: emptyRecord, version: '', problem };
 }
 
 /** The version of the file on disk. If somebody deleted it (git clean), the `known` version still counts. */
@@ -99,7 +99,7 @@ export async function writeStatusFile(
   const stored = { ...record, status: withFormerNames(record.status) };
   const text = `${JSON.stringify(stored, undefined, 2)}\n`;
   if (!(await drafts?.commit(text))) await writeWithSpare(file, text, copy);
-  await keepSpare(spareOf(file));
+  await reserveSpace(spareOf(file));
   void drafts?.prepare();
   return versionOf(text);
 }
@@ -122,7 +122,7 @@ async function writeWithSpare(file: string, text: string, copy?: string): Promis
   }
 }
 
-async function keepSpare(spare: string): Promise<void> {
+async function reserveSpace(spare: string): Promise<void> {
   const kept = stampNow(spare);
   const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
   // If the disk is still full, this reserves as much as fits.

@@ -52,7 +52,7 @@ export function faultOfStatus(status: unknown, what: string): ApiFault {
 }
 
 /** Node's codes for an untrusted certificate. The cluster's authority may have been replaced since the process started. */
-const untrusted = new Set([
+const untrustedCodes = new Set([
   'CERT_HAS_EXPIRED',
   'CERT_SIGNATURE_FAILURE',
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
@@ -62,12 +62,12 @@ const untrusted = new Set([
 ]);
 
 export function isUntrusted(cause: unknown): boolean {
-  return untrusted.has(codeIn(cause) ?? '');
+  return untrustedCodes.has(codeIn(cause) ?? '');
 }
 
 /** Node's codes for a connection that was never made: not one byte of the request was sent. */
-const neverSent = new Set([
-  ...untrusted,
+const neverSentCodes = new Set([
+  ...untrustedCodes,
   'ECONNREFUSED',
   'ENOTFOUND',
   'EAI_AGAIN',
@@ -81,7 +81,7 @@ const neverSent = new Set([
 export function faultOfNoAnswer(cause: unknown, what: string): ApiFault {
   if (cause instanceof ApiFault) return cause;
   const code = codeIn(cause);
-  if (code !== undefined && neverSent.has(code))
+  if (code !== undefined && neverSentCodes.has(code))
     return new ApiFault('Unavailable', `${what}: the API server cannot be reached (${code})`, { cause });
   const late = cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError');
   const why = late ? 'no answer in time' : `the connection was lost (${code ?? 'unknown error'})`;
@@ -122,12 +122,12 @@ export function unlessNotFound(cause: unknown): undefined {
   if (!(cause instanceof ApiFault) || cause.code !== 'NotFound') throw cause;
 }
 
-export const crowded: Outcome = refused(
+export const apiOverloaded: Outcome = refused(
   Reason.StoreUnavailable,
   'Nothing was sent: the API server is too slow for the number of status updates.',
 );
 
-export const nothingThere = (key: string): Outcome => refused('NotFound', `There is no group ${key}.`);
+export const noSuchGroup = (key: string): Outcome => refused('NotFound', `There is no group ${key}.`);
 
 export function outcomeOf(fault: ApiFault, key: string): Outcome {
   switch (fault.code) {
@@ -136,7 +136,7 @@ export function outcomeOf(fault: ApiFault, key: string): Outcome {
     case 'Conflict':
       return refused('Conflict', `${key} was changed by somebody else.`);
     case 'NotFound':
-      return nothingThere(key);
+      return noSuchGroup(key);
     default:
       return refused(
         Reason.StoreUnavailable,

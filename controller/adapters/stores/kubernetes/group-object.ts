@@ -1,7 +1,7 @@
 import { apiGroup, type FailoverGroup } from '../../../../crd/failover-group.ts';
 import { withFormerNames } from '../../../../crd/former-names.ts';
 import { validateFailoverGroup } from '../../../../crd/parse.ts';
-import { partlyRead, readStatus } from '../../../../crd/read-status.ts';
+import { leftOutWarning, readStatus } from '../../../../crd/read-status.ts';
 import type { Condition, Status } from '../../../../crd/status.ts';
 import { isSame } from '../../../../reconcilers/facts/is-same.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
@@ -80,7 +80,7 @@ function statusProblem(read: ReturnType<typeof readStatus>): Pick<GroupObject, '
   const problem =
     read === undefined
       ? 'status cannot be understood. The controller reads the epoch and the primary from the nodes again.'
-      : partlyRead(read);
+      : leftOutWarning(read);
   return problem === undefined ? {} : { statusProblem: problem };
 }
 
@@ -111,16 +111,16 @@ export function toStored(status: Status, lastValidSpec: string | undefined): obj
 }
 
 /** A copy of the object with a new `status.lastCheckTime`. */
-export const checkedAt = (object: KubeObject, time: number): KubeObject => ({
+export const withCheckTime = (object: KubeObject, time: number): KubeObject => ({
   ...object,
   status: { ...(object.status as object), lastCheckTime: isoTime(time) },
 });
 
 /** Whether two versions of an object differ in the time of the last check, and in nothing else. */
-export function isOnlyChecked(before: KubeObject, after: KubeObject): boolean {
+export function isCheckTimeUpdate(before: KubeObject, after: KubeObject): boolean {
   const content = (object: KubeObject): object => {
     const { resourceVersion: _version, managedFields: _managers, ...metadata } = object.metadata;
-    return { metadata, spec: object.spec, status: checkedAt(object, 0).status };
+    return { metadata, spec: object.spec, status: withCheckTime(object, 0).status };
   };
   const timeOf = ({ status }: KubeObject) => (status as Status | undefined)?.lastCheckTime;
   return timeOf(before) !== timeOf(after) && isSame(content(before), content(after));

@@ -5,7 +5,7 @@ type Dispatcher = NonNullable<ReturnType<RequestContext['getDispatcher']>>;
 /** Requests still running on abandoned connections get this long (ms) to finish. */
 const graceMs = 10_000;
 
-const oneLease = /\/coordination\.k8s\.io\/v1\/namespaces\/[^/]+\/leases\//;
+const leaseUrl = /\/coordination\.k8s\.io\/v1\/namespaces\/[^/]+\/leases\//;
 
 /**
  * The connections to the API server. The library would open new ones for every call; here they are reused. The Lease has
@@ -17,11 +17,11 @@ export class KeptConnections {
 
   /** Every request that uses this config from now on shares the connections. */
   constructor(config: KubeConfig) {
-    withoutHttp2(config);
+    disableHttp2(config);
     const apply = config.applySecurityAuthentication.bind(config);
     config.applySecurityAuthentication = async (context: RequestContext): Promise<void> => {
       await apply(context);
-      const pool = oneLease.test(context.getUrl()) ? 'lease' : 'shared';
+      const pool = leaseUrl.test(context.getUrl()) ? 'lease' : 'shared';
       this.#pools[pool] ??= context.getDispatcher();
       if (this.#pools[pool] !== undefined) context.setDispatcher(this.#pools[pool]);
     };
@@ -37,15 +37,15 @@ export class KeptConnections {
    * New connections read the file of the cluster's certificate authority again.
    */
   giveUp(signal = this.givenUp): void {
-    const over = this.#givenUp;
-    if (signal !== over.signal) return;
+    const previous = this.#givenUp;
+    if (signal !== previous.signal) return;
     for (const pool of Object.values(this.#pools)) {
       setTimeout(() => pool?.destroy().catch(() => undefined), graceMs).unref();
       pool?.close().catch(() => undefined);
     }
     this.#pools = {};
     this.#givenUp = new AbortController();
-    over.abort();
+    previous.abort();
   }
 }
 
@@ -54,7 +54,7 @@ export class KeptConnections {
  * hangs and its memory grows by 100 MB a second. Seen with a thousand groups and an API server that was too slow for
  * them.
  */
-function withoutHttp2(config: KubeConfig): void {
+function disableHttp2(config: KubeConfig): void {
   const optionsOf = config.createDispatcherOptions.bind(config);
   // undici's connector knows this option; the library's types do not.
   const http1 = { allowH2: false };

@@ -8,7 +8,7 @@ import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kub
 import { patchFor } from './object-patch.ts';
 
 /** The object that the group with that uid wants; undefined when there must be none of that name. */
-export interface Wish {
+export interface Desired {
   readonly uid: string;
   readonly object: OwnedObject | undefined;
   /** A group without Services adopts nothing: somebody may have taken them over. */
@@ -40,17 +40,17 @@ const callMs = 2_000;
 /** The timeout doubles with each failure, up to this (ms): an admission webhook may take 30 s. */
 const longestCallMs = 32_000;
 /** A slow write leaves its place in the queue after this long (ms), so that it delays no other namespace. */
-const placeMs = 500;
+const slotMs = 500;
 const firstBackoffMs = 50;
 const longestBackoffMs = 5_000;
 /** How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes. */
 const settleMs = 100;
 /** How long (ms) to wait before the next try when too little time is left on the lease. */
-const unledMs = 1_000;
+const leaseRetryMs = 1_000;
 /** After this many conflicts in a row the write waits for a later try. */
-const mostConflicts = 5;
+const maxConflicts = 5;
 /** A server error or timeout is reported after this many failures in a row. A broken admission webhook causes both. */
-const mostFailures = 6;
+const maxFailures = 6;
 
 /**
  * Keeps one object of the cluster as wanted, and writes only when it differs. Every write is conditional on the version
@@ -59,12 +59,12 @@ const mostFailures = 6;
 export class KeptObject {
   readonly #options: KeeperOptions;
   #live: KubeObject | undefined;
-  #wish: Wish | undefined;
+  #desired: Desired | undefined;
   #busy = false;
   /** Starts the queued work immediately. */
   #begin: (() => void) | undefined;
   /** Set when another object was wanted during the work: it has to run once more. */
-  #again: { readonly urgent: boolean } | undefined;
+  #rerun: { readonly urgent: boolean } | undefined;
   #failures = 0;
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -75,16 +75,16 @@ export class KeptObject {
   }
 
   /** Makes the object as wanted. An urgent write does not wait for its turn. */
-  want(wish: Wish, urgent = false): void {
-    this.#wish = wish;
-    this.#go(urgent);
+  want(desired: Desired, urgent = false): void {
+    this.#desired = desired;
+    this.#reconcile(urgent);
   }
 
   /** Records the object as the mirror shows it, and schedules a comparison. */
   saw(live: KubeObject | undefined): void {
     this.#live = live;
     if (this.#busy) return;
-    this.#later(settleMs);
+    this.#requeue(settleMs);
   }
 
   stop(): void {
@@ -92,26 +92,26 @@ export class KeptObject {
     clearTimeout(this.#timer);
   }
 
-  #later(ms: number): void {
+  #requeue(ms: number): void {
     clearTimeout(this.#timer);
     if (this.#stopped) return;
-    this.#timer = setTimeout(() => this.#go(false), ms);
+    this.#timer = setTimeout(() => this.#reconcile(false), ms);
     this.#timer.unref();
   }
 
-  #go(urgent: boolean): void {
+  #reconcile(urgent: boolean): void {
     if (this.#stopped) return;
     if (this.#busy) {
       // A write uses the newest wanted object at the time when it begins.
       if (urgent && this.#begin !== undefined) this.#begin();
-      else this.#again = { urgent: urgent || this.#again?.urgent === true };
+      else this.#rerun = { urgent: urgent || this.#rerun?.urgent === true };
       return;
     }
     clearTimeout(this.#timer);
-    if (this.#wish === undefined) return;
-    if (!this.#isTaken() && this.#next(this.#wish) === undefined) {
+    if (this.#desired === undefined) return;
+    if (!this.#isTaken() && this.#nextCall(this.#desired) === undefined) {
       // A deposed leader would report every object as newer.
-      if (this.#leads()) this.#options.emit(this.#standing());
+      if (this.#leads()) this.#options.emit(this.#stateEvent());
       return;
     }
     this.#busy = true;
@@ -119,19 +119,19 @@ export class KeptObject {
     const begin = (): Promise<void> => {
       if (begun !== undefined) return begun;
       this.#begin = undefined;
-      begun = this.#work().then(() => this.#ended());
+      begun = this.#work().then(() => this.#finishWork());
       return begun;
     };
     this.#begin = () => void begin();
     if (urgent) void begin();
-    else void this.#options.queue.add(() => new Deadline(placeMs).ignoreStalls().race(begin(), undefined));
+    else void this.#options.queue.add(() => new Deadline(slotMs).ignoreStalls().race(begin(), undefined));
   }
 
-  #ended(): void {
+  #finishWork(): void {
     this.#busy = false;
-    const again = this.#again;
-    this.#again = undefined;
-    if (again !== undefined) this.#go(again.urgent);
+    const again = this.#rerun;
+    this.#rerun = undefined;
+    if (again !== undefined) this.#reconcile(again.urgent);
   }
 
   /** Never rejects: after a fault the rest is tried later. */
@@ -139,24 +139,25 @@ export class KeptObject {
     const { emit } = this.#options;
     try {
       if (this.#isTaken()) await this.#read();
-      for (let conflicts = 0; conflicts < mostConflicts; conflicts += 1) {
-        const call = this.#wish === undefined ? undefined : this.#next(this.#wish);
+      for (let conflicts = 0; conflicts < maxConflicts; conflicts += 1) {
+        const call = this.#desired === undefined ? undefined : this.#nextCall(this.#desired);
         if (call === undefined || this.#stopped) break;
         // Otherwise the next leader writes it.
-        if (!this.#leads()) return this.#later(unledMs);
+        if (!this.#leads()) return this.#requeue(leaseRetryMs);
         if (!(await this.#send(call))) await this.#read();
       }
       this.#failures = 0;
-      emit(this.#standing());
+      emit(this.#stateEvent());
       // Somebody else has the name, or keeps writing the object.
-      if (this.#isTaken() || (this.#wish && this.#next(this.#wish))) this.#later(longestBackoffMs);
+      if (this.#isTaken() || (this.#desired && this.#nextCall(this.#desired)))
+        this.#requeue(longestBackoffMs);
     } catch (cause) {
       const fault = cause instanceof ApiFault ? cause : new ApiFault('Unknown', 'unexpected', { cause });
       this.#failures += 1;
-      const isLasting = fault.code === 'Unknown' && this.#failures >= mostFailures;
+      const isLasting = fault.code === 'Unknown' && this.#failures >= maxFailures;
       if (isLasting || fault.code === 'Invalid' || fault.code === 'Forbidden')
         emit({ kind: 'refused', fault });
-      this.#later(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
+      this.#requeue(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
     }
   }
 
@@ -165,7 +166,7 @@ export class KeptObject {
   }
 
   /** The request that is due, or nothing: the object is right, belongs to somebody else, or a newer leader has written it. */
-  #next({ uid, object, sparesOrphan }: Wish): ApiCall | undefined {
+  #nextCall({ uid, object, sparesOrphan }: Desired): ApiCall | undefined {
     const { path } = this.#options;
     const live = this.#live;
     if (live === undefined) {
@@ -178,7 +179,7 @@ export class KeptObject {
       const preconditions = { uid: live.metadata.uid, resourceVersion };
       return { method: 'DELETE', path, body: { apiVersion: 'v1', kind: 'DeleteOptions', preconditions } };
     }
-    if (newerThan(object, live) !== undefined) return undefined;
+    if (newerEpochOn(object, live) !== undefined) return undefined;
     const patch = patchFor(live, object) as { metadata?: object } | undefined;
     if (patch === undefined) return undefined;
     const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
@@ -187,16 +188,16 @@ export class KeptObject {
 
   /** Whether another owner's object has the name. Our mirrors may not show that object. */
   #isTaken(): boolean {
-    if (this.#wish?.object === undefined || this.#live === undefined) return false;
-    return !belongsTo(this.#live, this.#wish.uid) && !isOrphan(this.#live);
+    if (this.#desired?.object === undefined || this.#live === undefined) return false;
+    return !belongsTo(this.#live, this.#desired.uid) && !isOrphan(this.#live);
   }
 
-  #standing(): KeptEvent {
+  #stateEvent(): KeptEvent {
     if (this.#isTaken()) return { kind: 'taken' };
-    const object = this.#wish?.object;
+    const object = this.#desired?.object;
     const live = this.#live;
     if (object === undefined || live === undefined) return { kind: 'well' };
-    const epoch = newerThan(object, live);
+    const epoch = newerEpochOn(object, live);
     // The same content under a higher epoch is right.
     if (epoch === undefined || patchFor(live, object) === undefined) return { kind: 'well' };
     return { kind: 'newer', epoch };
@@ -223,7 +224,7 @@ export class KeptObject {
 }
 
 /** The higher epoch that the live object was written under, or nothing. An orphan's epoch is that of an earlier group. */
-function newerThan({ epoch }: OwnedObject, live: KubeObject): number | undefined {
+function newerEpochOn({ epoch }: OwnedObject, live: KubeObject): number | undefined {
   const written = isOrphan(live) ? undefined : epochOn(live);
   return epoch !== undefined && written !== undefined && written > epoch ? written : undefined;
 }

@@ -45,7 +45,7 @@ export interface KubeObject {
 }
 
 /** Called after every request, for metrics and benches. */
-export type NoteCall = (call: {
+export type CallListener = (call: {
   readonly method: string;
   readonly resource: string;
   readonly code: string;
@@ -56,7 +56,7 @@ interface AccessOptions {
   readonly context?: string | undefined;
   /** How long (ms) a request may take. */
   readonly timeoutMs?: number;
-  readonly note?: NoteCall;
+  readonly note?: CallListener;
 }
 
 const defaultTimeoutMs = 5_000;
@@ -70,7 +70,7 @@ export class KubeAccess {
   readonly #connections: KeptConnections;
   readonly #server: string;
   readonly #timeoutMs: number;
-  readonly #note: NoteCall;
+  readonly #note: CallListener;
   readonly #library = new IsomorphicFetchHttpLibrary();
   /** Namespace that the credentials belong to: the pod's own, or the context's. */
   readonly namespace: string | undefined;
@@ -169,9 +169,9 @@ export class KubeAccess {
     let connectMs = 0;
     const what = `WATCH ${path}`;
     const { givenUp } = this.#connections;
-    const over = AbortSignal.any([signal, givenUp]);
+    const stopSignal = AbortSignal.any([signal, givenUp]);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const ended = (cause: unknown): void => {
+    const onEnd = (cause: unknown): void => {
       if (isUntrusted(cause)) this.#connections.giveUp(givenUp);
       if (cause === null || cause === undefined || signal.aborted) resolve();
       else reject(watchFault(cause, what));
@@ -180,20 +180,20 @@ export class KubeAccess {
       if (signal.aborted) resolve();
       else reject(new ApiFault('Unknown', `${what}: its connection does not answer any more`));
     };
-    if (over.aborted) stop();
-    over.addEventListener('abort', stop, { once: true });
+    if (stopSignal.aborted) stop();
+    stopSignal.addEventListener('abort', stop, { once: true });
     const params = { ...query, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
     const begun = new Watch(this.#config).watch(
       path,
       params,
       (type: string, object: unknown) => {
         // Events that were still in the buffer when the watch was stopped are ignored.
-        if (over.aborted) return;
+        if (stopSignal.aborted) return;
         if (type === 'ERROR') reject(faultOfStatus(object, what));
         // The library swallows errors thrown in this callback, so the event is handled outside of it.
         else queueMicrotask(() => onEvent({ type, object } as WatchEvent));
       },
-      ended,
+      onEnd,
     );
     begun.then(
       () => {
@@ -208,7 +208,7 @@ export class KubeAccess {
       const lateMs = since.elapsedMs - watchSeconds * 1000;
       return signal.aborted || Math.max(-lateMs, lateMs - connectMs) < watchSlackMs ? 'complete' : 'cut';
     } finally {
-      over.removeEventListener('abort', stop);
+      stopSignal.removeEventListener('abort', stop);
       begun.then(
         (controller) => controller.abort(),
         () => undefined,

@@ -7,7 +7,7 @@ import type { SecretPlace, SecretsPort, SecretValue } from '../../../ports/secre
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { GroupPasswords } from '../../secrets/group-passwords.ts';
 import { connectionSecrets } from '../../secrets/redis-secrets.ts';
-import { usable, withoutNewline } from '../../secrets/resolve-secret.ts';
+import { validated, withoutNewline } from '../../secrets/resolve-secret.ts';
 import { decodeSecret, SavedSecret } from '../../secrets/secret-text.ts';
 import { WatchedSecret } from '../../secrets/watched-secret.ts';
 import { Deadline } from '../../time/deadline.ts';
@@ -41,7 +41,7 @@ export class KubernetesSecrets implements SecretsPort {
   readonly #onFault: ((fault: ApiFault) => void) | undefined;
   /** By namespace/name. */
   readonly #mirrors = new Map<string, Mirror>();
-  readonly #turns = new PQueue({ concurrency: listsPerTurn });
+  readonly #listQueue = new PQueue({ concurrency: listsPerTurn });
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
   /** Recent passwords, in memory. They outlast a term, and serve while the `PasswordStore` cannot be read. */
@@ -63,7 +63,7 @@ export class KubernetesSecrets implements SecretsPort {
       throw new UnderstudyError('NotSupported', message);
     }
     const place = `${field}: the Secret ${namespace}/${secret.name}`;
-    const { reflector, requested, listed } = this.#mirror(namespace, secret.name);
+    const { reflector, requested, listed } = this.#ensureMirror(namespace, secret.name);
     await requested;
     if ((await new Deadline(firstListMs).ignoreStalls().race(listed, 'late')) === 'late')
       throw unavailable(`${place} cannot be read yet.`);
@@ -73,7 +73,7 @@ export class KubernetesSecrets implements SecretsPort {
     if (object === undefined) throw unavailable(`${place} does not exist. Create it.`);
     if (value === undefined) throw unavailable(`${place} has no key "${secret.key}". Add it.`);
     const origin = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;
-    const read = watched.valueFor(new SavedSecret(usable(value, origin, at)));
+    const read = watched.valueFor(new SavedSecret(validated(value, origin, at)));
     this.#masker?.add(read.current, this);
     const { passwordOf: group } = at;
     if (group === undefined) return read;
@@ -87,7 +87,7 @@ export class KubernetesSecrets implements SecretsPort {
   /** Mirrors a group's Secrets before their first use, which may come while the API server is unreachable. */
   prefetch(group: FailoverGroup | undefined): void {
     for (const [, { secret }] of secretSourcesIn(group?.spec))
-      if (secret !== undefined) this.#mirror(group?.metadata.namespace ?? '', secret.name);
+      if (secret !== undefined) this.#ensureMirror(group?.metadata.namespace ?? '', secret.name);
   }
 
   differsInWhitespace({ secret }: SecretSource, namespace?: string): boolean {
@@ -141,20 +141,20 @@ export class KubernetesSecrets implements SecretsPort {
     this.#mirrors.clear();
   }
 
-  #mirror(namespace: string, name: string): Mirror {
+  #ensureMirror(namespace: string, name: string): Mirror {
     const known = this.#mirrors.get(`${namespace}/${name}`);
     if (known !== undefined) return known;
     const reflector = new Reflector(this.#access, {
       path: `/api/v1/namespaces/${namespace}/secrets`,
       query: { fieldSelector: `metadata.name=${name}` },
-      onChange: (key, object) => this.#take(key, object),
+      onChange: (key, object) => this.#onSecretChange(key, object),
       ...(this.#onFault === undefined ? {} : { onFault: this.#onFault }),
     });
     return this.#list(`${namespace}/${name}`, reflector);
   }
 
   #list(key: string, reflector: Reflector): Mirror {
-    const requested = this.#turns.add(() => nextTurn());
+    const requested = this.#listQueue.add(() => nextTurn());
     const mirror = { reflector, requested, listed: requested.then(() => reflector.start()) };
     this.#mirrors.set(key, mirror);
     return mirror;
@@ -166,12 +166,12 @@ export class KubernetesSecrets implements SecretsPort {
     return watched;
   }
 
-  #take(secret: string, object: KubeObject | undefined): void {
-    const news = [...this.#watched].filter(
+  #onSecretChange(secret: string, object: KubeObject | undefined): void {
+    const changed = [...this.#watched].filter(
       ([place, watched]) =>
         place.startsWith(`${secret}/`) && watched.note(valueIn(object, place.slice(secret.length + 1))),
     );
-    if (news.length > 0) this.#listener();
+    if (changed.length > 0) this.#listener();
   }
 }
 
@@ -212,7 +212,7 @@ export class SecretReader {
     });
     const value = valueIn(object, key);
     if (value === undefined) throw unavailable(`${field}: there is no ${place}. Add it.`);
-    const current = new SavedSecret(usable(value, place, at));
+    const current = new SavedSecret(validated(value, place, at));
     this.#masker?.add(current);
     return { current };
   }

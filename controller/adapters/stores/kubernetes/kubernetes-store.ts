@@ -7,15 +7,15 @@ import { optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import { awaitsLift } from '../../../../reconcilers/fencing/isolated-writes.ts';
 import type { RejectedGroup, StoredGroup, StorePort } from '../../../ports/store.ts';
 import { groupsInForce } from '../groups-in-force.ts';
-import { ApiFault, crowded, nothingThere, outcomeOf } from './api-fault.ts';
+import { ApiFault, apiOverloaded, noSuchGroup, outcomeOf } from './api-fault.ts';
 import {
-  checkedAt,
   finalizer,
   type GroupObject,
   groupsPath,
-  isOnlyChecked,
+  isCheckTimeUpdate,
   readGroupObject,
   toStored,
+  withCheckTime,
   withSpec,
 } from './group-object.ts';
 import { type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
@@ -24,7 +24,7 @@ import { Reflector, type ReflectorOptions } from './reflector.ts';
 import type { Annotations, Claim } from './shards/claim.ts';
 
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
-const writesAtOnce = 16;
+const maxConcurrentWrites = 16;
 /** A write that has waited longer than this (ms) for its turn is dropped: it was decided on old facts. */
 const longestWaitMs = 5_000;
 /** How often to try again to save a spec that an old CRD drops. */
@@ -32,7 +32,7 @@ const saveSpecMs = 60_000;
 /** How long (ms) a refused write waits to learn whether it conflicted with our own `refreshCheck`. */
 const refreshWaitMs = 100;
 
-interface Known {
+interface CachedGroup {
   readonly raw: KubeObject;
   readonly object: GroupObject;
   /** The version that the loop sees. A change of `lastCheckTime` alone keeps it, and so invalidates no decision. */
@@ -46,7 +46,7 @@ interface Known {
 }
 
 /** The versions of an object that the watch reported while a write of ours was in progress. */
-interface Flight {
+interface PendingWrite {
   readonly seen: Set<string | undefined>;
   listed: boolean;
 }
@@ -59,20 +59,20 @@ export class KubernetesStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #access: KubeAccess;
   readonly #reflector: Reflector;
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, CachedGroup>();
   /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
-  readonly #awaited = new Map<string, string>();
+  readonly #awaitedVersions = new Map<string, string>();
   /** The writes in progress and their keys. A shard's claim may be written during a pass. */
-  readonly #flights = new Map<Flight, string>();
+  readonly #flights = new Map<PendingWrite, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
   #dropsSpec = false;
   readonly #pruned = new PrunedStatuses();
-  readonly #queue = new PQueue({ concurrency: writesAtOnce });
+  readonly #queue = new PQueue({ concurrency: maxConcurrentWrites });
   #onChange: (key: string) => void = () => undefined;
   #onSeen: (key: string) => void = () => undefined;
   #started: Promise<void> | undefined;
-  #listening = 0;
+  #listenerId = 0;
 
   /** Without `namespace`, the store has the groups of the whole cluster. `selector` limits them by label. */
   constructor(
@@ -85,7 +85,7 @@ export class KubernetesStore implements StorePort {
     this.#reflector = new Reflector(access, {
       path: groupsPath(namespace),
       ...(selector === undefined ? {} : { query: { labelSelector: selector } }),
-      onChange: (key, object) => this.#take(key, object),
+      onChange: (key, object) => this.#onObjectChange(key, object),
       ...(onFault === undefined ? {} : { onFault }),
     });
   }
@@ -98,12 +98,12 @@ export class KubernetesStore implements StorePort {
 
   /** When this resolves, the mirror is no older than this call: a new leader never acts on an old view. */
   async start(onChange: (key: string) => void): Promise<void> {
-    this.#listening += 1;
-    const turn = this.#listening;
+    this.#listenerId += 1;
+    const turn = this.#listenerId;
     if (this.#started === undefined) await this.mirror();
     else await this.#reflector.relist();
     // The store may have been stopped meanwhile, or even started again with another listener.
-    if (turn === this.#listening) this.#onChange = onChange;
+    if (turn === this.#listenerId) this.#onChange = onChange;
   }
 
   /** Sets a read-only listener for every change from the cluster. It is still called after `stop`. */
@@ -113,7 +113,7 @@ export class KubernetesStore implements StorePort {
 
   /** Stops reporting changes. The mirror goes on. */
   async stop(): Promise<void> {
-    this.#listening += 1;
+    this.#listenerId += 1;
     this.#onChange = () => undefined;
   }
 
@@ -181,9 +181,9 @@ export class KubernetesStore implements StorePort {
   /** Writes only `status.lastCheckTime`. This triggers no reconcile pass. */
   async refreshCheck(key: string, time: number): Promise<Outcome> {
     const raw = this.#known.get(key)?.raw;
-    if (raw === undefined) return nothingThere(key);
-    if (this.#queue.size > 0 || [...this.#flights.values()].includes(key)) return crowded;
-    const body = checkedAt(raw, time);
+    if (raw === undefined) return noSuchGroup(key);
+    if (this.#queue.size > 0 || [...this.#flights.values()].includes(key)) return apiOverloaded;
+    const body = withCheckTime(raw, time);
     const refresh = this.#send(key, () => this.#access.call({ method: 'PUT', path: statusPath(key), body }));
     this.#refreshes.set(key, refresh);
     return refresh.finally(() => this.#refreshes.delete(key));
@@ -210,13 +210,13 @@ export class KubernetesStore implements StorePort {
     const path = statusPath(key);
     const metadata = { name, namespace, resourceVersion: version };
     const object = this.#reflector.get(key);
-    if (object === undefined || version === '') return nothingThere(key);
+    if (object === undefined || version === '') return noSuchGroup(key);
     const { apiVersion, kind, spec } = object;
     const validSpec = this.#known.get(key)?.spec;
     const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
     this.#writtenAt.set(key, performance.now());
     // Clients wait until a change of primary has finished, or a write fence is lifted.
-    const hurry = status.transition !== undefined || awaitsLift(status);
+    const isUrgent = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
       const kept = readGroupObject(answer);
@@ -224,7 +224,7 @@ export class KubernetesStore implements StorePort {
       if (validSpec !== undefined) this.#dropsSpec = kept.lastValidSpec === undefined;
       return answer;
     };
-    return this.#write(key, send, hurry);
+    return this.#write(key, send, isUrgent);
   }
 
   /** Whether `lastValidSpec` is due to be saved. After an upgrade, a steady group has no other reason to write status. */
@@ -278,22 +278,22 @@ export class KubernetesStore implements StorePort {
   }
 
   /** Queues a write. The response goes into the mirror at once, so that the next pass sees what this one wrote. */
-  async #write(key: string, send: () => Promise<KubeObject>, hurry = false): Promise<Outcome> {
+  async #write(key: string, send: () => Promise<KubeObject>, isUrgent = false): Promise<Outcome> {
     const askedAt = performance.now();
     return this.#queue.add(
       async () => {
-        if (performance.now() - askedAt > longestWaitMs) return crowded;
+        if (performance.now() - askedAt > longestWaitMs) return apiOverloaded;
         return this.#send(key, send);
       },
-      { priority: hurry ? 1 : 0 },
+      { priority: isUrgent ? 1 : 0 },
     );
   }
 
   async #send(key: string, send: () => Promise<KubeObject>): Promise<Outcome> {
-    const flight: Flight = { seen: new Set(), listed: false };
+    const flight: PendingWrite = { seen: new Set(), listed: false };
     this.#flights.set(flight, key);
     try {
-      this.#takeAnswer(key, await send(), flight);
+      this.#cacheResponse(key, await send(), flight);
       return { kind: 'done' };
     } catch (cause) {
       if (cause instanceof ApiFault) return outcomeOf(cause, key);
@@ -307,7 +307,7 @@ export class KubernetesStore implements StorePort {
    * Versions are opaque and cannot be compared. Whether the watch is ahead of an answer shows in the versions that it
    * reported during the write.
    */
-  #takeAnswer(key: string, answer: KubeObject, { seen, listed }: Flight): void {
+  #cacheResponse(key: string, answer: KubeObject, { seen, listed }: PendingWrite): void {
     const version = answer.metadata.resourceVersion;
     if (listed && !seen.has(version)) {
       // That list may be older or newer than the answer. A new list settles it.
@@ -319,36 +319,36 @@ export class KubernetesStore implements StorePort {
     if (seen.has(version) || seen.has(undefined) || version === undefined || version === before) return;
     // Removing the last finalizer deletes the object, and the watch then reports the deletion without this version.
     if (answer.metadata.deletionTimestamp !== undefined && !hasFinalizers(answer)) return;
-    this.#note(key, answer);
-    this.#awaited.set(key, version);
+    this.#cache(key, answer);
+    this.#awaitedVersions.set(key, version);
   }
 
-  #take(key: string, object: KubeObject | undefined): void {
+  #onObjectChange(key: string, object: KubeObject | undefined): void {
     const version = object?.metadata.resourceVersion;
     const flights = [...this.#flights].flatMap(([flight, of]) => (of === key ? [flight] : []));
     for (const { seen } of flights) seen.add(version);
-    const awaited = this.#awaited.get(key);
+    const awaited = this.#awaitedVersions.get(key);
     if (this.#reflector.isListing) {
       // A list without changes needs no relist, which would overlap the next writes in turn.
       for (const flight of flights) flight.listed ||= version !== this.#known.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
-      if (awaited === version) this.#awaited.delete(key);
+      if (awaited === version) this.#awaitedVersions.delete(key);
       return;
     }
-    this.#awaited.delete(key);
+    this.#awaitedVersions.delete(key);
     if (object === undefined) {
       this.#known.delete(key);
       this.#pruned.forget(key);
       this.#writtenAt.delete(key);
-    } else if (this.#note(key, object) === 'checked') return;
+    } else if (this.#cache(key, object) === 'checked') return;
     this.#onSeen(key);
     this.#onChange(key);
   }
 
-  #note(key: string, object: KubeObject): 'checked' | 'changed' {
+  #cache(key: string, object: KubeObject): 'checked' | 'changed' {
     const read = readGroupObject(object);
     const before = this.#known.get(key);
-    if (before !== undefined && isOnlyChecked(before.raw, object)) {
+    if (before !== undefined && isCheckTimeUpdate(before.raw, object)) {
       this.#known.set(key, { ...before, raw: object, object: read });
       return 'checked';
     }

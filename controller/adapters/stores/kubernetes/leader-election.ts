@@ -8,7 +8,7 @@ import { Reflector } from './reflector.ts';
 const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000, attemptMs: 4_000 };
 
 /** If the server has accepted this many renewals and the watch has reported none, the watches' connections are dead. */
-const mostUnreported = 3;
+const maxUnreported = 3;
 
 /** The election among the replicas in a cluster. */
 export class LeaderElection extends Election<ApiFault> {
@@ -58,7 +58,7 @@ class LeaderLease implements LeasePort<ApiFault> {
           : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
       );
       this.#unreported += 1;
-      if (this.#unreported === mostUnreported) this.#access.reconnect();
+      if (this.#unreported === maxUnreported) this.#access.reconnect();
       return written;
     } catch (cause) {
       if (cause instanceof ApiFault && cause.code === 'Conflict') return 'conflict';

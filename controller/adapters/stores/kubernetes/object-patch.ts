@@ -25,13 +25,13 @@ function servicePatch(live: KubeObject, wanted: OwnedObject): object | undefined
   const spec = (live.spec ?? {}) as ServiceSpec;
   const { ports, ...fixed } = wanted.body.spec as ServiceSpec & { ports: readonly ServicePort[] };
   const samePorts = JSON.stringify(spec.ports?.map(portOf)) === JSON.stringify(ports.map(portOf));
-  const selects = Object.keys(spec.selector ?? {}).length > 0;
+  const hasSelector = Object.keys(spec.selector ?? {}).length > 0;
   // Nobody can change clusterIP. If our headless Service has an address, the server refuses this, and that is reported.
   const others = Object.entries(fixed).filter(([name, value]) => spec[name] !== value);
   const change = {
     ...Object.fromEntries(others),
     ...(samePorts ? {} : { ports }),
-    ...(selects ? { selector: null } : {}),
+    ...(hasSelector ? { selector: null } : {}),
   };
   const isRight = Object.keys(change).length === 0;
   if (labels === undefined && isRight) return undefined;
@@ -67,14 +67,14 @@ interface Endpoint {
 function slicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
   const labels = labelPatch(live, wanted);
   const { metadata: meta, endpoints, ports } = wanted.body;
-  const same = contents(live.endpoints, live.ports) === contents(endpoints, ports);
+  const same = sliceKey(live.endpoints, live.ports) === sliceKey(endpoints, ports);
   // An object without a readable epoch is written even if its content is right: only an epoch keeps older writers out.
   if (labels === undefined && same && epochOn(live) !== undefined) return undefined;
   const { annotations } = meta as { annotations: object };
   return { metadata: { annotations, ...(labels === undefined ? {} : { labels }) }, endpoints, ports };
 }
 
-function contents(endpoints: unknown, ports: unknown): string {
+function sliceKey(endpoints: unknown, ports: unknown): string {
   const found = ((endpoints ?? []) as readonly Endpoint[]).map(({ addresses, hostname, conditions }) => [
     addresses,
     hostname,

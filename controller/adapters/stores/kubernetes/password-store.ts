@@ -115,7 +115,7 @@ export class PasswordStore {
   async #save(): Promise<void> {
     this.#data ??= await this.#load();
     const before = this.#data;
-    this.#entries = this.#wanted(before);
+    this.#entries = this.#desiredEntries(before);
     const after = Object.fromEntries([...this.#entries].map(([uid, entry]) => [keyOf(uid), encode(entry)]));
     const changed = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
     if (changed.length === 0) return;
@@ -125,7 +125,7 @@ export class PasswordStore {
     this.#data = after;
   }
 
-  #wanted(data: Readonly<Record<string, string>>): Map<string, Entry> {
+  #desiredEntries(data: Readonly<Record<string, string>>): Map<string, Entry> {
     const { store } = this.#options;
     const stored = new Map(
       Object.values(data)

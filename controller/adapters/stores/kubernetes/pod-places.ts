@@ -76,14 +76,14 @@ export class PodPlaces {
     const reflector = new Reflector(this.#access, {
       path: `/apis/${sliceVersion()}${scope}/endpointslices`,
       query: { labelSelector },
-      onChange: (key, slice) => this.#take(key, slice),
+      onChange: (key, slice) => this.#indexSlice(key, slice),
       onFault,
     });
     void reflector.start();
     return reflector;
   }
 
-  #take(key: string, slice: KubeObject | undefined): void {
+  #indexSlice(key: string, slice: KubeObject | undefined): void {
     const before = this.#serviceOfSlice.get(key) ?? '';
     this.#serviceOfSlice.delete(key);
     this.#endpoints.get(before)?.delete(key);

@@ -112,7 +112,7 @@ export class Reflector {
         failures = 0;
         if (end === 'cut') {
           [this.#version, this.#mayBeRestored] = [undefined, true];
-          await this.#pause(1);
+          await this.#backOff(1);
         } else this.#heardAt = performance.now();
       } catch (cause) {
         if (this.#stopping.signal.aborted) return;
@@ -122,13 +122,13 @@ export class Reflector {
         this.#restarts += 1;
         this.#options.onFault?.(fault);
         failures += 1;
-        await this.#pause(failures);
+        await this.#backOff(failures);
       }
     }
   }
 
   /** Jittered, so that the replicas of a controller do not come back to a server all at once. */
-  async #pause(failures: number): Promise<void> {
+  async #backOff(failures: number): Promise<void> {
     const ms = backoffMs(failures, firstBackoffMs, longestBackoffMs) * (0.5 + Math.random() / 2);
     await delay(ms, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
   }
@@ -165,10 +165,10 @@ export class Reflector {
   }
 
   #replace(found: ReadonlyMap<string, KubeObject>): void {
-    for (const key of this.keys()) if (!found.has(key)) this.#take(key, undefined);
+    for (const key of this.keys()) if (!found.has(key)) this.#update(key, undefined);
     for (const [key, object] of found) {
       const known = this.#mayBeRestored ? undefined : this.#objects.get(key);
-      if (known?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#take(key, object);
+      if (known?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#update(key, object);
     }
   }
 
@@ -180,19 +180,19 @@ export class Reflector {
     const { path, query = {} } = this.#options;
     const onEvent = (event: WatchEvent): void => {
       // Late events of an aborted watch are older than the list that replaces it.
-      if (!signal.aborted) this.#note(event);
+      if (!signal.aborted) this.#applyEvent(event);
     };
     return this.#access.watch(path, { ...query, resourceVersion: version }, { onEvent, signal });
   }
 
-  #note({ type, object }: WatchEvent): void {
+  #applyEvent({ type, object }: WatchEvent): void {
     this.#heardAt = performance.now();
     this.#version = object.metadata.resourceVersion;
     if (type === 'BOOKMARK') return;
-    this.#take(keyOf(object), type === 'DELETED' ? undefined : object);
+    this.#update(keyOf(object), type === 'DELETED' ? undefined : object);
   }
 
-  #take(key: string, object: KubeObject | undefined): void {
+  #update(key: string, object: KubeObject | undefined): void {
     if (object === undefined) this.#objects.delete(key);
     else this.#objects.set(key, object);
     this.#options.onChange(key, object);

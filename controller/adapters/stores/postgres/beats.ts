@@ -11,7 +11,7 @@ const stepMs = 250;
 const driftMs = 2_500;
 
 /** How far (ms) a beating lease's revision is ahead of the clock: commands up to 0.4.0 read the lease's age from it. */
-export const leadMs = 60_000;
+export const revisionAheadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 
@@ -60,7 +60,7 @@ export const beatStatement =
  * A controller that cannot see beats (it lacks the rights, or is release 0.4.0) mistakes a beating lease for expired. This
  * trigger turns its takeover into an update that ends the beats, so it waits for one more lease duration.
  */
-const guard = `BEGIN
+const triggerBody = `BEGIN
   EXECUTE format('UPDATE %I.%I SET revision = revision + 1, value = $1 WHERE group_name = $2 AND kind = $3', TG_TABLE_SCHEMA, TG_TABLE_NAME)
     USING (OLD.value::jsonb - 'beats' || jsonb_build_object('renewTime', clock_timestamp()))::json, OLD.group_name, OLD.kind;
   RETURN NULL;
@@ -99,7 +99,7 @@ export const installStatement =
       EXECUTE format('CREATE OR REPLACE FUNCTION %1$s.${trigger}() RETURNS trigger LANGUAGE plpgsql AS %3$L;
         ALTER FUNCTION %1$s.${trigger}() OWNER TO %2$s;
         CREATE TRIGGER ${trigger} BEFORE UPDATE ON understudy_state FOR EACH ROW WHEN (%4$s) EXECUTE FUNCTION %1$s.${trigger}()',
-        place, owner, ${quote(guard)}, ${quote(isBlindTakeover)});
+        place, owner, ${quote(triggerBody)}, ${quote(isBlindTakeover)});
     END`;
     // Renewals queue behind a CREATE TRIGGER that waits for its lock.
     return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200;

@@ -8,7 +8,7 @@ const blockBytes = 524_288;
 const statementMs = 60_000;
 const undefinedTable = '42P01';
 /** The name of a file that is still being written begins with this. */
-const draft = '.';
+const draftPrefix = '.';
 
 export const foldersIn =
   (database: Database, limitBytes: number = folderBytes): OpenFolder =>
@@ -29,7 +29,7 @@ class DatabaseFolder implements FileStore {
 
   async names(): Promise<readonly string[]> {
     const rows = await this.#run<{ name: string }>('SELECT name', () => 'block = 0');
-    return rows.map(({ name }) => name).filter((name) => !name.startsWith(draft));
+    return rows.map(({ name }) => name).filter((name) => !name.startsWith(draftPrefix));
   }
 
   async freeBytes(): Promise<number> {
@@ -43,16 +43,16 @@ class DatabaseFolder implements FileStore {
         CREATE TABLE IF NOT EXISTS understudy_snapshots (
           folder text, name text, block int, data bytea NOT NULL, PRIMARY KEY (folder, name, block))`,
     );
-    await this.#run('DELETE', () => `name LIKE '${draft}%'`);
+    await this.#run('DELETE', () => `name LIKE '${draftPrefix}%'`);
     try {
-      const blocks = await this.#insert(draft + name, content);
+      const blocks = await this.#insert(draftPrefix + name, content);
       const renamed = await this.#database.run(
         (quote) => `UPDATE understudy_snapshots SET name = ${quote(name)}
-          WHERE folder = ${quote(this.#folder)} AND name = ${quote(draft + name)} RETURNING block`,
+          WHERE folder = ${quote(this.#folder)} AND name = ${quote(draftPrefix + name)} RETURNING block`,
       );
       if (renamed.length !== blocks) throw new Error('another controller has written there meanwhile');
     } catch (cause) {
-      await Promise.allSettled([this.remove(draft + name), this.remove(name)]);
+      await Promise.allSettled([this.remove(draftPrefix + name), this.remove(name)]);
       throw cause;
     }
   }

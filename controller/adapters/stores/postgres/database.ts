@@ -69,7 +69,7 @@ export class Database {
     const why = `no answer within ${Number((limitMs / 1000).toFixed(1))} s`;
     const cancel = deadline.onExpiry(() => reject(new DatabaseFault(why, { isUnknown: isSent })));
     const inTurn = async (): Promise<readonly Row[]> => {
-      const client = deadline.left <= 1 ? undefined : await this.#connected();
+      const client = deadline.left <= 1 ? undefined : await this.#ensureClient();
       if (client === undefined || deadline.left <= 1) throw new DatabaseFault(why);
       isSent = true;
       return this.#send<Row>(client, statement);
@@ -108,7 +108,7 @@ export class Database {
       // The next connection may find the server that has taken over.
       this.#disconnect();
       if (this.#purpose.mustWrite)
-        throw this.#refuse(`the server ${client.host}:${client.port} is read-only`);
+        throw this.#recordRefusal(`the server ${client.host}:${client.port} is read-only`);
     }
     return results.at(-1)?.rows ?? [];
   }
@@ -125,7 +125,7 @@ export class Database {
     }
   }
 
-  async #connected(): Promise<Client> {
+  async #ensureClient(): Promise<Client> {
     if (this.#client !== undefined) return this.#client;
     if (this.#refusal !== undefined && performance.now() - this.#refusal.at < reconnectMs)
       throw this.#refusal.fault;
@@ -142,11 +142,11 @@ export class Database {
       if (this.#isClosed) this.#disconnect();
       return client;
     } catch (cause) {
-      throw this.#refuse((firstError(cause) as Error).message || codeOf(cause));
+      throw this.#recordRefusal((firstError(cause) as Error).message || codeOf(cause));
     }
   }
 
-  #refuse(why: string): DatabaseFault {
+  #recordRefusal(why: string): DatabaseFault {
     const fault = new DatabaseFault(why);
     this.#refusal = { at: performance.now(), fault };
     return fault;

@@ -23,7 +23,7 @@ const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'st
 /** A controller's copy of the table. It never goes back in time: what a restore has undone is written back. */
 export class Mirror {
   readonly table: Table;
-  readonly #lanes: Lanes;
+  readonly #lanes: Connections;
   readonly #options: MirrorOptions;
   readonly #rows = new Map<string, Row>();
   readonly #listeners = new Set<(key: RowKey) => void>();
@@ -36,7 +36,7 @@ export class Mirror {
 
   constructor(table: Table, options: MirrorOptions = {}) {
     this.table = table;
-    this.#lanes = new Lanes(table);
+    this.#lanes = new Connections(table);
     this.#options = options;
   }
 
@@ -53,7 +53,7 @@ export class Mirror {
   /** Loads the copy and begins to poll. `onPoll` gets the fault of each poll, if any. */
   async start(onPoll: (fault: DatabaseFault | undefined) => void = () => undefined): Promise<void> {
     const { copyFile } = this.#options;
-    for (const row of copyFile === undefined ? [] : await readRows(copyFile)) this.#take(row);
+    for (const row of copyFile === undefined ? [] : await readRows(copyFile)) this.#cache(row);
     const { signal } = this.#stopping;
     this.#polling = (async () => {
       while (!signal.aborted) {
@@ -92,15 +92,15 @@ export class Mirror {
     const rows = await (this.#hasSchema ? table.list(before, limitMs) : table.listOrCreate(before, limitMs));
     this.#hasSchema = true;
     const found = new Map(rows.map((row) => [idOf(row), row]));
-    const undone: Row[] = [];
+    const rolledBack: Row[] = [];
     for (const [id, known] of before) {
       if ((found.get(id)?.revision ?? 0) >= known.revision) continue;
-      if (isDurable(known)) undone.push(known);
+      if (isDurable(known)) rolledBack.push(known);
       else if (!found.has(id) && this.#rows.get(id) === known) this.#drop(known);
     }
-    for (const { ageMs: _, ...row } of found.values()) this.#takeAnswer(row, before.get(idOf(row)));
+    for (const { ageMs: _, ...row } of found.values()) this.#cacheResponse(row, before.get(idOf(row)));
     // Write status back first: next to an older status, the spec would look like a new request.
-    for (const row of undone.sort((one, other) => other.kind.localeCompare(one.kind)))
+    for (const row of rolledBack.sort((one, other) => other.kind.localeCompare(one.kind)))
       await this.#writeBack(row, found.get(idOf(row))?.revision ?? 0);
     this.#readAt = performance.now();
   }
@@ -111,7 +111,7 @@ export class Mirror {
     const stamp = await this.#timed(this.#lanes.for(key).put(key, value, condition));
     if (stamp === undefined) return undefined;
     const row = { group: key.group, kind: key.kind, ...stamp, value };
-    this.#takeAnswer(row, before);
+    this.#cacheResponse(row, before);
     return row;
   }
 
@@ -120,7 +120,7 @@ export class Mirror {
     const beat = await this.#timed(this.#lanes.for(before).beat(before, limitMs));
     if (beat === undefined) return undefined;
     const row = { ...before, beat };
-    this.#takeAnswer(row, before);
+    this.#cacheResponse(row, before);
     return row;
   }
 
@@ -153,13 +153,13 @@ export class Mirror {
    * Replies on different connections may arrive out of order. A lower revision therefore shows a restore only if the higher
    * one was known `before` the query was sent.
    */
-  #takeAnswer(row: Row, before: Row | undefined): void {
+  #cacheResponse(row: Row, before: Row | undefined): void {
     const known = this.get(row);
     const isNewer = (row.revision - (known?.revision ?? 0) || (row.beat ?? 0) - (known?.beat ?? 0)) > 0;
-    if (isNewer || (!isDurable(row) && known === before)) this.#take(row);
+    if (isNewer || (!isDurable(row) && known === before)) this.#cache(row);
   }
 
-  #take(row: Row): void {
+  #cache(row: Row): void {
     const known = this.get(row);
     if (known?.revision === row.revision && known.beat === row.beat) return;
     this.#rows.set(idOf(row), row);
@@ -191,13 +191,13 @@ export function asFault(cause: unknown): DatabaseFault {
 }
 
 /** Beyond this many groups, leases share connections. */
-const mostForLeases = 4;
+const leasePoolSize = 4;
 
 /**
  * The connections of a controller, each opened when it is first used. A slow commit holds up its connection, so a lease
  * and a status wait neither for each other nor for the controllers' reports.
  */
-class Lanes {
+class Connections {
   readonly #main: Table;
   readonly #reports: Table;
   readonly #leases: readonly Table[];
@@ -206,12 +206,12 @@ class Lanes {
   constructor(main: Table) {
     this.#main = main;
     this.#reports = main.another();
-    this.#leases = Array.from({ length: mostForLeases }, () => main.another());
+    this.#leases = Array.from({ length: leasePoolSize }, () => main.another());
   }
 
   for({ group, kind }: RowKey): Table {
     if (kind !== 'lease') return kind.startsWith('controller/') ? this.#reports : this.#main;
-    const lane = this.#byGroup.get(group) ?? this.#leases[this.#byGroup.size % mostForLeases] ?? this.#main;
+    const lane = this.#byGroup.get(group) ?? this.#leases[this.#byGroup.size % leasePoolSize] ?? this.#main;
     this.#byGroup.set(group, lane);
     return lane;
   }

@@ -16,12 +16,12 @@ import { asFault, type Mirror } from './mirror.ts';
 import type { Row } from './table.ts';
 
 /** Restricts a store to one group, whose status it writes only while that identity holds the lease. */
-export interface Leading {
+export interface LeaderScope {
   readonly group: string;
   readonly identity: string;
 }
 
-interface Read {
+interface CachedGroup {
   readonly spec: Row | undefined;
   readonly status: Row | undefined;
   readonly rows: GroupRows | undefined;
@@ -33,15 +33,15 @@ interface Read {
 export class PostgresStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #mirror: Mirror;
-  readonly #leading: Leading | undefined;
-  readonly #read = new Map<string, Read>();
+  readonly #leading: LeaderScope | undefined;
+  readonly #cache = new Map<string, CachedGroup>();
   #names: readonly string[] = [];
   #specs: readonly Row[] = [];
   #unsubscribe: (() => void) | undefined;
   /** The group whose own status write is in progress. */
   #writing: string | undefined;
 
-  constructor(mirror: Mirror, leading?: Leading) {
+  constructor(mirror: Mirror, leading?: LeaderScope) {
     this.#mirror = mirror;
     this.#leading = leading;
   }
@@ -49,8 +49,8 @@ export class PostgresStore implements StorePort {
   /** A failed refresh is safe to ignore: a write that is based on an outdated status is refused. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#unsubscribe = this.#mirror.onChange(({ group, kind }) => {
-      const isNews = kind === 'spec' || (kind === 'status' && this.#writing !== group);
-      if (isNews && this.#isOwn(group)) onChange(group);
+      const mustNotify = kind === 'spec' || (kind === 'status' && this.#writing !== group);
+      if (mustNotify && this.#isOwn(group)) onChange(group);
     });
     await this.#mirror.refresh().catch(asFault);
   }
@@ -125,11 +125,11 @@ export class PostgresStore implements StorePort {
     return this.#names;
   }
 
-  #rowsOf(group: string): Read {
+  #rowsOf(group: string): CachedGroup {
     const [spec, status] = ['spec', 'status'].map((kind) =>
       this.#isOwn(group) ? this.#mirror.get({ group, kind }) : undefined,
     );
-    const known = this.#read.get(group);
+    const known = this.#cache.get(group);
     if (known !== undefined && known.spec === spec && known.status === status) return known;
     const documents = new Map<string, ParsedGroup>();
     const rows = readGroupRows(spec, status, (text, file) => {
@@ -139,7 +139,7 @@ export class PostgresStore implements StorePort {
     });
     const read = { spec, status, rows, documents };
     // Cache only groups that exist, since a client may ask for any name.
-    if (spec !== undefined) this.#read.set(group, read);
+    if (spec !== undefined) this.#cache.set(group, read);
     return read;
   }
 }

@@ -41,7 +41,7 @@ const longestGapMs = 15_000;
 /** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
 const reinstallMs = 600_000;
 /** The shorter retry delay (ms) after a lock timeout. */
-const lockedMs = 15_000;
+const lockRetryMs = 15_000;
 
 interface LastObservation {
   readonly revision: number;
@@ -67,8 +67,8 @@ export class Roster {
     this.#forgetMs = forgetMs;
     this.#mirror = mirror;
     this.#group = group;
-    for (const row of mirror.rows()) this.#note(row);
-    this.stop = mirror.onChange((key) => this.#note(mirror.get(key)));
+    for (const row of mirror.rows()) this.#observe(row);
+    this.stop = mirror.onChange((key) => this.#observe(mirror.get(key)));
   }
 
   /** Whether every controller that may be running sees beats. One that has shut down may return as an older release. */
@@ -86,10 +86,10 @@ export class Roster {
     this.#ownKind = key.kind;
     try {
       await this.#write(key, member);
-      await this.#install(key);
-      await this.#forget();
+      await this.#installBeats(key);
+      await this.#deleteStaleRows();
     } catch (cause) {
-      const waitMs = asFault(cause).state === lockNotAvailable ? lockedMs : reinstallMs;
+      const waitMs = asFault(cause).state === lockNotAvailable ? lockRetryMs : reinstallMs;
       if (this.#installAt > 0) this.#installAt = performance.now() + waitMs;
     }
   }
@@ -115,14 +115,14 @@ export class Roster {
   }
 
   /** Creates missing sequences and the trigger: at the start, and after a restore of a table that lacks them. */
-  async #install(key: RowKey): Promise<void> {
+  async #installBeats(key: RowKey): Promise<void> {
     if (performance.now() < this.#installAt) return;
     this.#installAt = performance.now() + reinstallMs;
     await this.#mirror.allowBeats(key);
   }
 
   /** Deletes stale rows: a container may get a new host name at each start. The few rows of nodes stay, for commands. */
-  async #forget(): Promise<void> {
+  async #deleteStaleRows(): Promise<void> {
     for (const [kind, { changedAt }] of this.#observations) {
       const row = this.#mirror.get({ group: this.#group, kind });
       if (row === undefined) this.#observations.delete(kind);
@@ -134,7 +134,7 @@ export class Roster {
     }
   }
 
-  #note(row: Row | undefined): void {
+  #observe(row: Row | undefined): void {
     const member = this.#memberOf(row);
     if (row === undefined || member === undefined) return;
     const [{ revision }, at, last] = [row, performance.now(), this.#observations.get(row.kind)];

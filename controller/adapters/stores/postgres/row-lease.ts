@@ -24,7 +24,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mirror: Mirror;
   readonly #key: RowKey;
   readonly #mayBeat: () => boolean;
-  #highest = 0;
+  #maxRevision = 0;
 
   /** `mayBeat`: whether the other controllers would see beats. Safety does not depend on it. */
   constructor(mirror: Mirror, group: string, mayBeat: () => boolean = () => true) {
@@ -35,7 +35,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
 
   async read(timeoutMs: number): Promise<SeenLease | undefined> {
     await this.#mirror.refresh(timeoutMs, this.#key);
-    return this.#seen(this.#mirror.get(this.#key));
+    return this.#observe(this.#mirror.get(this.#key));
   }
 
   async write(
@@ -44,12 +44,12 @@ export class RowLease implements LeasePort<DatabaseFault> {
     limitMs: number,
   ): Promise<SeenLease | 'conflict'> {
     const [expected = 0, lastBeat] = before?.version.split(' ').map(Number) ?? [];
-    const condition = { expected, above: this.#highest, limitMs };
+    const condition = { expected, above: this.#maxRevision, limitMs };
     const written =
       record.holderIdentity === before?.record.holderIdentity
         ? await this.#renew(record, condition)
         : await this.#mirror.put(this.#key, record, { ...condition, lastBeat });
-    return this.#seen(written) ?? 'conflict';
+    return this.#observe(written) ?? 'conflict';
   }
 
   async #renew(record: LeaseRecord, condition: Condition & { limitMs: number }): Promise<Row | undefined> {
@@ -70,7 +70,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
   watch(onChange: (lease: SeenLease | undefined) => void): () => Promise<void> {
     const stop = this.#mirror.onChange(({ group, kind }) => {
       if (group === this.#key.group && kind === this.#key.kind)
-        onChange(this.#seen(this.#mirror.get(this.#key)));
+        onChange(this.#observe(this.#mirror.get(this.#key)));
     });
     return async () => stop();
   }
@@ -80,11 +80,11 @@ export class RowLease implements LeasePort<DatabaseFault> {
   }
 
   /** Reads a row as a lease. A restored row gets `unknownHolder`: it may say "free" or "ours" during another's term. */
-  #seen(row: Row | undefined): SeenLease | undefined {
+  #observe(row: Row | undefined): SeenLease | undefined {
     if (row === undefined) return undefined;
-    this.#highest = Math.max(this.#highest, row.revision);
+    this.#maxRevision = Math.max(this.#maxRevision, row.revision);
     const record = leaseRecordOf(row);
-    const holderIdentity = row.revision < this.#highest ? unknownHolder : record.holderIdentity;
+    const holderIdentity = row.revision < this.#maxRevision ? unknownHolder : record.holderIdentity;
     if (beatsIn(row.value) !== true || row.beat === undefined)
       return { version: String(row.revision), record: { ...record, holderIdentity } };
     // The election notices a renewal by a change of the record.

@@ -20,7 +20,7 @@ export async function ownCopyFile(databaseFile: string, stateDir?: string): Prom
 }
 
 /** The paths at which the controllers of this machine may keep such a copy. */
-export async function copyFiles(databaseFile: string, stateDir?: string): Promise<string[]> {
+export async function knownCopyFiles(databaseFile: string, stateDir?: string): Promise<string[]> {
   const dirs = stateDir === undefined ? await knownStateDirs(databaseFile) : [resolve(stateDir)];
   return dirs.map((dir) => join(dir, nameFor(databaseFile)));
 }

@@ -3,10 +3,10 @@ import {
   beatsChecked,
   installStatement,
   lastBeat,
-  leadMs,
   leaseLock,
   now,
   removeStatement,
+  revisionAheadMs,
   sequence,
 } from './beats.ts';
 import { type Database, DatabaseFault } from './database.ts';
@@ -108,12 +108,12 @@ export class Table {
 
   /** All rows. Those in `known` are not transferred again. */
   async list(known: ReadonlyMap<string, Row> = new Map(), limitMs?: number): Promise<readonly ListedRow[]> {
-    const held = [...known].map(([id, { revision }]) => `${id}@${revision}`).join(' ');
+    const knownIds = [...known].map(([id, { revision }]) => `${id}@${revision}`).join(' ');
     const found = await this.database
       .run<StoredStamp & { group_name: string; kind: string; value: unknown; now: string }>(
         (quote) => `SELECT group_name, kind, revision, ${now} AS now,
           CASE WHEN kind NOT IN ('spec', 'status') THEN ${lastBeat} END AS beat,
-          CASE WHEN group_name || '/' || kind || '@' || revision <> ALL (string_to_array(${quote(held)}, ' ')) THEN value END AS value
+          CASE WHEN group_name || '/' || kind || '@' || revision <> ALL (string_to_array(${quote(knownIds)}, ' ')) THEN value END AS value
           FROM understudy_state`,
         limitMs,
       )
@@ -184,11 +184,11 @@ export class Table {
   /** Compare-and-swap. Resolves with the new stamp, or undefined if the condition does not hold. */
   async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<Stamp | undefined> {
     const { expected, above = 0, exactly, heldBy, lastBeat: seenBeat, limitMs } = condition;
-    const lead = kind === 'lease' && beatsIn(value) === true ? leadMs : 0;
+    const aheadMs = kind === 'lease' && beatsIn(value) === true ? revisionAheadMs : 0;
     const stamp = `revision, ${beatsIn(value) === undefined ? lastBeat : `setval(${sequence}, ${now})`} AS beat`;
     const [row] = await this.database.run<StoredStamp>((quote) => {
       const next = (before: string): string =>
-        String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now} + ${lead})`);
+        String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now} + ${aheadMs})`);
       // A change of holder waits for this lock, so a successor reads this status or has prevented it. A renewal does not.
       const isHeld =
         heldBy === undefined

@@ -38,12 +38,12 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
   const { namespace } = choice;
   const api = apiFor(choice);
   const collection = collectionOf(namespace);
-  const found = onlyOne(await chosen(api, choice), namespace);
+  const found = onlyOne(await fetchGroups(api, choice), namespace);
   const { name } = found.metadata;
   const path = `${collection}/${name}`;
-  const get = (): Promise<KubeObject> => called(api, { method: 'GET', path });
+  const get = (): Promise<KubeObject> => callApi(api, { method: 'GET', path });
   return {
-    ...stored(api, choice, found),
+    ...baseAccess(api, choice, found),
     ...inForce(found),
     isRemote: true,
     secrets: new SecretReader(api, choice.masker),
@@ -78,10 +78,10 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
 export async function listCluster(choice: ClusterChoice): Promise<Listing> {
   const { namespace } = choice;
   const api = apiFor(choice);
-  const documents = (await chosen(api, choice)).map((object): ListedDocument => {
+  const documents = (await fetchGroups(api, choice)).map((object): ListedDocument => {
     const { apiVersion, kind, spec } = object;
     const { name } = object.metadata;
-    const document = stored(api, { ...choice, group: name }, object);
+    const document = baseAccess(api, { ...choice, group: name }, object);
     const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: { name, namespace } });
     if (parsed.ok) return { ...document, parsed };
     const problems = parsed.problems.map((problem) => ({ ...problem, file: document.location }));
@@ -93,7 +93,7 @@ export async function listCluster(choice: ClusterChoice): Promise<Listing> {
 /** The groups of all namespaces, with their records at the moment of the listing. */
 export async function listWholeCluster(choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> {
   const api = apiFor(choice);
-  const { items } = await called<{ items: readonly KubeObject[] }>(api, {
+  const { items } = await callApi<{ items: readonly KubeObject[] }>(api, {
     method: 'GET',
     path: groupsPath(undefined),
   });
@@ -111,7 +111,7 @@ export async function listWholeCluster(choice: GroupChoice): Promise<Omit<Listed
     const hasLeader = leaders.get(shard) ?? mayHaveLeader(api, object);
     leaders.set(shard, hasLeader);
     return {
-      ...stored(api, { ...choice, namespace, group }, object),
+      ...baseAccess(api, { ...choice, namespace, group }, object),
       record: async () => readGroupObject(object),
       isControllerRunning: () => hasLeader,
     };
@@ -123,7 +123,7 @@ const collectionOf = (namespace: string): string => groupsPath(encodeURIComponen
 const noGroup = (namespace: string): string => `The namespace ${namespace} has no failovergroup.`;
 
 /** The part of the interface that needs no valid spec. */
-function stored(
+function baseAccess(
   api: KubeAccess,
   { namespace, group, kubeconfig, context }: ClusterChoice,
   found: KubeObject,
@@ -136,7 +136,7 @@ function stored(
     commandOptions: optionsOf({ namespace, group, kubeconfig, context }),
     controllerAdvice: clusterAdvice({ kubeconfig, context }),
     record: async () => {
-      latest = await called(api, { method: 'GET', path });
+      latest = await callApi(api, { method: 'GET', path });
       const { generation, status } = readGroupObject(latest);
       return { generation, status };
     },
@@ -144,14 +144,17 @@ function stored(
   };
 }
 
-async function chosen(api: KubeAccess, { namespace, group }: ClusterChoice): Promise<readonly KubeObject[]> {
+async function fetchGroups(
+  api: KubeAccess,
+  { namespace, group }: ClusterChoice,
+): Promise<readonly KubeObject[]> {
   // An unset shell variable must not select the whole collection.
   if (namespace === '' || group === '')
     throw new UnderstudyError('BadUsage', '--namespace and --group must not be empty.');
   const path = collectionOf(namespace);
   if (group !== undefined)
-    return [await called(api, { method: 'GET', path: `${path}/${encodeURIComponent(group)}` })];
-  return (await called<{ items: readonly KubeObject[] }>(api, { method: 'GET', path })).items;
+    return [await callApi(api, { method: 'GET', path: `${path}/${encodeURIComponent(group)}` })];
+  return (await callApi<{ items: readonly KubeObject[] }>(api, { method: 'GET', path })).items;
 }
 
 function onlyOne(items: readonly KubeObject[], namespace: string): KubeObject {
@@ -179,7 +182,7 @@ function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'>
 }
 
 async function patch(api: KubeAccess, path: string, body: object): Promise<void> {
-  await called(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
+  await callApi(api, { method: 'PATCH', path, body, patch: PatchType.Merge });
 }
 
 /** Delay (ms) before a watch is reopened. For a user who may not watch, this is the polling interval. */
@@ -212,7 +215,7 @@ function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSourc
     location,
     check: async () => {
       // A dry run returns the Secret, and needs only the right that the write needs.
-      const object = await called(api, {
+      const object = await callApi(api, {
         method: 'PATCH',
         path,
         query: { dryRun: 'All' },
@@ -231,7 +234,7 @@ function writableKey(api: KubeAccess, namespace: string, { secret }: SecretSourc
 }
 
 /** An API call on behalf of an operator. Rejects with UnderstudyError, whose cause is the ApiFault. */
-async function called<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<T> {
+async function callApi<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<T> {
   try {
     return await api.call<T>(call);
   } catch (cause) {

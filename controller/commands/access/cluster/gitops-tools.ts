@@ -33,13 +33,13 @@ const tools = [
 /** The GitOps tool that would undo the edit. A sync leaves a field alone if the manifest omits it. */
 export function revertingTool(object: KubeObject, edit: SpecEdit): string | undefined {
   const { labels, annotations, managedFields = [] } = object.metadata as Metadata;
-  const marked = { ...labels, ...annotations };
-  if (isLeftAlone(marked)) return undefined;
+  const markers = { ...labels, ...annotations };
+  if (isIgnoredByFlux(markers)) return undefined;
   const applied = lastApplied(annotations)?.spec;
   const live = object.spec as SpecEdit;
   return tools.find(({ marks, managers }) => {
     const entries = managedFields.filter(({ manager = '' }) => managers.test(manager));
-    if (entries.length === 0 && !marks.some((mark) => mark in marked)) return false;
+    if (entries.length === 0 && !marks.some((mark) => mark in markers)) return false;
     return (Object.keys(edit) as (keyof SpecEdit)[]).some((field) => {
       if (applied !== undefined) return field in applied && applied[field] !== edit[field];
       const isOwned = entries.some(({ fieldsV1 }) => `f:${field}` in (fieldsV1?.['f:spec'] ?? {}));
@@ -57,10 +57,10 @@ export function secretOwner(
   const parent = ownerReferences.find(({ controller }) => controller);
   if (parent !== undefined)
     return { owner: `The ${parent.kind} ${parent.name}`, place: `at the source of that ${parent.kind}` };
-  const marked = { ...labels, ...annotations };
-  if (isLeftAlone(marked)) return undefined;
+  const markers = { ...labels, ...annotations };
+  if (isIgnoredByFlux(markers)) return undefined;
   for (const { name, marks, managers } of tools) {
-    const application = marks.map((mark) => marked[mark]?.split(':')[0]).find(Boolean);
+    const application = marks.map((mark) => markers[mark]?.split(':')[0]).find(Boolean);
     if (application !== undefined || managedFields.some(({ manager = '' }) => managers.test(manager)))
       return { owner: application === undefined ? name : `${name} (${application})`, place: 'in Git' };
   }
@@ -68,9 +68,9 @@ export function secretOwner(
 }
 
 /** Flux's switches for an object that it does not apply again. */
-const isLeftAlone = (marked: Readonly<Record<string, string>>): boolean =>
-  marked['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
-  /^(IfNotPresent|Ignore)$/i.test(marked['kustomize.toolkit.fluxcd.io/ssa'] ?? '');
+const isIgnoredByFlux = (markers: Readonly<Record<string, string>>): boolean =>
+  markers['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
+  /^(IfNotPresent|Ignore)$/i.test(markers['kustomize.toolkit.fluxcd.io/ssa'] ?? '');
 
 /** The manifest of the last client-side apply. */
 export function lastApplied(annotations: Metadata['annotations']): { spec: SpecEdit } | undefined {

@@ -62,7 +62,7 @@ export async function listDatabase(choice: DatabaseChoice): Promise<Listing> {
   if (view.fault !== undefined) throw view.fault;
   const names = choice.group === undefined ? groupNamesIn(view.rows) : [chosenName(view, choice)];
   const documents = names.map((name) => ({
-    ...stored(view, name, async () => undefined),
+    ...baseAccess(view, name, async () => undefined),
     parsed: rowsOf(view, name).parsed,
   }));
   return { location: 'the database', documents, whenEmpty: noGroup };
@@ -92,13 +92,13 @@ function groupOf(rows: GroupRows): FailoverGroup {
 }
 
 /** The part of the interface that needs no valid spec. */
-function stored(
+function baseAccess(
   view: DatabaseView,
   name: string,
   refresh: () => Promise<unknown>,
 ): Omit<ListedDocument, 'parsed'> {
   const { fault } = view;
-  const bare = {
+  const defaults = {
     file: defaultFile(process.env),
     databaseFrom: process.env.UNDERSTUDY_DATABASE_FROM || undefined,
   };
@@ -108,7 +108,7 @@ function stored(
       view.table.database.file,
       name,
       groupNamesIn(view.rows),
-      databaseFileOf(bare) ?? '',
+      databaseFileOf(defaults) ?? '',
     ),
     controllerAdvice: databaseAdvice(name),
     record: async () => {
@@ -144,7 +144,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
     });
   };
   return {
-    ...stored(view, name, () => view.refresh()),
+    ...baseAccess(view, name, () => view.refresh()),
     ...(rows.parsed.ok ? {} : { specProblem: problemOf(rows) }),
     group,
     hasPeers: true,
@@ -155,15 +155,15 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
     editSpec: (edit) => change((value, document) => withEdit(value, document, edit, locationOf(name))),
     request: async (annotation, edit) => {
       await change((value, document) => {
-        const plain = validGroup(
+        const declared = validGroup(
           rows.parsed.ok ? document : (rows.inForce?.document ?? ''),
           locationOf(name),
         );
-        const before = applyOverlay(value.requests, plain).metadata.annotations?.[annotation] ?? '';
+        const before = applyOverlay(value.requests, declared).metadata.annotations?.[annotation] ?? '';
         const after = edit(before);
         if (after === before) return value;
         // Empty entries can be dropped: a row has no older copy from which a withdrawn request could return.
-        const requests = Object.entries(withValue(value.requests, plain, [annotation, after]));
+        const requests = Object.entries(withValue(value.requests, declared, [annotation, after]));
         return {
           ...value,
           requests: Object.fromEntries(
@@ -230,7 +230,7 @@ async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<Wri
       `${file} cannot be changed on ${others.map(({ name }) => name).join(', ')}: a node accepts only /etc/understudy/*password. Rename the file on every node and in the spec.`,
     );
   const saveOnOthers = async (password?: Secret): Promise<void> => {
-    for (const node of others) await saveOn(node, sharing, basename(file), password);
+    for (const node of others) await savePasswordOn(node, sharing, basename(file), password);
   };
   return {
     location: `${file} on every node`,
@@ -249,7 +249,7 @@ async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<Wri
 }
 
 /** Without a password, it only checks that the node would save one. */
-async function saveOn(
+async function savePasswordOn(
   node: NodeSpec,
   { group, secrets }: Sharing,
   name: string,

@@ -4,7 +4,7 @@ import { Database, DatabaseFault } from '../../../adapters/stores/postgres/datab
 import { type GroupRows, readGroupRows } from '../../../adapters/stores/postgres/group-rows.ts';
 import { membersIn } from '../../../adapters/stores/postgres/roster.ts';
 import { leaseRecordOf } from '../../../adapters/stores/postgres/row-lease.ts';
-import { copyFiles, readRows } from '../../../adapters/stores/postgres/saved-rows.ts';
+import { knownCopyFiles, readRows } from '../../../adapters/stores/postgres/saved-rows.ts';
 import { rowOf } from '../../../adapters/stores/postgres/stored-groups.ts';
 import { idOf, type ListedRow, NoSchema, Table } from '../../../adapters/stores/postgres/table.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
@@ -50,7 +50,7 @@ export class DatabaseView {
       await view.refresh();
     } catch (cause) {
       view.close();
-      const copies = await Promise.all((await copyFiles(file, stateDir)).map(readRows));
+      const copies = await Promise.all((await knownCopyFiles(file, stateDir)).map(readRows));
       const saved = copies.find((rows) => rows.length > 0);
       if (!(cause instanceof DatabaseFault) || (saved === undefined && !(cause instanceof NoSchema)))
         throw cause;

@@ -37,7 +37,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { path, file, folder, group } = await readGroup(choice);
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
   return {
-    ...(await stored(file, path, group.metadata.name)),
+    ...(await baseAccess(file, path, group.metadata.name)),
     ...((await followsGit(group, file, choice.stateDir)) && { controllerAdvice: gitAdvice(path) }),
     group,
     secrets,
@@ -70,7 +70,7 @@ export async function listFiles(choice: GroupChoice): Promise<Listing> {
   const path = resolve(choice.file);
   const listed = (await readDocuments(path)).documents.map(async ({ file, parsed }) =>
     withFreezeCheck({
-      ...(await stored(file, path, parsed.ok ? parsed.group.metadata.name : undefined)),
+      ...(await baseAccess(file, path, parsed.ok ? parsed.group.metadata.name : undefined)),
       parsed,
       record: () => readRecordedStatus(file, choice.stateDir),
     }),
@@ -80,7 +80,7 @@ export async function listFiles(choice: GroupChoice): Promise<Listing> {
 }
 
 /** The part of the interface that needs no valid spec. `path`: what --file names. */
-async function stored(
+async function baseAccess(
   file: string,
   path: string,
   name: string | undefined,
@@ -166,7 +166,7 @@ async function isRevertedByGit(file: string, edit: SpecEdit): Promise<boolean> {
 }
 
 /** Deletes status and requests, which a later group on the same servers would inherit. No controller may be running. */
-export async function forgetState(file: string, group: string, stateDir: string | undefined): Promise<void> {
+export async function deleteState(file: string, group: string, stateDir: string | undefined): Promise<void> {
   const folder = dirname(file);
   for (const dir of [
     (await findStateDir(file, stateDir)) ?? folder,

@@ -29,10 +29,10 @@ interface GroupDocument {
 
 /** The arguments that select the group of a file, in a command that is pasted into this shell. */
 export async function optionsHere(file: string, name: string | undefined): Promise<readonly string[]> {
-  const opened = defaultPath();
-  if (name === undefined || dirname(file) !== opened) return optionsForFile(file, opened);
-  const files = await groupFilesIn(opened).catch((): string[] => []);
-  return optionsForFile(file, opened, files.includes(file) ? optionsAmong(files.length, name) : undefined);
+  const usualPath = defaultPath();
+  if (name === undefined || dirname(file) !== usualPath) return optionsForFile(file, usualPath);
+  const files = await groupFilesIn(usualPath).catch((): string[] => []);
+  return optionsForFile(file, usualPath, files.includes(file) ? optionsAmong(files.length, name) : undefined);
 }
 
 /** Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line. */
@@ -43,8 +43,8 @@ export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   const wanted = choice.group;
   const named = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
   const [found, second] = named;
-  if (found === undefined) throw await notFound(path, documents, wanted);
-  if (second !== undefined) throw several(path, named);
+  if (found === undefined) throw await notFoundError(path, documents, wanted);
+  if (second !== undefined) throw notUnique(path, named);
   // An invalid file may hold the group that the operator means.
   for (const { file, parsed } of wanted === undefined ? documents : [])
     if (!parsed.ok && (await mayBeGroup(file, choice))) throw ambiguous(path, documents, found.group);
@@ -84,7 +84,7 @@ function problemLines(documents: readonly ParsedFile[]): string[] {
   return documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems.map(formatProblem)));
 }
 
-async function notFound(
+async function notFoundError(
   path: string,
   documents: readonly ParsedFile[],
   wanted?: string,
@@ -111,7 +111,7 @@ function ambiguous(path: string, documents: readonly ParsedFile[], valid: Failov
   return new UnderstudyError('GroupInvalid', [...problemLines(documents), advice].join('\n'));
 }
 
-function several(path: string, found: readonly { file: string; group: FailoverGroup }[]): UnderstudyError {
+function notUnique(path: string, found: readonly { file: string; group: FailoverGroup }[]): UnderstudyError {
   const names = found.map(({ group }) => group.metadata.name);
   const message =
     new Set(names).size === 1

@@ -11,7 +11,7 @@ import { codeOf } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { firstSteps } from '../../../serve/render/first-steps.ts';
 
-const mostListed = 10;
+const maxListed = 10;
 
 /** The error for a path that cannot be read. If the default file is missing, the user may have no group yet. */
 export async function pathError(path: string, cause: unknown): Promise<UnderstudyError> {
@@ -28,6 +28,6 @@ export async function missingGroupAdvice(): Promise<string> {
     if (declaresGroup(text))
       lines.push(`The current folder has a group file. To use it, add: ${commandLine(['--file', file])}`);
   }
-  const more = lines.length > mostListed ? [`It has ${lines.length - mostListed} more.`] : [];
-  return [...lines.slice(0, mostListed), ...more, firstSteps].join('\n');
+  const more = lines.length > maxListed ? [`It has ${lines.length - maxListed} more.`] : [];
+  return [...lines.slice(0, maxListed), ...more, firstSteps].join('\n');
 }

@@ -5,7 +5,7 @@ import { dnsLabel, dnsSubdomain } from '../../../../crd/field-formats.ts';
 import { plural } from '../../../../crd/plural.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, configNotes, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
-import { foundPrograms, isSingle } from '../../../../reconcilers/adopt/programs.ts';
+import { foundPrograms, isSingleton } from '../../../../reconcilers/adopt/programs.ts';
 import { isReplica, type SurveyedHost } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { commandLine, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
@@ -43,7 +43,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   if (new Set(places).size < 2)
     throw new UnderstudyError('BadUsage', 'Name two machines at least: the primary needs a standby.');
   const password = await givenPassword(passwordFrom);
-  const file = newFile(options.file);
+  const file = outputPathFor(options.file);
   const inspection = { ...options, password };
   const hosts = await survey(inspection);
   const again = (...more: string[]): string => operatorCommand({}, 'adopt', ...argumentsOf(options), ...more);
@@ -57,17 +57,17 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   }
   const name = groupName(options.name, hosts);
   const written = file(name);
-  await checkFree(dirname(written), hosts);
+  await checkUnmanaged(dirname(written), hosts);
   const draft = groupDraft(name, hosts, groupSchemaUrl(), { namespace, copiesSettings: true });
   checkNew(written);
   await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
-  const kept = namespace === undefined ? await keepPassword(hosts, inspection) : undefined;
+  const passwordNote = namespace === undefined ? await savePassword(hosts, inspection) : undefined;
   const obstacles = obstaclesOf(hosts, again);
   const notes = configNotes(hosts);
   const text = [
-    ...hosts.map(whatIsThere),
+    ...hosts.map(hostSummary),
     `Written to ${written}. Nothing was changed on the machines.`,
-    ...(kept === undefined ? [] : [kept]),
+    ...(passwordNote === undefined ? [] : [passwordNote]),
     ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...doctorLines(obstacles, terminal)]),
     ...(notes.length === 0 ? [] : ['', 'Notes:', ...doctorLines(notes, terminal)]),
     '',
@@ -102,31 +102,31 @@ function argumentsOf(options: AdoptOptions): string[] {
 }
 
 /** The file from which the service reads the password (deploy/systemd/understudy.service). */
-const passwordPlace = '/etc/understudy/redis-password';
+const passwordFile = '/etc/understudy/redis-password';
 
 /** Saves the Redis password for the controller without printing it. By default it comes from a host's Redis config. */
-async function keepPassword(
+async function savePassword(
   hosts: readonly SurveyedHost[],
   inspection: SurveyOptions,
 ): Promise<string | undefined> {
   const at = hosts.findIndex(({ redis }) => redis?.password !== undefined);
-  if (at < 0 || existsSync(passwordPlace)) return undefined;
+  if (at < 0 || existsSync(passwordFile)) return undefined;
   const password = inspection.password ?? (await passwordAt(inspection, at));
   try {
-    await mkdir(dirname(passwordPlace), { recursive: true, mode: 0o700 });
-    await writeDurably(passwordPlace, `${password}\n`, 0o600);
-    return `The password of Redis is in ${passwordPlace}, where the service looks for it.`;
+    await mkdir(dirname(passwordFile), { recursive: true, mode: 0o700 });
+    await writeDurably(passwordFile, `${password}\n`, 0o600);
+    return `The password of Redis is in ${passwordFile}, where the service looks for it.`;
   } catch (cause) {
-    return `${writeFailure(passwordPlace, cause).message} The password of Redis must be put there.`;
+    return `${writeFailure(passwordFile, cause).message} The password of Redis must be put there.`;
   }
 }
 
-export function whatIsThere(host: SurveyedHost, _at: number, hosts: readonly SurveyedHost[]): string {
+export function hostSummary(host: SurveyedHost, _at: number, hosts: readonly SurveyedHost[]): string {
   const { name, redis } = host;
   const info = redis?.info;
   if (info === undefined) return `${name}: no Redis that could be examined.`;
   const role = isReplica(host) ? `a replica of ${nameAt(info.follows, hosts)}` : 'a primary';
-  const running = foundPrograms(hosts).filter((program) => isSingle(program) && program.on.includes(host));
+  const running = foundPrograms(hosts).filter((program) => isSingleton(program) && program.on.includes(host));
   const programs = running.length === 0 ? '' : `, with ${running.map(({ unit }) => unit).join(', ')}`;
   return `${name}: ${info.version ?? 'Redis'}, ${role}, ${plural(info.keys, 'key')}${programs}.`;
 }
@@ -144,7 +144,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
     );
   }
   const starts = foundPrograms(hosts)
-    .filter(isSingle)
+    .filter(isSingleton)
     .map(({ unit }) => unit.split(/[-.]/)[0] ?? '');
   const [start = ''] = starts;
   const isCommon = starts.every((other) => other === start) && dnsSubdomain.safeParse(start).success;
@@ -152,7 +152,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
 }
 
 /** In a folder, the file is named after the group. If `place` is an existing file, throws before any host is contacted. */
-function newFile(place: string): (name: string) => string {
+function outputPathFor(place: string): (name: string) => string {
   const path = resolve(place);
   const isFolder = existsSync(path) && statSync(path).isDirectory();
   if (!isFolder) checkNew(path);
@@ -168,7 +168,7 @@ function checkNew(file: string): void {
 }
 
 /** Throws if a group in the folder already has one of these servers: two groups would undo each other's work. */
-export async function checkFree(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
+export async function checkUnmanaged(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
   const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
   for (const { location: file, parsed } of documents) {
     const nodes = parsed.ok ? parsed.group.spec.nodes : [];

@@ -4,7 +4,7 @@ import { operatorCommand } from '../../../../reconcilers/facts/operator-command.
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { nobodyActs } from '../../operations/who-acts.ts';
+import { whyPending } from '../../operations/who-acts.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 
 /** Lets a group that has lost its record take the ID that all its servers carry. */
@@ -21,11 +21,11 @@ export async function acceptMarkCommand(
       ? undefined
       : refused(`Refused, nothing changed: ${message}`, { id, reason: 'ForeignServer', message });
   };
-  const early = refusalIn((await access.record()).status);
-  if (early !== undefined) return early;
+  const earlyRefusal = refusalIn((await access.record()).status);
+  if (earlyRefusal !== undefined) return earlyRefusal;
   await access.request(acceptMarkAnnotation, () => id);
-  const nobody = await nobodyActs(access);
-  if (nobody !== undefined) return timedOut(`The answer is stored. ${nobody}`, { id });
+  const idleReason = await whyPending(access);
+  if (idleReason !== undefined) return timedOut(`The answer is stored. ${idleReason}`, { id });
   // A controller that has just started reports the mark only after its first probe.
   await untilTrue(access, seconds, (status) => status.groupId === id || refusalIn(status) !== undefined);
   const { status } = await access.record();

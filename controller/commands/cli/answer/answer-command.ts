@@ -9,7 +9,7 @@ import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { expectsController, nobodyActs } from '../../operations/who-acts.ts';
+import { expectsController, whyPending } from '../../operations/who-acts.ts';
 import { checkNode } from '../check-node.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import type { WaitFlags } from '../program-frame.ts';
@@ -53,11 +53,11 @@ export async function answerCommand(
       'this answer was used once already, and no controller has cleared it yet. Start the controller, then run this again.',
     );
   await access.request(annotation, () => value);
-  const nobody = await nobodyActs(access);
+  const idleReason = await whyPending(access);
   const end = (isDone: boolean, state: string) =>
     (isDone ? done : timedOut)(`${effect(node)} ${state}`, { node, epoch });
-  if (options.wait !== true) return end(true, nobody ?? 'The controller acts on it now.');
-  if (nobody !== undefined) return end(false, nobody);
+  if (options.wait !== true) return end(true, idleReason ?? 'The controller acts on it now.');
+  if (idleReason !== undefined) return end(false, idleReason);
   if (await untilTrue(access, options.timeout, isServing))
     return end(true, 'The primary is available, and its programs run.');
   return end(false, `The group has not recovered yet. To see why, run: ${operatorCommand(access, 'status')}`);

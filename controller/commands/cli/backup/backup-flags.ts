@@ -7,7 +7,7 @@ export const withStore = (program: Command, name: string, description: string): 
     'local backup directory; overrides spec.backup.to',
   );
 
-export const ofKeys = (command: Command): Command =>
+export const keyFlags = (command: Command): Command =>
   command
     .option('--keys <pattern>', "key pattern, such as 'orders:*'")
     .option(
@@ -28,7 +28,7 @@ export function addBackupCommands(program: Command, { terminal, ended, choice, r
       await runOnGroup(flags, (access) => backupsCommand(access, flags.to));
     },
   );
-  ofKeys(withStore(program, 'diff', 'list keys in a backup or preserved snapshot that the primary lacks'))
+  keyFlags(withStore(program, 'diff', 'list keys in a backup or preserved snapshot that the primary lacks'))
     .argument(
       '<id>',
       'an ID from understudy backups, "latest" (newest backup) or "kept" (newest preserved snapshot)',

@@ -30,7 +30,7 @@ interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
 }
 
 /** Runs `work` on selected keys of a backup or snapshot and on the primary, showing progress. Throws UnderstudyError. */
-export function besideCopy<T>(
+export function withKeysOfCopy<T>(
   terminal: Terminal,
   options: CopyOptions,
   work: (selection: KeySelection, primary: LivePrimary, access: GroupAccess) => Promise<T>,

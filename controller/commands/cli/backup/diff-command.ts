@@ -4,16 +4,16 @@ import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compar
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
-import { besideCopy, type CopyOptions } from './beside-copy.ts';
+import { type CopyOptions, withKeysOfCopy } from './beside-copy.ts';
 
 /** Maximum number of key names in a printed list; --json prints all. */
-const shown = 50;
+const maxShown = 50;
 
 /** Lists the keys of a backup or preserved snapshot that are missing or different on the primary. Changes nothing. */
 export async function diffCommand(terminal: Terminal, options: CopyOptions): Promise<ExitCode> {
   const { keys = '*', json = false } = options;
-  const { id, name, result, ...target } = await besideCopy(terminal, options, (selection, primary) =>
-    compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : shown),
+  const { id, name, result, ...target } = await withKeysOfCopy(terminal, options, (selection, primary) =>
+    compareKeys(selection, primary, json ? Number.POSITIVE_INFINITY : maxShown),
   );
   const { compared, expired, missing, otherValue, otherExpiry } = result;
   if (json) {
@@ -28,9 +28,9 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
     });
   }
   const differences = [
-    ...listed(`${name} lacks`, missing),
-    ...listed(`${name} has another value of`, otherValue),
-    ...listed(`${name} has another TTL for`, otherExpiry),
+    ...keyLines(`${name} lacks`, missing),
+    ...keyLines(`${name} has another value of`, otherValue),
+    ...keyLines(`${name} has another TTL for`, otherExpiry),
   ];
   const lines = [
     ...differences,
@@ -47,9 +47,9 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   return ExitCode.done;
 }
 
-function listed(what: string, names: KeyNames): string[] {
+function keyLines(what: string, names: KeyNames): string[] {
   if (names.count === 0) return [];
-  const more = names.count > shown ? [`  … and ${names.count - shown} more`] : [];
+  const more = names.count > maxShown ? [`  … and ${names.count - maxShown} more`] : [];
   return [
     `${what} ${plural(names.count, 'key')}:`,
     ...[...names.pages()].flat().map((name) => `  ${terminalText(name)}`),

@@ -25,28 +25,28 @@ export async function dismissCommand(
   access: GroupAccess,
   options: DismissOptions,
 ): Promise<CommandOutcome> {
-  const snapshots = await selected(access, options);
+  const snapshots = await selectedIds(access, options);
   if (snapshots.length === 0)
     return done('There is no preserved snapshot.', { runBy: 'command', dismissed: [], failed: [] });
   const plan = `This deletes ${terminalText(snapshots.join(', '))}. Writes that exist nowhere else are then lost for good.`;
   if (options.yes !== true && !(await agreed(terminal, plan, 'delete this data')))
     throw new UnderstudyError('BadUsage', 'Nothing was deleted.');
   const { result, runBy } = await runTask(terminal, access, { kind: 'dismiss', snapshots });
-  const { dismissed, failed: kept } = result;
+  const { dismissed, failed: failures } = result;
   if (runBy === 'controller')
     await untilTrue(access, probeSeconds, ({ preserved = [] }) =>
       preserved.every((snapshot) => !dismissed.includes(keptId(snapshot))),
     );
   const lines = [
     ...dismissed.map((id) => `Deleted ${id}.`),
-    ...kept.map(({ id, message }) => `Could not delete ${id}. ${message}`),
+    ...failures.map(({ id, message }) => `Could not delete ${id}. ${message}`),
   ];
   const text = lines.map(terminalText).join('\n');
-  return (kept.length === 0 ? done : failed)(text, { runBy, dismissed, failed: kept });
+  return (failures.length === 0 ? done : failed)(text, { runBy, dismissed, failed: failures });
 }
 
 /** Resolves the arguments to explicit IDs, so that a snapshot that is preserved meanwhile is never deleted unseen. */
-async function selected(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
+async function selectedIds(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
   const list = `To list them, run: ${operatorCommand(access, 'backups')}`;
   if (all === ids.length > 0)
     throw new UnderstudyError('BadUsage', `Give either the IDs of preserved snapshots or --all. ${list}`);

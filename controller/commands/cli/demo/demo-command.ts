@@ -29,7 +29,7 @@ const picturePauseMs = 1_800;
 const plainPauseMs = 400;
 
 /** Returns a signal that aborts on SIGINT, SIGTERM or SIGHUP. A second one exits the process at once. */
-function interruption(): AbortSignal {
+function abortOnSignals(): AbortSignal {
   const controller = new AbortController();
   const interrupt = (name: NodeJS.Signals) => {
     if (controller.signal.aborted) process.exit(130);
@@ -69,7 +69,7 @@ async function play(session: Session, flags: DemoFlags, interrupted: AbortSignal
   }
 }
 
-function keptText({ folder, groupFile, page }: Session['stage']): string {
+function stillRunningText({ folder, groupFile, page }: Session['stage']): string {
   return `The demo is still running in ${folder}
   web UI:       ${page.url}
   status:       ${operatorCommand({}, 'status', '--file', groupFile)}
@@ -113,7 +113,7 @@ function checkRequirements({ record }: DemoFlags): void {
 
 export async function demoCommand(terminal: Terminal, flags: DemoFlags): Promise<ExitCode> {
   checkRequirements(flags);
-  const interrupted = interruption();
+  const interrupted = abortOnSignals();
   const session = new Session(await buildStage(), flags.keep === true);
   let results: StepResult[] = [];
   let failure: unknown;
@@ -125,7 +125,7 @@ export async function demoCommand(terminal: Terminal, flags: DemoFlags): Promise
   } finally {
     await session.close();
   }
-  if (flags.keep === true) process.stderr.write(`\n${keptText(session.stage)}\n`);
+  if (flags.keep === true) process.stderr.write(`\n${stillRunningText(session.stage)}\n`);
   const ok = failure === undefined && faultsOf(results).length === 0;
   if (flags.json === true) process.stdout.write(`${JSON.stringify({ ok, steps: results })}\n`);
   if (!interrupted.aborted) return ok ? ExitCode.done : ExitCode.failed;

@@ -7,7 +7,7 @@ import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { endedStates, untilTrue } from '../../operations/follow-status.ts';
-import { nobodyActs, stillAbsent } from '../../operations/who-acts.ts';
+import { absenceNote, whyPending } from '../../operations/who-acts.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
@@ -31,30 +31,28 @@ const settleMs = 1_000;
 export async function drainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node, forMs } = options;
   checkNode(access.group, node);
-  const known = drainsNow(access.group.metadata.annotations?.[drainAnnotation] ?? '').find(
+  const known = activeDrains(access.group.metadata.annotations?.[drainAnnotation] ?? '').find(
     ({ name }) => name === node,
   );
   // Repeating the command without --for, as to check progress, keeps the earlier expiry.
   const drained: TimedName =
     forMs === undefined ? (known ?? { name: node }) : { name: node, until: wholeSecond(Date.now() + forMs) };
-  await access.request(drainAnnotation, (value) =>
-    formatTimedNames([...othersDrained(value, node), drained]),
-  );
+  await access.request(drainAnnotation, (value) => formatTimedNames([...otherDrains(value, node), drained]));
   const { name: _node, ...until } = drained;
-  const nobody = await nobodyActs(access);
+  const idleReason = await whyPending(access);
   const seconds = options.wait === true ? options.timeout : checkSeconds;
-  const isFree =
-    nobody === undefined && (await untilTrue(access, seconds, (status) => canBeShutDown(status, node)));
+  const isDrained =
+    idleReason === undefined && (await untilTrue(access, seconds, (status) => canBeShutDown(status, node)));
   // The controller writes status before it acts. Give it time to make the other node independent of this one.
-  if (isFree) await delay(settleMs);
+  if (isDrained) await delay(settleMs);
   const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
   const undrain = operatorCommand(access, 'undrain', node);
-  const text = isFree
+  const text = isDrained
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
-    : `Do not shut ${node} down yet. ${nobody ?? (await stillAbsent(access)) ?? whatIsLeft((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
-  const code = isFree || options.wait !== true ? ExitCode.done : ExitCode.timeout;
-  const outcome = isFree ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
-  return { code, text, document: { outcome, node, canBeShutDown: isFree, ...until } };
+    : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? blocker((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
+  const code = isDrained || options.wait !== true ? ExitCode.done : ExitCode.timeout;
+  const outcome = isDrained ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
+  return { code, text, document: { outcome, node, canBeShutDown: isDrained, ...until } };
 }
 
 const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
@@ -66,14 +64,14 @@ const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: st
 export async function undrainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node } = options;
   checkNode(access.group, node);
-  await access.request(drainAnnotation, (value) => formatTimedNames(othersDrained(value, node)));
+  await access.request(drainAnnotation, (value) => formatTimedNames(otherDrains(value, node)));
   if (access.group.spec.nodes.find(({ name }) => name === node)?.drain === true) {
     const message = `the spec drains ${node}, too: remove "drain: true" from it in spec.nodes.`;
     return refused(`Refused: ${message}`, { reason: 'DrainedBySpec', message, node });
   }
-  const nobody = await nobodyActs(access);
-  const isOver =
-    nobody === undefined &&
+  const idleReason = await whyPending(access);
+  const isUndrained =
+    idleReason === undefined &&
     (await untilTrue(access, options.timeout, ({ drainedNodes = [] }) =>
       drainedNodes.every(({ name }) => name !== node),
     ));
@@ -84,18 +82,18 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
       ? `To make it primary again, run: ${operatorCommand(access, 'failback')}`
       : 'spec.primary has asked for it meanwhile, so a switchover follows.';
   const back = isElsewhere ? ` ${next}` : '';
-  const why = nobody ?? (isOver ? undefined : await stillAbsent(access));
+  const why = idleReason ?? (isUndrained ? undefined : await absenceNote(access));
   const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
-  const code = nobody !== undefined || isOver ? ExitCode.done : ExitCode.timeout;
-  return { code, text, document: { outcome: isOver ? 'done' : 'requested', node } };
+  const code = idleReason !== undefined || isUndrained ? ExitCode.done : ExitCode.timeout;
+  return { code, text, document: { outcome: isUndrained ? 'done' : 'requested', node } };
 }
 
 /** The drains in the annotation that have not expired. */
-const drainsNow = (value: string): readonly TimedName[] =>
+const activeDrains = (value: string): readonly TimedName[] =>
   parseDrains(value).names.filter(({ until }) => until === undefined || Date.now() < Date.parse(until));
 
-const othersDrained = (value: string, node: string): readonly TimedName[] =>
-  drainsNow(value).filter(({ name }) => name !== node);
+const otherDrains = (value: string, node: string): readonly TimedName[] =>
+  activeDrains(value).filter(({ name }) => name !== node);
 
 const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
   (nodes.find(({ name }) => name === node)?.units ?? [])
@@ -106,13 +104,13 @@ const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
 function canBeShutDown(status: Status, node: string): boolean {
   const { drainedNodes = [], currentPrimary, transition, failedAttempt } = status;
   const isKnown = drainedNodes.some(({ name }) => name === node);
-  const isAway = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
-  const isWell = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
+  const hasMoved = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
+  const isServing = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
   const isNeeded = failedAttempt?.back === node || status.restores?.open?.to === node;
-  return isKnown && isAway && isWell && !isNeeded && programsOn(status, node).length === 0;
+  return isKnown && hasMoved && isServing && !isNeeded && programsOn(status, node).length === 0;
 }
 
-function whatIsLeft(status: Status, node: string): string {
+function blocker(status: Status, node: string): string {
   const { currentPrimary, transition } = status;
   if (transition !== undefined) return 'The primary is on its way to another node.';
   if (status.restores?.open?.to === node) return 'A restore is still using it.';

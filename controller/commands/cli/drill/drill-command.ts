@@ -71,9 +71,9 @@ export async function drillCommand(
       if (open?.request === request) step(progressTexts[open.step](open));
       if (last?.request !== request) return undefined;
       endedAt ??= performance.now();
-      const isKnown = last.writes !== undefined || last.clientProblem !== undefined;
+      const hasClientResult = last.writes !== undefined || last.clientProblem !== undefined;
       const waited = (performance.now() - endedAt) / 1000;
-      if (!isKnown && waited <= clientSeconds) return undefined;
+      if (!hasClientResult && waited <= clientSeconds) return undefined;
       const programs = drillDowntime(status, last);
       if (programs.isOpen && last.outcome === 'Passed' && waited <= usualStartupSeconds) {
         step("waiting for the programs' first heartbeat");
@@ -170,7 +170,7 @@ const verdicts: Readonly<Record<string, string>> = {
   Stopped: 'was stopped',
 };
 
-const headOf = ({ drill, outcome }: DrillReport): string =>
+const headline = ({ drill, outcome }: DrillReport): string =>
   `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
 
 const bodyLines = (report: DrillReport): string[] => [
@@ -182,7 +182,7 @@ const bodyLines = (report: DrillReport): string[] => [
 ];
 
 const reportText = (report: DrillReport): string =>
-  [headOf(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
+  [headline(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
 
 /** Writes the report as Markdown, for an audit. */
 async function writeReport(path: string, report: DrillReport): Promise<void> {
@@ -190,7 +190,7 @@ async function writeReport(path: string, report: DrillReport): Promise<void> {
   const lines = [
     `# Drill of ${formatTime(drill.startTime)}: ${drill.kind}`,
     '',
-    headOf(report),
+    headline(report),
     '',
     ...bodyLines(report).map((line) => `- ${line}`),
     '',

@@ -30,8 +30,8 @@ export async function eventsCommand(terminal: Terminal, options: Options): Promi
   if (problem !== undefined && record.status.events === undefined)
     throw new UnderstudyError('StoreUnavailable', problem);
   if (problem !== undefined) terminal.err(`${problem}\n`);
-  noteMissing(terminal, record, options);
-  const events = selected(record, options);
+  warnIfTruncated(terminal, record, options);
+  const events = eventsSince(record, options);
   const none = `No events are recorded${options.since === undefined ? '' : ' since then'}.`;
   const text = events.map((event) => eventLine(event, terminal.paint)).join('\n') || none;
   return printOutcome(terminal, options, { code: ExitCode.done, text, document: { events, problem } });
@@ -50,10 +50,10 @@ async function open(choice: GroupChoice): Promise<Source> {
   }
 }
 
-const selected = ({ status: { events = [] } }: RecordedStatus, { since }: Options): RecordedEvent[] =>
+const eventsSince = ({ status: { events = [] } }: RecordedStatus, { since }: Options): RecordedEvent[] =>
   events.filter(({ time }) => since === undefined || Date.parse(time) >= since);
 
-function noteMissing(terminal: Terminal, { status }: RecordedStatus, { since }: Options): void {
+function warnIfTruncated(terminal: Terminal, { status }: RecordedStatus, { since }: Options): void {
   const time = completeAfter(status);
   if (since === undefined || time === undefined || since > Date.parse(time)) return;
   terminal.err(
@@ -86,8 +86,8 @@ async function printNew(
     try {
       source ??= await open(options);
       const record = await source.record();
-      if (printed.size === 0) noteMissing(terminal, record, options);
-      for (const event of selected(record, options)) {
+      if (printed.size === 0) warnIfTruncated(terminal, record, options);
+      for (const event of eventsSince(record, options)) {
         const id = `${event.id} ${event.time}`;
         if (printed.has(id)) continue;
         printed.add(id);

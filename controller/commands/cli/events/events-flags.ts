@@ -9,7 +9,7 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
     .option(
       '--since <when>',
       'only events since this time (2026-12-24T18:00Z) or this long ago (90s, 1h30m, 2d)',
-      since,
+      parseSince,
     )
     .action(async (flags: GroupFlags & { follow?: boolean; since?: number }) => {
       const { eventsCommand } = await import('./events-command.ts');
@@ -18,7 +18,7 @@ export function addEventsCommand(program: Command, { terminal, ended, choice }: 
 }
 
 /** Parses --since into Unix time (ms). A time without a zone is local, as for journalctl. */
-function since(text: string): number {
+function parseSince(text: string): number {
   // Eight or more digits are a date or a Unix time rather than seconds ago.
   const ago = /^\d{8}/.test(text) ? undefined : parseDuration(text, 's');
   if (ago !== undefined) return Date.now() - Math.round(ago * 1000);

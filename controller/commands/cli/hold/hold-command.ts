@@ -7,7 +7,7 @@ import { operatorCommand } from '../../../../reconcilers/facts/operator-command.
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { endedStates, untilTrue } from '../../operations/follow-status.ts';
-import { nobodyActs } from '../../operations/who-acts.ts';
+import { whyPending } from '../../operations/who-acts.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, done, timedOut } from '../outcome.ts';
 
@@ -24,17 +24,17 @@ export async function holdCommand(access: GroupAccess, options: HoldOptions): Pr
   const unit = namedUnit(access, options.unit);
   const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
   await access.request(holdAnnotation, (value) =>
-    formatTimedNames([...othersHeld(access, value, unit), { name: unit, ...until }]),
+    formatTimedNames([...otherHolds(access, value, unit), { name: unit, ...until }]),
   );
-  const nobody = await nobodyActs(access);
-  const seconds = nobody === undefined ? options.timeout : 0;
-  const isOver = await untilTrue(access, seconds, (status) => isDown(status, unit));
+  const idleReason = await whyPending(access);
+  const seconds = idleReason === undefined ? options.timeout : 0;
+  const isStopped = await untilTrue(access, seconds, (status) => isDown(status, unit));
   const end = until.until === undefined ? '' : ` until ${until.until}`;
   const release = `To let it run again, ${howToRelease(access, unit)}`;
-  const text = isOver
+  const text = isStopped
     ? `${unit} is stopped on every node, and nothing starts it again${end}. ${release}`
-    : `${unit} is held${end}: nothing starts it. But it ${await whereItRuns(access, unit)}. ${nobody ?? `To look again, run: ${operatorCommand(access, 'status')}`}`;
-  return (isOver ? done : timedOut)(text, { unit, held: true, ...until });
+    : `${unit} is held${end}: nothing starts it. But it ${await whereItRuns(access, unit)}. ${idleReason ?? `To look again, run: ${operatorCommand(access, 'status')}`}`;
+  return (isStopped ? done : timedOut)(text, { unit, held: true, ...until });
 }
 
 /** Lets the controller start a held unit again. */
@@ -46,7 +46,7 @@ export async function releaseCommand(access: GroupAccess, options: HoldOptions):
   const unit = namedUnit(access, options.unit, held);
   await access.request(holdAnnotation, (value) => {
     wasHeld = parseHolds(value).names.some((hold) => hold.name === unit);
-    return wasHeld ? formatTimedNames(othersHeld(access, value, unit)) : value;
+    return wasHeld ? formatTimedNames(otherHolds(access, value, unit)) : value;
   });
   const inSpec = access.group.spec.units.find(({ name }) => name === unit);
   if (inSpec?.hold === true) {
@@ -61,8 +61,8 @@ export async function releaseCommand(access: GroupAccess, options: HoldOptions):
   });
   const what = wasHeld ? 'is released' : 'was not held';
   if (inSpec === undefined) return end(ExitCode.done, 'done', `${unit} ${what}. The group no longer has it.`);
-  const nobody = await nobodyActs(access);
-  if (nobody !== undefined) return end(ExitCode.done, 'requested', `${unit} ${what}. ${nobody}`);
+  const idleReason = await whyPending(access);
+  if (idleReason !== undefined) return end(ExitCode.done, 'requested', `${unit} ${what}. ${idleReason}`);
   if (await untilTrue(access, options.timeout, (status) => isUp(status, unit)))
     return end(ExitCode.done, 'done', `${unit} ${what}. It runs beside the primary.`);
   const text = `${unit} ${what}, but does not run yet. To see why, run: ${operatorCommand(access, 'status')}`;
@@ -98,7 +98,7 @@ function isUp({ heldUnits = [], nodes = [], currentPrimary }: Status, unit: stri
 }
 
 /** The holds of other units, except expired ones and those of units that have left the spec. */
-const othersHeld = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly TimedName[] =>
+const otherHolds = ({ group: { spec } }: GroupAccess, value: string, unit: string): readonly TimedName[] =>
   parseHolds(value).names.filter(
     (hold) =>
       hold.name !== unit &&

@@ -29,7 +29,7 @@ export async function installationOf(
     redisUnit: spec.redis.unit,
     dataFolder,
     units: spec.units.map((unit) => unit.name),
-    more: [...moreToUse(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],
+    more: [...allowlistArgs(spec), ...peersOf(spec, node), `hold=${spec.switchover.shutdownHoldSeconds}`],
     ...(how === 'remove'
       ? await redisAccess(source, redisPort ?? spec.nodes.find(({ name }) => name === node)?.redis.port)
       : {}),
@@ -37,21 +37,21 @@ export async function installationOf(
 }
 
 /** What the spec lets the controller use on a node, beside units and Redis. */
-function moreToUse({ units, address }: FailoverGroup['spec']): string[] {
+function allowlistArgs({ units, address }: FailoverGroup['spec']): string[] {
   const args = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
-    const sign = heartbeat?.file?.path ?? heartbeat?.http?.url;
+    const target = heartbeat?.file?.path ?? heartbeat?.http?.url;
     return [
       ...(standby === 'Warm' ? [`warm=${name}`] : []),
-      ...(sign === undefined ? [] : [`heartbeat=${sign}`]),
+      ...(target === undefined ? [] : [`heartbeat=${target}`]),
       ...(check === undefined ? [] : [`check=${check}`]),
       ...sameFiles.map((path) => `same=${path}`),
     ];
   });
-  const held =
+  const addressArgs =
     address === undefined
       ? []
       : [`address=${[address.interface, address.ip, ...(address.also ?? [])].join()}`];
-  return [...new Set([...args, ...held])];
+  return [...new Set([...args, ...addressArgs])];
 }
 
 /** The group's other hosts: the only other machines that may hold the virtual IP. */

@@ -7,11 +7,11 @@ import { userName } from '../../../../crd/field-formats.ts';
 import { type Installed, installNode, installTried } from '../../../adapters/hosts/ssh/node-installation.ts';
 import { endLoginBackoff, sshLogins } from '../../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import {
+  fetchHostKey,
   fingerprint,
   KnownHosts,
   keyType,
   knownHostsName,
-  shownHostKey,
 } from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
 import { publicKeyOf } from '../../../adapters/hosts/ssh/transport/private-key.ts';
 import { loginName, type SshLogin } from '../../../adapters/hosts/ssh/transport/ssh-login.ts';
@@ -47,7 +47,7 @@ export async function nodeCommand(
   const { admins, controller } = await loginsOf(source, options, terminal);
   const installation = await installationOf(source, how, options);
   const { node } = options;
-  const installed = await byFirstAccepted(admins, (admin) =>
+  const installed = await tryLogins(admins, (admin) =>
     how === 'install'
       ? installTried(admin, controller, installation)
       : installNode(admin, controller, installation, 'remove'),
@@ -132,7 +132,7 @@ const isReadable = ({ read, places }: SshLogin): Promise<boolean> =>
   succeeds(read().then(({ privateKey }) => publicKeyOf(privateKey, places.privateKey)));
 
 /** Tries the logins in turn, until the node accepts a key. */
-async function byFirstAccepted(
+async function tryLogins(
   logins: readonly SshLogin[],
   install: (login: SshLogin) => Promise<Installed>,
 ): Promise<Installed> {
@@ -158,10 +158,10 @@ async function acceptNewHostKey(
   terminal: Terminal,
 ): Promise<SshLogin> {
   const { host, port } = login;
-  const text = source.file === undefined ? '' : await begin(source.file);
+  const text = source.file === undefined ? '' : await ensureKnownHosts(source.file);
   const { knownHosts } = await login.read();
   if (new KnownHosts(knownHosts).keysOf(host, port).accepted.length > 0) return login;
-  const key = await shownHostKey(host, port);
+  const key = await fetchHostKey(host, port);
   if (!Buffer.isBuffer(key)) throw new UnderstudyError('EditFailed', key.detail);
   const line = `${knownHostsName(host, port)} ${keyType(key)} ${key.toString('base64')}`;
   terminal.err(`Accepted the host key of ${host}: ${fingerprint(key)}\n${line}\n`);
@@ -183,7 +183,7 @@ async function acceptNewHostKey(
  * Reads the known_hosts file. If it is missing or empty, as before the first host, it gets a header line, because other
  * code treats an empty file as an error.
  */
-async function begin(file: string): Promise<string> {
+async function ensureKnownHosts(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');
   if (text.trim() !== '') return text;
   const title = '# Host keys, as ssh-keyscan gives them.\n';

@@ -10,20 +10,20 @@ export async function notifyTestCommand(
   access: GroupAccess,
   sink: string | undefined,
 ): Promise<CommandOutcome> {
-  const { result: tried, runBy } = await runTask(terminal, access, { kind: 'notifyTest', sink });
-  for (const { name, warning } of tried)
+  const { result: results, runBy } = await runTask(terminal, access, { kind: 'notifyTest', sink });
+  for (const { name, warning } of results)
     if (warning !== undefined) terminal.err(`Warning: ${name}: ${warning}\n`);
-  const lines = tried.map(({ name, delivery }) => {
-    const said =
+  const lines = results.map(({ name, delivery }) => {
+    const response =
       delivery.detail === undefined || delivery.detail === '' ? '' : ` It says: ${delivery.detail}`;
     return delivery.kind === 'delivered'
       ? `${name}: works (${delivery.detail})`
-      : `${name}: failed: ${delivery.problem}${said}`;
+      : `${name}: failed: ${delivery.problem}${response}`;
   });
-  const isDone = tried.every(({ delivery }) => delivery.kind === 'delivered');
+  const isDone = results.every(({ delivery }) => delivery.kind === 'delivered');
   return (isDone ? done : failed)(lines.map(terminalText).join('\n'), {
     runBy,
-    sinks: tried.map(({ name, delivery, warning }) => ({
+    sinks: results.map(({ name, delivery, warning }) => ({
       name,
       warning,
       ...delivery,

@@ -29,16 +29,16 @@ export async function previewCommand(
 
 const summaryOf = (disruptions: readonly Disruption[]) => ({
   disruptive: disruptions.length > 0,
-  movesPrimary: answer(disruptions, 'move') === 'yes',
-  stopsPrograms: answer(disruptions, 'stop') === 'yes',
+  movesPrimary: forecast(disruptions, 'move') === 'yes',
+  stopsPrograms: forecast(disruptions, 'stop') === 'yes',
 });
 
-function answer(disruptions: readonly Disruption[], kind: 'move' | 'stop'): string {
+function forecast(disruptions: readonly Disruption[], kind: 'move' | 'stop'): string {
   const own = disruptions.filter((one) => one.kind === kind);
   if (own.length > 0) return own.some(({ when }) => when === 'now') ? 'yes' : 'not yet';
-  const isOpen = (one: Disruption): boolean =>
+  const isUncertain = (one: Disruption): boolean =>
     one.when === 'later' ? one.kind !== 'stop' : one.kind === 'group' || one.kind === 'primary';
-  return disruptions.some(isOpen) ? 'possibly' : 'no';
+  return disruptions.some(isUncertain) ? 'possibly' : 'no';
 }
 
 const actionsOf = ({ decision }: GroupPreview): Effect[] =>
@@ -68,15 +68,15 @@ const section = (title: string, lines: readonly string[]): string[] =>
     ? []
     : ['', `${title}:`, ...lines.map((line) => `  ${terminalText(line.replaceAll('\n', ' '))}`)];
 
-const fromRecord =
+const unprobedNote =
   'This answer comes from the recorded status. It lists no actions, and cannot tell whether a move would be refused.';
 
 function groupText(preview: GroupPreview, { paint }: Terminal): string {
   const { group, change, fields, disruptions, notes, decision } = preview;
   const lines = [
     `${paint.bold(group)}: ${change}`,
-    `Moves the primary: ${answer(disruptions, 'move')}`,
-    `Stops a program: ${answer(disruptions, 'stop')}`,
+    `Moves the primary: ${forecast(disruptions, 'move')}`,
+    `Stops a program: ${forecast(disruptions, 'stop')}`,
     ...section('Changed fields', fields.map(fieldText)),
     ...section(
       'Disruptions',
@@ -90,7 +90,7 @@ function groupText(preview: GroupPreview, { paint }: Terminal): string {
       'Blocked',
       obstaclesOf(preview).map(({ reason, message }) => `${reason}: ${message}`),
     ),
-    ...section('Notes', change === 'changed' && decision === undefined ? [fromRecord, ...notes] : notes),
+    ...section('Notes', change === 'changed' && decision === undefined ? [unprobedNote, ...notes] : notes),
   ];
   return `${lines.join('\n')}\n\n`;
 }

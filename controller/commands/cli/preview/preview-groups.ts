@@ -13,9 +13,9 @@ import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/gr
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { listDocuments, withGroup } from '../../access/open-group.ts';
 import {
+  asIfStored,
   checkStorable,
   isInFiles,
-  onceStored,
   type ProposedGroup,
   readProposed,
 } from '../../access/proposed-group.ts';
@@ -27,7 +27,7 @@ export interface GroupPreview extends Preview {
   readonly fields: readonly FieldChange[];
 }
 
-const nothing = { fields: [], disruptions: [], notes: [] };
+const noChanges = { fields: [], disruptions: [], notes: [] };
 const nameOf = ({ group }: { readonly group: FailoverGroup }): string => group.metadata.name;
 
 /** Compares the groups at `path` with those of the chosen store, by name. Throws UnderstudyError. */
@@ -53,8 +53,10 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
       (one) => one !== proposed && hasSameRedis(one.group, proposed.group),
     );
     const found = mayExist
-      ? await withGroup({ ...choice, group: nameOf(proposed) }, (access) => changed(choice, access, proposed))
-      : added(proposed, absent.find((one) => one === other)?.group);
+      ? await withGroup({ ...choice, group: nameOf(proposed) }, (access) =>
+          previewEdit(choice, access, proposed),
+        )
+      : previewNew(proposed, absent.find((one) => one === other)?.group);
     const obstacles = [
       ...(other === undefined ? [] : [sharedRedis(nameOf(other))]),
       ...(await rejections(choice, proposed)),
@@ -64,7 +66,7 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
   if (isFolder && choice.group === undefined)
     for (const one of absent)
       previews.push(
-        withoutFile(nameOf(one), isInFiles(choice) && (await one.record()).status.source === undefined),
+        previewAbsent(nameOf(one), isInFiles(choice) && (await one.record()).status.source === undefined),
       );
   return previews;
 }
@@ -85,13 +87,13 @@ async function checkNotInForce(
       );
 }
 
-function added(proposed: ProposedGroup, previous: FailoverGroup | undefined): GroupPreview {
+function previewNew(proposed: ProposedGroup, previous: FailoverGroup | undefined): GroupPreview {
   const group = nameOf(proposed);
   if (previous !== undefined)
-    return { ...nothing, group, change: 'renamed', fields: changedFields(previous, proposed.group) };
+    return { ...noChanges, group, change: 'renamed', fields: changedFields(previous, proposed.group) };
   const message =
     'The controller would take over nodes that were not probed. It may change their roles, and stops their programs on every standby.';
-  return { ...nothing, group, change: 'new', disruptions: [{ kind: 'group', when: 'now', message }] };
+  return { ...noChanges, group, change: 'new', disruptions: [{ kind: 'group', when: 'now', message }] };
 }
 
 function sharedRedis(other: string): Disruption {
@@ -109,28 +111,28 @@ async function rejections(choice: GroupChoice, proposed: ProposedGroup): Promise
   }
 }
 
-function withoutFile(group: string, isRemoved: boolean): GroupPreview {
-  const found = { ...nothing, group, change: 'absent' as const };
+function previewAbsent(group: string, isRemoved: boolean): GroupPreview {
+  const found = { ...noChanges, group, change: 'absent' as const };
   if (!isRemoved)
     return { ...found, notes: ['The folder has no file for it. It stays until it is deleted or pruned.'] };
   const message = 'The folder has no file for it, so its Redis and programs would be left unmanaged.';
   return { ...found, disruptions: [{ kind: 'group', when: 'now', message }] };
 }
 
-async function changed(
+async function previewEdit(
   choice: GroupChoice,
   access: GroupAccess,
   proposed: ProposedGroup,
 ): Promise<GroupPreview> {
-  const next = await onceStored(choice, access, proposed);
+  const next = await asIfStored(choice, access, proposed);
   const [group, fields] = [nameOf(proposed), changedFields(access.group, next)];
   const kept = changedFields(proposed.group, next).map(
     ({ field, to }) =>
       `${field} would be ${JSON.stringify(to) ?? 'unset'}, because a command has changed it.`,
   );
-  if (fields.length === 0) return { ...nothing, group, change: 'unchanged', notes: kept };
-  const { situation, notes } = await probed(access).catch((error: unknown) => {
-    if (error instanceof UnderstudyError) return recorded(access, error.message);
+  if (fields.length === 0) return { ...noChanges, group, change: 'unchanged', notes: kept };
+  const { situation, notes } = await fromProbe(access).catch((error: unknown) => {
+    if (error instanceof UnderstudyError) return fromStatus(access, error.message);
     throw error;
   });
   const found = preview(situation, {
@@ -140,27 +142,27 @@ async function changed(
   return { ...found, group, change: 'changed', fields, notes: [...notes, ...kept, ...found.notes] };
 }
 
-interface Known {
+interface Baseline {
   readonly situation: Situation;
   readonly notes: readonly string[];
 }
 
-async function probed(access: GroupAccess): Promise<Known> {
+async function fromProbe(access: GroupAccess): Promise<Baseline> {
   // Only a controller shows that a document is in force. Any other file may have come with the proposed one.
-  if (!(await access.isControllerRunning())) return recorded(access, `${access.controllerAdvice.absent}.`);
+  if (!(await access.isControllerRunning())) return fromStatus(access, `${access.controllerAdvice.absent}.`);
   const view = await reliableProbe(access);
   const { situation, recordProblem } = view;
   if (recordProblem !== undefined || situation.status.currentPrimary === undefined)
-    return recorded(access, 'The planner needs a current record.');
+    return fromStatus(access, 'The planner needs a current record.');
   if (
     knowsLessThanController(view) ||
     situation.observation.nodes.every(({ redis }) => redis.state !== 'answers')
   )
-    return recorded(access, 'This machine cannot reach all nodes.');
+    return fromStatus(access, 'This machine cannot reach all nodes.');
   return { situation, notes: [] };
 }
 
-async function recorded(access: GroupAccess, why: string): Promise<Known> {
+async function fromStatus(access: GroupAccess, why: string): Promise<Baseline> {
   const { spec, metadata } = access.group;
   const { status, generation, problem } = await access.record();
   const assumed =

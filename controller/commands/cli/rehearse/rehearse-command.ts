@@ -5,11 +5,11 @@ import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { unitLog } from '../../../../reconcilers/facts/programs/unit-failures.ts';
 import { type Advice, Reason } from '../../../../reconcilers/reasons.ts';
-import { questionOf } from '../../../loop/pass/pollers/program-poller.ts';
+import { checksAndFilesOf } from '../../../loop/pass/pollers/program-poller.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { HostPort, RehearsalQuestion, Rehearsed } from '../../../ports/host.ts';
-import { type Account, accountOf, recordedAccount } from '../../../serve/render/conditions.ts';
+import { type GroupHealth, healthOf, recordedHealth } from '../../../serve/render/conditions.ts';
 import type { GroupDocument } from '../../../serve/render/group-view.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
@@ -19,7 +19,7 @@ import { type CommandOutcome, done, refused } from '../outcome.ts';
 /** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
 export async function rehearseCommand(access: GroupAccess, seconds: number): Promise<CommandOutcome> {
   const rehearsal = await rehearseStandbys(access, seconds);
-  const account = await accountAfter(access, rehearsal);
+  const account = await healthAfterChecks(access, rehearsal);
   return rehearsalOutcome(access, account, rehearsal);
 }
 
@@ -27,7 +27,7 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
 const catchUpSeconds = 10;
 
 /** The group's health after the checks. If they ran and only this command's probe failed, it comes from status. */
-async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<Account> {
+async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Promise<GroupHealth> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {
     if (!(error instanceof HiddenNodesError) || results.some(({ problem }) => problem !== undefined))
@@ -38,12 +38,12 @@ async function accountAfter(access: GroupAccess, rehearsal: Rehearsal): Promise<
   if (mayBeFixed && view?.controllerRunning !== false)
     await untilTrue(access, catchUpSeconds, (status) => obstaclesIn(status, false).length === 0);
   const { status } = await access.record();
-  if (view !== undefined) return accountOf({ ...view, recorded: status });
-  return recordedAccount({ ...access, controllerRunning: true, status }, Date.now());
+  if (view !== undefined) return healthOf({ ...view, recorded: status });
+  return recordedHealth({ ...access, controllerRunning: true, status }, Date.now());
 }
 
 /** What keeps a failover from succeeding. The checks have just been run, so their absence is no obstacle. */
-function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: boolean): readonly Advice[] {
+function obstaclesIn(account: Partial<GroupHealth> | Status, skipsFailedChecks: boolean): readonly Advice[] {
   const { findings = [], conditions = [] } = account;
   const own = findings.filter(({ condition }) => condition === 'FailoverReady');
   // The finding behind an unmet FailoverReady may be listed under another condition.
@@ -57,11 +57,13 @@ function obstaclesIn(account: Partial<Account> | Status, skipsFailedChecks: bool
 }
 
 /** One message for each file that differs between a standby and the primary. */
-function differencesTo(model: Result | undefined, { node, files = {} }: Result): string[] {
-  const held = model?.files ?? {};
-  return Object.keys(held)
-    .filter((path) => files[path] !== undefined && files[path] !== held[path])
-    .map((path) => `${node}: ${path} is not what ${model?.node} has. Deploy the same version to both.`);
+function fileDifferences(primaryResult: Result | undefined, { node, files = {} }: Result): string[] {
+  const primaryFiles = primaryResult?.files ?? {};
+  return Object.keys(primaryFiles)
+    .filter((path) => files[path] !== undefined && files[path] !== primaryFiles[path])
+    .map(
+      (path) => `${node}: ${path} is not what ${primaryResult?.node} has. Deploy the same version to both.`,
+    );
 }
 
 function problemsOf(document: GroupDocument, { results, model }: Rehearsal): string[] {
@@ -75,12 +77,12 @@ function problemsOf(document: GroupDocument, { results, model }: Rehearsal): str
         return `${node}: ${unit} ${state === 'missing' ? 'is not installed' : 'failed'}.${logText} ${unitLog({ spec }, unit).message}`;
       }),
   ]);
-  return [...problems, ...results.flatMap((result) => differencesTo(model, result))];
+  return [...problems, ...results.flatMap((result) => fileDifferences(model, result))];
 }
 
 export function rehearsalOutcome(
   document: GroupDocument,
-  account: Account,
+  account: GroupHealth,
   rehearsal: Rehearsal,
 ): CommandOutcome {
   const { results } = rehearsal;
@@ -103,7 +105,7 @@ export function rehearsalOutcome(
 }
 
 const commandTimeoutMs = 500;
-const askAgainMs = 500;
+const pollMs = 500;
 
 /** The results of the checks on one node. `problem` says why they could not be completed. */
 interface Result {
@@ -128,7 +130,7 @@ async function rehearseStandbys(access: GroupAccess, seconds: number): Promise<R
     const { epoch = 0 } = status;
     const results = await Promise.all(standbys.map((node) => rehearse(access, node, { epoch, deadline })));
     const primary = nodes.find(({ name }) => name === status.currentPrimary);
-    const asked = { ...questionOf(access.group.spec), checks: [] };
+    const asked = { ...checksAndFilesOf(access.group.spec), checks: [] };
     const model = primary === undefined ? undefined : await filesOn(primary.name, primary.host, asked);
     return { results, model };
   };
@@ -140,13 +142,13 @@ async function rehearse(
   { name: node, host }: GroupNode,
   { epoch, deadline }: { readonly epoch: number; readonly deadline: number },
 ): Promise<Result> {
-  const asked = questionOf(group.spec);
+  const asked = checksAndFilesOf(group.spec);
   if (asked.checks.length === 0) return filesOn(node, host, asked);
   const begun = await host?.runChecks(asked.checks, epoch);
   if (begun?.kind !== 'done')
     return { node, checks: [], problem: begun?.message ?? 'its host cannot be reached.' };
   for (;;) {
-    await delay(askAgainMs);
+    await delay(pollMs);
     const reply = await host?.rehearsal?.(asked);
     if (reply?.kind === 'refused') return { node, checks: [], problem: reply.message };
     const checks = reply?.kind === 'done' ? reply.value.checks : [];

@@ -20,9 +20,9 @@ import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 
 /** Longer than a request stays valid. The command also waits this long for a controller to restart. */
-const patienceSeconds = 65;
+const waitSeconds = 65;
 /** How long (ms) a store that hangs can keep a second signal from ending the command. */
-const storeMs = 5_000;
+const storeTimeoutMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export interface FollowedRestore extends RestoreResult {
@@ -62,11 +62,11 @@ export async function followRestore(
     say('cancelling, unless the standby is already being promoted');
     update({ cancel: true });
     // `timeout` and npm deliver one signal twice, which must not end the command before this is stored.
-    void Promise.race([submitted, delay(storeMs, undefined, { ref: false })]).then(unlisten);
+    void Promise.race([submitted, delay(storeTimeoutMs, undefined, { ref: false })]).then(unlisten);
   };
   for (const signal of signals) process.on(signal, cancel);
   const result = await submitted
-    .then(() => resultOf(access, request, { say, onOpen: (status) => supplier?.follow(status) }))
+    .then(() => awaitResult(access, request, { say, onOpen: (status) => supplier?.follow(status) }))
     .finally(() => {
       unlisten();
       supplier?.close();
@@ -77,7 +77,7 @@ export async function followRestore(
   return result;
 }
 
-async function resultOf(
+async function awaitResult(
   access: GroupAccess,
   { time }: RestoreRequest,
   { say, onOpen }: { readonly say: (step: string) => void; readonly onOpen: (status: Status) => void },
@@ -111,7 +111,7 @@ async function resultOf(
     return result !== undefined;
   };
   let wasRunning = true;
-  while (!(await untilTrue(access, patienceSeconds, isOver))) {
+  while (!(await untilTrue(access, waitSeconds, isOver))) {
     if (!isOpen)
       throw new UnderstudyError(
         'BackupFailed',
@@ -135,7 +135,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const nodes = await connectNodes(access);
   const byName = new Map(nodes.map((node) => [node.name, node]));
   let latest: Status = {};
-  const take = () => {
+  const pollJob = () => {
     const job = poller.take(access.group, latest, byName).restoreJob;
     return job === undefined || latest.restores?.open?.wantsAhead === true
       ? job
@@ -143,7 +143,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   };
   // The controller subtracts these times from each other, so a step of the wall clock must not show in them.
   const clock = monotonicClock();
-  const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: take() } });
+  const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: pollJob() } });
   const ending = new AbortController();
   const lifetime = { clock, signal: ending.signal, wake: report };
   const poller: RestorePoller = new RestorePoller(lifetime, storedBackups(access.secrets, serialQueue()));
@@ -151,7 +151,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   return {
     follow(status: Status): void {
       latest = status;
-      take();
+      pollJob();
     },
     close(): void {
       clearInterval(timer);

@@ -14,7 +14,7 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
-import { whyNotNow } from '../../operations/who-acts.ts';
+import { whyCannotStart } from '../../operations/who-acts.ts';
 import type { CopyOptions } from '../backup/beside-copy.ts';
 import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -60,11 +60,11 @@ const settleSeconds = 120;
 /** Asks the controller to replace all data by that of a backup, and waits for the result. */
 function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
   return withGroup(options, async (access) => {
-    const request = await agreedRequest(terminal, options, access);
+    const request = await confirmRequest(terminal, options, access);
     const progress = new LiveProgress(terminal);
     try {
-      const result = await carryOut(access, request, (step) => progress.step(step));
-      const outcome = result === undefined ? unattended(access) : await outcomeOf(access, result, progress);
+      const result = await runRestore(access, request, (step) => progress.step(step));
+      const outcome = result === undefined ? noController(access) : await outcomeOf(access, result, progress);
       progress.end();
       if (result?.running !== undefined) await finishUndoBackup(terminal, access, result.running);
       return printOutcome(terminal, options, outcome);
@@ -75,7 +75,7 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
 }
 
 /** With --to, this command supplies the backup. Otherwise it does so only if the controller cannot use the store. */
-async function carryOut(
+async function runRestore(
   access: GroupAccess,
   request: RestoreRequest,
   say: (step: string) => void,
@@ -97,18 +97,18 @@ const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordC
 const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
   new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
 
-const windows =
+const riskWarning =
   'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
 
 /** Explains what a restore risks and keeps. A group that lost the only copy of the last restore is already closed. */
 function consequences(status: Status, undo: string): string {
   const lost = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
   return lost === undefined
-    ? `${windows}\nToday's data will be backed up first. To bring it back afterwards, run: ${undo}`
+    ? `${riskWarning}\nToday's data will be backed up first. To bring it back afterwards, run: ${undo}`
     : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lost) ? `that ${lost.backup} lacks` : 'since the last restore'} are lost, unless ${lost.node} has them on its disk.`;
 }
 
-async function agreedRequest(
+async function confirmRequest(
   terminal: Terminal,
   options: RestoreOptions,
   access: GroupAccess,
@@ -119,8 +119,8 @@ async function agreedRequest(
   // A rollback that has lost its supplier may need the backup of today's data.
   if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
-  const idle = await whyNotNow(access);
-  if (idle !== undefined) throw refusal(idle, access.controllerAdvice.isStuck === true);
+  const idleReason = await whyCannotStart(access);
+  if (idleReason !== undefined) throw refusal(idleReason, access.controllerAdvice.isStuck === true);
   const running = blocker(await recordedAfterBackup(terminal, access), 'restore');
   if (running !== undefined) throw refusal(running.message, newObstacles.includes(running.reason));
   if (undo !== true && !id)
@@ -184,7 +184,7 @@ async function confirmedBackup(
   return copy?.id ?? id;
 }
 
-function unattended({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
+function noController({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
   const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
   return timedOut(message, { message });
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { ofKeys, withStore } from '../backup/backup-flags.ts';
+import { keyFlags, withStore } from '../backup/backup-flags.ts';
 import type { Frame, GroupFlags } from '../program-frame.ts';
 
 const help = `
@@ -7,7 +7,7 @@ Ctrl-C rolls a full restore back, and the command exits with 1.
 Once the standby is being promoted, the restore finishes instead.`;
 
 export function addRestoreCommand(program: Command, { terminal, ended, choice }: Frame): void {
-  ofKeys(
+  keyFlags(
     withStore(
       program,
       'restore',

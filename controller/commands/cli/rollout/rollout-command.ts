@@ -24,13 +24,13 @@ export function rolloutCommand(
       if (open?.request === request) step(stepText(open));
       // After a failed trial the primary is still on its way back.
       return last?.request === request
-        ? ended(access, last, failedAttempt?.back ?? currentPrimary)
+        ? outcomeOf(access, last, failedAttempt?.back ?? currentPrimary)
         : undefined;
     },
   });
 }
 
-function ended(access: GroupAccess, rollout: RolloutRecord, primary: string | undefined): CommandOutcome {
+function outcomeOf(access: GroupAccess, rollout: RolloutRecord, primary: string | undefined): CommandOutcome {
   const { outcome, message } = rollout;
   const details = { message, primary, rollout };
   if (outcome === 'Completed') return done(message, details);

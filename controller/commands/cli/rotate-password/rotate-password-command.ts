@@ -12,7 +12,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withNodes } from '../../operations/connect-nodes.ts';
 import { followStatus, untilTrue } from '../../operations/follow-status.ts';
 import { connectedClients, type RedisClient, refusedClients } from '../../operations/redis-clients.ts';
-import { whyNotNow } from '../../operations/who-acts.ts';
+import { whyCannotStart } from '../../operations/who-acts.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import { recordedAfterBackup, recordedNow } from '../submit-request.ts';
@@ -40,12 +40,12 @@ export async function rotatePasswordCommand(
   target: GroupAccess,
   options: RotateOptions,
 ): Promise<CommandOutcome> {
-  const problem = await whyNotNow(target);
+  const problem = await whyCannotStart(target);
   if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
   const { passwordRotation: open } = (await target.record()).status;
   if (options.finish === true && open !== undefined) return finish(terminal, options, target, open);
   if (open === undefined && options.finish !== true && options.show !== true)
-    await begin(terminal, options, target);
+    await startRotation(terminal, options, target);
   return reportProgress(target);
 }
 
@@ -57,7 +57,7 @@ async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
   return blocker(recordedNow(target, status), 'revokePassword')?.message;
 }
 
-async function begin(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
+async function startRotation(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
   const running = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
   if (running !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${running}`);
   const [unreachable] = await unreachableNodes(target);
@@ -99,8 +99,8 @@ async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
   return {
     code: ExitCode.done,
     text: [
-      await howFar(open, target),
-      await whereItIs(target),
+      await progressText(open, target),
+      await locationText(target),
       ...(former.length === 0
         ? []
         : [
@@ -114,7 +114,7 @@ async function reportProgress(target: GroupAccess): Promise<CommandOutcome> {
   };
 }
 
-async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
+async function progressText({ formerUntil }: Rotation, target: GroupAccess): Promise<string> {
   if (formerUntil !== undefined)
     return `Every node takes the new password, and the former one too until ${formatTime(formerUntil)}.`;
   const unreachable = await unreachableNodes(target);
@@ -123,7 +123,7 @@ async function howFar({ formerUntil }: Rotation, target: GroupAccess): Promise<s
 }
 
 /** Says where the new password is. Programs on the standby need it too, since a failover may start them unattended. */
-async function whereItIs(target: GroupAccess): Promise<string> {
+async function locationText(target: GroupAccess): Promise<string> {
   const secret = await passwordSecret(target).catch(() => undefined);
   const user = userOf(target);
   const advice =

@@ -9,12 +9,12 @@ import { checkGitOptions } from '../../git/git-options.ts';
 import { variableOf } from '../option-variable.ts';
 
 /** Configuration mistakes by variable name: what is wrong, and what the controller does about it. */
-type Slips = Map<string, string>;
+type Mistakes = Map<string, string>;
 
 /** Variables that are read where they are used. */
-const others = ['file', 'state-dir', 'database-from', 'restore-address'].map(variableOf);
+const otherVariables = ['file', 'state-dir', 'database-from', 'restore-address'].map(variableOf);
 /** Variables meant for programs. They must not be reported as misspellings of UNDERSTUDY_GIT. */
-const ofUnits = ['gate', 'unit'].map(variableOf);
+const unitVariables = ['gate', 'unit'].map(variableOf);
 
 /** Options that work together. If one is invalid, all are dropped, so that no feature runs without its protection. */
 const features = [
@@ -32,26 +32,26 @@ const features = [
  * returned, since exiting would leave a restart loop without failover. In Kubernetes it throws UnderstudyError: the old
  * pods keep running there, and a default could select other groups.
  */
-export function applyEnvironment(command: Command): Slips {
-  const slips: Slips = skippedLines(serviceOptions(), process.env);
+export function applyEnvironment(command: Command): Mistakes {
+  const mistakes: Mistakes = skippedLines(serviceOptions(), process.env);
   const options = command.options.filter(({ required }) => required);
-  const names = [...options.map((option) => variableOf(option.name())), ...others];
+  const names = [...options.map((option) => variableOf(option.name())), ...otherVariables];
   for (const name of Object.keys(process.env)) {
     const meant = closest(name.toUpperCase(), names);
-    if (name === meant) removeComment(name, slips);
+    if (name === meant) removeComment(name, mistakes);
     else if (names.includes(`${name}_FROM`))
-      slips.set(
+      mistakes.set(
         name,
         `${name} is not an option. Put its value into a file, and name that with ${name}_FROM.`,
       );
-    else if (distance(name.toUpperCase(), meant) <= 2 && !ofUnits.includes(name))
-      slips.set(name, `${name} is not an option. Did you mean ${meant}?`);
+    else if (distance(name.toUpperCase(), meant) <= 2 && !unitVariables.includes(name))
+      mistakes.set(name, `${name} is not an option. Did you mean ${meant}?`);
   }
-  for (const option of options) applyVariable(command, option, slips);
+  for (const option of options) applyVariable(command, option, mistakes);
   if (command.opts().kubernetes !== true)
-    for (const feature of features) dropIfInvalid(command, feature, slips);
+    for (const feature of features) dropIfInvalid(command, feature, mistakes);
   return new Map(
-    [...slips].map(([name, text]) => [
+    [...mistakes].map(([name, text]) => [
       name,
       `${text} The service reads its options from /etc/default/understudy.`,
     ]),
@@ -70,19 +70,19 @@ function serviceOptions(): string {
 }
 
 /** The lines that name a variable which systemd has not passed on. */
-export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Slips {
-  const slips: Slips = new Map();
+export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Mistakes {
+  const mistakes: Mistakes = new Map();
   for (const [at, line] of text.split('\n').entries()) {
     const name = /^[^#;=]*?(UNDERSTUDY_\w+)/.exec(line)?.[1];
     if (name === undefined || name in environment) continue;
     const rule = 'Write NAME=value without "export", and save the file as UTF-8 without a byte order mark.';
-    slips.set(name, `systemd has skipped ${name} in line ${at + 1}, so the default applies. ${rule}`);
+    mistakes.set(name, `systemd has skipped ${name} in line ${at + 1}, so the default applies. ${rule}`);
   }
-  return slips;
+  return mistakes;
 }
 
 /** Strips a trailing comment from the variable. systemd keeps it, and after a quoted value drops the space before the #. */
-function removeComment(name: string, slips: Slips): void {
+function removeComment(name: string, mistakes: Mistakes): void {
   const text = process.env[name] ?? '';
   const value = text.replace(/(\s+#(?!\d)|#\s).*/, '');
   // Two controllers whose names differ only in the comment must not become one.
@@ -90,13 +90,13 @@ function removeComment(name: string, slips: Slips): void {
   // Without its value, an option such as a password file would be switched off.
   if (value === '' && /_(FROM|BRANCH|PATH|NAMESPACE|SELECTOR)$/.test(name)) return;
   process.env[name] = value;
-  slips.set(
+  mistakes.set(
     name,
     `${name} ends in a comment, which systemd takes for a part of the value. It is read without that. Put the comment on a line of its own.`,
   );
 }
 
-function applyVariable(command: Command, option: Option, slips: Slips): void {
+function applyVariable(command: Command, option: Option, mistakes: Mistakes): void {
   const [key, name] = [option.attributeName(), variableOf(option.name())];
   const text = process.env[name];
   if (!text || command.getOptionValueSource(key) === 'cli') return;
@@ -108,7 +108,7 @@ function applyVariable(command: Command, option: Option, slips: Slips): void {
     const message = `${name}=${terminalText(text)} is invalid: ${cause.message}`;
     if (command.opts().kubernetes === true) throw new UnderstudyError('BadUsage', message, { cause });
     const effect = features.find(({ prefix }) => prefix === key)?.without ?? 'The default applies.';
-    slips.set(name, `${message} ${effect}`);
+    mistakes.set(name, `${message} ${effect}`);
     command.setOptionValueWithSource(key, option.defaultValue, 'env');
   }
 }
@@ -116,7 +116,7 @@ function applyVariable(command: Command, option: Option, slips: Slips): void {
 function dropIfInvalid(
   command: Command,
   { prefix, check, without }: (typeof features)[number],
-  slips: Slips,
+  mistakes: Mistakes,
 ): void {
   const keys = Object.keys(command.opts()).filter((key) => key.startsWith(prefix));
   if (!keys.some((key) => command.getOptionValueSource(key) === 'env')) return;
@@ -128,6 +128,6 @@ function dropIfInvalid(
     for (const key of keys) command.setOptionValue(key, undefined);
     const name = variableOf(prefix);
     const message = cause.message.replace(/--([a-z-]+)/g, (_flag, option: string) => variableOf(option));
-    if (values[prefix] !== undefined || !slips.has(name)) slips.set(name, `${message} ${without}`);
+    if (values[prefix] !== undefined || !mistakes.has(name)) mistakes.set(name, `${message} ${without}`);
   }
 }

@@ -36,7 +36,7 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
     .option(
       '--http <host:port>',
       'serve the web UI, /metrics, /healthz and /readyz on this address; a port alone means 127.0.0.1 (default: [::]:8080 with --kubernetes, otherwise off)',
-      place,
+      localAddress,
     )
     .addOption(
       new Option(
@@ -49,14 +49,14 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
     .option(
       '--sentinel <host:port>',
       'serve the Redis Sentinel protocol on this address; a port alone means 0.0.0.0',
-      placeForAll,
+      wildcardAddress,
     )
     .option('--sentinel-password-from <file>', 'file with the password for Sentinel clients')
     .option(
       '--sentinel-cert-from <file>',
       'serve Sentinel over TLS with the certificate and key in this PEM file',
     )
-    .option('--sentinel-peers <host:port,...>', 'Sentinel addresses of the other controllers', places)
+    .option('--sentinel-peers <host:port,...>', 'Sentinel addresses of the other controllers', addresses)
     .option('--probe-ms <n>', 'probe interval for each group, in milliseconds', milliseconds, 1_000)
     .addOption(new Option('--log-level <level>', 'minimum log level').choices(logLevels).default('info'))
     .addOption(
@@ -92,9 +92,9 @@ export function addRunCommand(program: Command, { terminal, choice }: Frame): vo
     });
 }
 
-const place = (text: string): string => placeAt(text, '127.0.0.1');
-const placeForAll = (text: string): string => placeAt(text, '0.0.0.0');
-const places = (text: string): readonly string[] => text.split(',').map((one) => place(one.trim()));
+const localAddress = (text: string): string => parseAddress(text, '127.0.0.1');
+const wildcardAddress = (text: string): string => parseAddress(text, '0.0.0.0');
+const addresses = (text: string): readonly string[] => text.split(',').map((one) => localAddress(one.trim()));
 
 /** The API server checks the syntax. An unset shell variable must not select every group. */
 function selector(text: string): string {
@@ -108,7 +108,7 @@ function hostNames(text: string): readonly string[] {
   throw new InvalidArgumentError('must be host names without scheme or port, such as redis.example.org.');
 }
 
-function placeAt(text: string, usual: string): string {
+function parseAddress(text: string, usual: string): string {
   const [, host = usual, port = ''] = /^(?:([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):)?(\d+)$/.exec(text) ?? [];
   if (port !== '' && Number(port) < 65_536) return `${host}:${port}`;
   throw new InvalidArgumentError('must be HOST:PORT or a port, such as 127.0.0.1:8080.');

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { gitOriginOf } from '../../../../crd/git-source.ts';
-import { isStandbyReady, isTrue, lacksOnly } from '../../../../reconcilers/facts/condition-of.ts';
+import { isBlockedOnlyBy, isStandbyReady, isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { fenceFaults } from '../../../../reconcilers/facts/power-fence.ts';
 import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
@@ -21,7 +21,7 @@ import { type CommandOutcome, done, timedOut } from '../outcome.ts';
 import { asResumed } from '../status/plan-command.ts';
 import type { Session } from './admin-logins.ts';
 import type { StorePlan } from './database/store-plan.ts';
-import { askOperator, runStep, withFenceDrills } from './fence-drills.ts';
+import { askOperator, offerFenceDrills, runStep } from './fence-drills.ts';
 import { awaitSource } from './git/git-plan.ts';
 import { awaitHandOver, type NodeRemovals, refuseAttached } from './removed-nodes.ts';
 import { choiceOf } from './service-group.ts';
@@ -54,12 +54,12 @@ export function activate(
     }
     if (needed.length > 0) return awaitHandOver(session, access);
     const outcome = (await refuseAttached(access, record)) ?? (await awaitProtection(session, access));
-    return withFinalChecks(session, choice, outcome);
+    return runFinalChecks(session, choice, outcome);
   });
 }
 
 /** Runs doctor. Its findings do not fail the setup: a fence over SSH works only once the new key is authorized. */
-function withFinalChecks(
+function runFinalChecks(
   { terminal, flags }: Session,
   choice: GroupChoice,
   outcome: CommandOutcome,
@@ -70,7 +70,7 @@ function withFinalChecks(
     const { result } = await diagnose(terminal, access);
     terminal.out(`${doctorText(group.metadata.name, result, terminal)}\n`);
     if (outcome.code !== ExitCode.done || group.spec.paused) return outcome;
-    return withFenceDrills(outcome, {
+    return offerFenceDrills(outcome, {
       spec: group.spec,
       commandOptions,
       status: (await access.record()).status,
@@ -156,12 +156,12 @@ async function awaitProtection({ terminal }: Session, access: GroupAccess): Prom
   );
   const shown = new Set<string>();
   const isDone = await untilTrue(access, readySeconds, (status) => {
-    const open = status.conditions?.find(
+    const unmet = status.conditions?.find(
       (one) => ['Ready', 'FailoverReady'].includes(one.type) && one.status !== 'True',
     );
-    if (open !== undefined && !isTrue(status, 'Paused') && !shown.has(open.reason)) {
-      shown.add(open.reason);
-      terminal.err(`      ${open.message}\n`);
+    if (unmet !== undefined && !isTrue(status, 'Paused') && !shown.has(unmet.reason)) {
+      shown.add(unmet.reason);
+      terminal.err(`      ${unmet.message}\n`);
     }
     const isCurrent = spec.nodes.every(({ name }) => status.nodes?.some((node) => node.name === name));
     return (
@@ -170,7 +170,7 @@ async function awaitProtection({ terminal }: Session, access: GroupAccess): Prom
       isTrue(status, 'Ready') &&
       (isStandbyReady(spec, status) ||
         // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
-        (spec.failover.leaseSeconds === 0 && lacksOnly(status, Object.values(fenceFaults))))
+        (spec.failover.leaseSeconds === 0 && isBlockedOnlyBy(status, Object.values(fenceFaults))))
     );
   });
   if (!isDone) {

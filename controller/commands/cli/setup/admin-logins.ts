@@ -6,11 +6,11 @@ import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import type { AdminShell } from '../../../adapters/hosts/ssh/node-installation.ts';
 import { lastLine } from '../../../adapters/hosts/ssh/remote-text.ts';
 import {
+  fetchHostKey,
   fingerprint,
   KnownHosts,
   keyType,
   knownHostsName,
-  shownHostKey,
 } from '../../../adapters/hosts/ssh/transport/known-hosts.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { identityOptions, type SshConfig, ssh, sshConfigOf } from '../../operations/survey/ssh-program.ts';
@@ -63,7 +63,7 @@ export async function destinationOf(place: string, options: readonly string[] = 
   );
 }
 
-const showKey = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
+const showKeyCommand = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
 /** Asks the operator to confirm new and changed host keys, and tests every login. */
 export async function logIn(
@@ -79,7 +79,7 @@ export async function logIn(
   await confirmNewKeys(
     session,
     logins.map(({ hostKeys }) => hostKeys),
-    `Compare these host keys with \`${showKey}\` on each host's console:`,
+    `Compare these host keys with \`${showKeyCommand}\` on each host's console:`,
   );
   const failures = await Promise.all(logins.map(loginFailure));
   const checked: AdminLogin[] = [];
@@ -87,13 +87,13 @@ export async function logIn(
     const failure = failures[index];
     const isRebuilt = hasOtherKey(login, failure) && login.hostKeys.knownFrom === controllerKeys;
     if (failure !== undefined && !isRebuilt) throw loginError(login, failure);
-    checked.push(isRebuilt ? await withReplacedKey(session, login) : login);
+    checked.push(isRebuilt ? await confirmChangedKey(session, login) : login);
   }
   return checked;
 }
 
 /** Has a changed host key confirmed, then logs in. --yes is not enough: an impostor would get the password and all data. */
-async function withReplacedKey(
+async function confirmChangedKey(
   session: Session,
   { destination, hostKeys: old }: AdminLogin,
 ): Promise<AdminLogin> {
@@ -103,7 +103,7 @@ async function withReplacedKey(
     const question = [
       `The host key of ${destination.place} differs from the one in ${old.knownFrom}. Either the node was rebuilt, or another machine has its address.`,
       ...[old, hostKeys].flatMap(fingerprintLines).map((line) => `  ${line}`),
-      `Compare the new key with \`${showKey}\` on the node's console.`,
+      `Compare the new key with \`${showKeyCommand}\` on the node's console.`,
     ].join('\n');
     const next = flags.newHostKey?.length
       ? 'The new key does not match --new-host-key. If the console shows the new key, pass its whole fingerprint.'
@@ -250,7 +250,7 @@ export async function hostKeysOf(
       if (keys.length > 0) return { host: one.name, port: one.port, keys, knownFrom: files[index] };
     }
   }
-  const key = await shownHostKey(host, port);
+  const key = await fetchHostKey(host, port);
   if (!Buffer.isBuffer(key))
     throw new UnderstudyError('BadUsage', `SSH is unreachable at ${key.detail}. Nothing was changed.`);
   if (isRevoked(key))

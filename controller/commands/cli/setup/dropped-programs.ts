@@ -10,7 +10,7 @@ import type { SetupRecord } from './setup-record.ts';
  * Prints the earlier units and jobs that run or are enabled. Skips one that the spec still has under an alias or as a job,
  * one that another group has taken over, and one that waits at its gate, which the installer stops.
  */
-const inspection = (group: FailoverGroup, recorded: readonly string[]): string => `set -f
+const inspectScript = (group: FailoverGroup, recorded: readonly string[]): string => `set -f
   group=${shellWord(group.metadata.name)}
   with_jobs() { for unit; do systemctl show -P Id -- "$unit"; case $unit in *.timer) systemctl show -P Unit -- "$unit" ;; esac; done; }
   kept=$(with_jobs ${commandLine(programsOf(group))})
@@ -33,7 +33,7 @@ export async function droppedProgramChanges(
   nodes: readonly NodeState[],
   record: SetupRecord | undefined,
 ): Promise<Change[]> {
-  const script = inspection(group, record?.programs ?? []);
+  const script = inspectScript(group, record?.programs ?? []);
   const changes = nodes.map(async ({ name: on, login }) => {
     const lines = (await asRoot(login, script)).split('\n').map((line) => line.split(' '));
     return Object.entries(summaries).flatMap(([verb, summary]): Change[] => {

@@ -30,7 +30,7 @@ export interface FenceOffer extends Target {
 }
 
 /** Adds the state of the fences to a successful setup, and offers the power-off drills that they have not passed. */
-export async function withFenceDrills(outcome: CommandOutcome, offer: FenceOffer): Promise<CommandOutcome> {
+export async function offerFenceDrills(outcome: CommandOutcome, offer: FenceOffer): Promise<CommandOutcome> {
   const { spec, status, found } = offer;
   if (found.some(isFenceFault))
     return withAdvice(
@@ -47,10 +47,10 @@ export async function withFenceDrills(outcome: CommandOutcome, offer: FenceOffer
   );
   const ended = await offerDrills(outcome, offer, possible);
   if (impossible.length === 0) return ended;
-  return withAdvice(ended, `${unproven(impossible)} For that drill, add powerOn to the fence.`);
+  return withAdvice(ended, `${untestedText(impossible)} For that drill, add powerOn to the fence.`);
 }
 
-const unproven = (nodes: readonly string[]): string =>
+const untestedText = (nodes: readonly string[]): string =>
   `No power-off drill has shown yet that the fence of ${nodes.join(' and that of ')} switches the right machine.`;
 
 /** A drill powers off only the primary, so each standby is made primary first. */
@@ -77,7 +77,7 @@ async function offerDrills(
       .slice(from)
       .map((step) => `\n  ${operatorCommand(offer, ...step)}`)
       .join('');
-  const text = `${unproven(nodes)} Each drill is a real failover, and may lose the latest writes. The commands are:${commands(0)}`;
+  const text = `${untestedText(nodes)} Each drill is a real failover, and may lose the latest writes. The commands are:${commands(0)}`;
   const isAgreed = await offer.agrees(text);
   if (isAgreed !== true) return isAgreed === undefined ? withAdvice(outcome, text) : outcome;
   for (const [at, step] of steps.entries()) {

@@ -19,7 +19,7 @@ import {
   type SurveyOptions,
   survey,
 } from '../../operations/survey/survey.ts';
-import { checkFree, givenPassword, groupName, whatIsThere } from '../adopt/adopt-command.ts';
+import { checkUnmanaged, givenPassword, groupName, hostSummary } from '../adopt/adopt-command.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
 import type { AdminLogin, Session } from './admin-logins.ts';
 import type { SetupFlags } from './changes.ts';
@@ -54,7 +54,7 @@ export async function newGroup(
 ): Promise<DraftedGroup | CommandOutcome> {
   const options = await surveyOptions(logins, flags);
   const hosts = await survey(options);
-  terminal.out(`${hosts.map(whatIsThere).join('\n')}\n`);
+  terminal.out(`${hosts.map(hostSummary).join('\n')}\n`);
   const again = (...more: string[]): string =>
     operatorCommand({}, 'setup', ...setupArguments(flags), ...options.places, ...more);
   const staysPaused = flags.paused === true;
@@ -66,15 +66,15 @@ export async function newGroup(
     traitsOf(reason).setup === 'warns' || (staysPaused && reason === Reason['other-agent']);
   const obstacles = found.filter(({ subject }) => !isAccepted(subject));
   if (obstacles.length > 0) {
-    const wayOut =
+    const hint =
       blockingObstacles(hosts, again).length > 0
         ? []
         : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
-    const lines = ['Nothing was changed. Fix this first:', ...doctorLines(obstacles, terminal), ...wayOut];
+    const lines = ['Nothing was changed. Fix this first:', ...doctorLines(obstacles, terminal), ...hint];
     return refused(lines.join('\n'), { obstacles });
   }
   if (found.length > 0) terminal.out(['', 'Warnings:', ...doctorLines(found, terminal), ''].join('\n'));
-  await checkFree(serviceFolder, hosts);
+  await checkUnmanaged(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
   const links = await linksBetween(options, hosts);
   // With a database the controllers run on the nodes, so the links of this machine do not matter.
@@ -86,7 +86,7 @@ export async function newGroup(
   const hasLease = !(hasOneController && (await isOneOfPair(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines });
-  return drafted(name, text, options, await serviceGroups(flags));
+  return finishDraft(name, text, options, await serviceGroups(flags));
 }
 
 const noLeaseMessage =
@@ -97,7 +97,7 @@ async function isOneOfPair(hosts: readonly SurveyedHost[]): Promise<boolean> {
   return (await Promise.all(hosts.map(({ address }) => isOwnMachine(address)))).includes(true);
 }
 
-async function drafted(
+async function finishDraft(
   name: string,
   text: string,
   options: SurveyOptions,

@@ -145,7 +145,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
 }
 
 /** A removal keeps these, since Redis may still listen on the virtual IP. */
-const lastingParts = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
+const partsKeptOnRemoval = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
   spec.address === undefined ? [] : [`/etc/sysctl.d/60-understudy-${name}.conf`];
 
 /** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
@@ -245,7 +245,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       summary: node.isInstalled
         ? 'Update the node script and guards where they differ'
         : 'Install the node script and guards',
-      details: [...installedParts(group, node), ...lastingParts(group)],
+      details: [...installedParts(group, node), ...partsKeptOnRemoval(group)],
       undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and /var/lib/understudy with the epoch and the preserved snapshots',
       apply: async (report) =>
         report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),

@@ -61,16 +61,16 @@ async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupReco
       addresses: [host = alias],
       port,
     } = await sshConfigOf(place);
-    const [like] = spec.nodes;
+    const [template] = spec.nodes;
     return {
       name,
       place,
-      ssh: { host, port, user: like?.ssh?.user ?? 'understudy' },
-      redis: { host, port: like?.redis.port ?? 6379 },
+      ssh: { host, port, user: template?.ssh?.user ?? 'understudy' },
+      redis: { host, port: template?.redis.port ?? 6379 },
     };
   };
-  const unnamed = Object.entries(logins).filter(([name]) => !spec.nodes.some((node) => node.name === name));
-  return (nodes ?? (await Promise.all(unnamed.map(fromLogin)))).filter(
+  const oldLogins = Object.entries(logins).filter(([name]) => !spec.nodes.some((node) => node.name === name));
+  return (nodes ?? (await Promise.all(oldLogins.map(fromLogin)))).filter(
     ({ ssh, redis }) => !spec.nodes.some((node) => isSame(ssh, node.ssh) || isSame(redis, node.redis)),
   );
 }

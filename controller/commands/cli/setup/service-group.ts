@@ -111,11 +111,11 @@ export async function groupOfHosts(
   const isAmbiguous = matching.length > 1 || (destinations.length === 0 && all.length > 0);
   const found =
     flags.file !== undefined || isAmbiguous ? await chosenGroup({ ...flags, group: name }) : matching[0];
-  const stranger = found && destinations.find((host) => !hasHost(found, host));
-  if (found === undefined || stranger === undefined) return found;
+  const unknownHost = found && destinations.find((host) => !hasHost(found, host));
+  if (found === undefined || unknownHost === undefined) return found;
   throw new UnderstudyError(
     'BadUsage',
-    `${stranger.place} is not a node of the group ${found.group.metadata.name}. Add it to spec.nodes in ${found.file}, then run this again.`,
+    `${unknownHost.place} is not a node of the group ${found.group.metadata.name}. Add it to spec.nodes in ${found.file}, then run this again.`,
   );
 }
 
@@ -153,7 +153,7 @@ export async function secretFile(source: SecretSource | undefined): Promise<stri
 }
 
 /** The primary's name, or a finding about the operation in progress that blocks a setup. */
-export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
+export const primaryOrBlocker = (choice: GroupChoice): Promise<string | Finding> =>
   withGroup(choice, async (access) => {
     const { status } = await access.record();
     const running = blocker(recordedNow(access, status), 'setup');
@@ -162,7 +162,7 @@ export const primaryOrWork = (choice: GroupChoice): Promise<string | Finding> =>
 
 /** Returns the primary's name. Throws UnderstudyError if an operation in progress blocks a setup. */
 export async function checkSettled(choice: GroupChoice): Promise<string> {
-  const found = await primaryOrWork(choice);
+  const found = await primaryOrBlocker(choice);
   if (typeof found === 'string') return found;
   throw new UnderstudyError('EditFailed', `Nothing was changed. ${found.message}`);
 }

@@ -10,7 +10,7 @@ import { putFile, textOf } from './local-files.ts';
 export const service = 'understudy.service';
 export const optionsFile = '/etc/default/understudy';
 const units = ['understudy-secrets.service', service];
-const copyOf = (unit: string): string => `/etc/systemd/system/${unit}`;
+const unitPath = (unit: string): string => `/etc/systemd/system/${unit}`;
 const isPackaged = (): boolean => existsSync(`/lib/systemd/system/${service}`);
 
 export function checkMachine(): void {
@@ -47,7 +47,7 @@ async function unitChanges(): Promise<Change[]> {
     );
   const changes: Change[] = [];
   for (const unit of units) {
-    const file = copyOf(unit);
+    const file = unitPath(unit);
     const current = await textOf(file);
     // With both units installed, the mirror replaces LoadCredential=.
     const shipped = await textOf(shippedFile('deploy/systemd', unit));
@@ -71,7 +71,7 @@ async function unitChanges(): Promise<Change[]> {
 /** Whether the program or its options have changed since the service started. */
 async function isOutdated(): Promise<boolean> {
   const started = Date.parse(await property('ExecMainStartTimestamp'));
-  const files = [entryPoint('main'), shippedFile('.git/logs/HEAD'), optionsFile, ...units.map(copyOf)];
+  const files = [entryPoint('main'), shippedFile('.git/logs/HEAD'), optionsFile, ...units.map(unitPath)];
   return files.some((file) => existsSync(file) && statSync(file).ctimeMs > started);
 }
 
@@ -103,7 +103,7 @@ export async function stopService(): Promise<void> {
 
 export function serviceRemoval(): Change {
   const copies = units
-    .map(copyOf)
+    .map(unitPath)
     .flatMap((file) => [file, `${file}.previous`])
     .filter((file) => existsSync(file));
   const apply = async (): Promise<void> => {

@@ -34,7 +34,7 @@ import {
   chosenGroup,
   groupOfHosts,
   logInToNodes,
-  primaryOrWork,
+  primaryOrBlocker,
   secretFile,
   unfinishedTeardown,
 } from './service-group.ts';
@@ -151,7 +151,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     (await review(terminal, listed, flags)) ??
     (await applyChanges(terminal, changes)) ??
     (await activate(session, store, record, removals)) ??
-    (await catchUp(session, metadata.name, listed));
+    (await setUpAgain(session, metadata.name, listed));
   return withAdvice(
     {
       ...outcome,
@@ -172,12 +172,12 @@ async function primaryLast(
   changes: readonly Change[],
   { stateDir }: SetupFlags,
 ): Promise<Change[]> {
-  const primary = found.draft === undefined && (await primaryOrWork({ ...choiceOf(found), stateDir }));
+  const primary = found.draft === undefined && (await primaryOrBlocker({ ...choiceOf(found), stateDir }));
   return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
 }
 
 /** A second round, for what a commit, an edit or a handover has changed during the first. */
-async function catchUp(first: Session, group: string, made: readonly Listed[]): Promise<CommandOutcome> {
+async function setUpAgain(first: Session, group: string, made: readonly Listed[]): Promise<CommandOutcome> {
   first.terminal.err('The group has changed. Inspecting the hosts again.\n');
   const session = {
     ...first,

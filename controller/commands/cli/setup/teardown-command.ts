@@ -5,7 +5,7 @@ import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { implicitSettings } from '../../../../reconcilers/plan/settings/overrides.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
-import { forgetState } from '../../access/file/file-access.ts';
+import { deleteState } from '../../access/file/file-access.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { done, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
@@ -41,7 +41,7 @@ import {
   choiceOf,
   chosenGroup,
   logInToNodes,
-  primaryOrWork,
+  primaryOrBlocker,
   removingSuffix,
   type ServiceGroup,
   secretFile,
@@ -107,7 +107,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...removed.changes,
       ...(await leaveGit(removal, logins)),
       ...(await leaveDatabase(removal, logins)),
-      release(removal),
+      releaseGroup(removal),
       ...nodes.flatMap((node) => nodeRemoval(removal, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal, names),
@@ -152,32 +152,32 @@ async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> 
   const flags = { ...given, fileMode: true };
   const { stateDir } = flags;
   const all = await serviceGroups(flags);
-  const begun = unfinishedTeardown();
-  if (begun === undefined && all.length === 0 && flags.file === undefined) return undefined;
-  const found = await chosenGroup({ ...flags, file: begun ?? flags.file });
-  const file = begun?.slice(0, -removingSuffix.length) ?? found.file;
+  const removingFile = unfinishedTeardown();
+  if (removingFile === undefined && all.length === 0 && flags.file === undefined) return undefined;
+  const found = await chosenGroup({ ...flags, file: removingFile ?? flags.file });
+  const file = removingFile?.slice(0, -removingSuffix.length) ?? found.file;
   const record = (await readRecord(found.group.metadata.name)) ?? emptyRecord;
   const primary =
-    begun === undefined
+    removingFile === undefined
       ? await checkSettled({ ...choiceOf(found), stateDir })
       : (record.lastPrimary ?? found.group.spec.primary);
   return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
 }
 
 /** Plans to stop the controller, so that it cannot act during the cleanup, and to restore the Redis settings. */
-function release({ file, group, stateDir, record, primary, others }: Removal): Change {
+function releaseGroup({ file, group, stateDir, record, primary, others }: Removal): Change {
   const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
       if (existsSync(file)) {
-        if ((await primaryOrWork({ file, stateDir })) !== primary)
+        if ((await primaryOrBlocker({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         const { resets, left } = await restoreRedis({ file, stateDir }, record.settings);
         for (const message of left) report(message);
         await writeRecord(group.metadata.name, { ...record, settings: resets, lastPrimary: primary });
         await rename(file, file + removingSuffix);
       }
-      await forgetState(file, group.metadata.name, stateDir);
+      await deleteState(file, group.metadata.name, stateDir);
     } finally {
       if (others.length > 0 || existsSync(file)) await systemctl('start', service);
     }

@@ -1,7 +1,7 @@
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
-import { isReady, recordedAccount } from '../../../serve/render/conditions.ts';
+import { isReady, recordedHealth } from '../../../serve/render/conditions.ts';
 import { table } from '../../../serve/render/status-text.ts';
 import { listAllNamespaces } from '../../access/open-group.ts';
 import { ExitCode } from '../exit-code.ts';
@@ -19,7 +19,7 @@ export async function statusOfAll(
   const records = await Promise.all((await listAllNamespaces(options)).map(lastRecord));
   const groups = records.map((record) => {
     const [namespace = '', group = ''] = record.location.split('/');
-    const account = recordedAccount(record, Date.now());
+    const account = recordedHealth(record, Date.now());
     const [ready, failover] = [conditionOf(account, 'Ready'), conditionOf(account, 'FailoverReady')];
     return {
       namespace,

@@ -3,7 +3,7 @@ import { withoutRemoved } from '../../../../reconcilers/facts/members.ts';
 import { onWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { GroupAccess, GroupChoice, ListedDocument } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { type Account, accountOf, isReady, recordedAccount } from '../../../serve/render/conditions.ts';
+import { type GroupHealth, healthOf, isReady, recordedHealth } from '../../../serve/render/conditions.ts';
 import { downtimeOf } from '../../../serve/render/downtime.ts';
 import type { GroupDocument, GroupView, LastRecord } from '../../../serve/render/group-view.ts';
 import { headlines } from '../../../serve/render/headline.ts';
@@ -44,11 +44,11 @@ interface StatusReport extends CommandOutcome {
   readonly error?: UnderstudyError;
 }
 
-const codeOf = (account: Account): ExitCode => (isReady(account) ? ExitCode.done : ExitCode.failed);
+const codeOf = (account: GroupHealth): ExitCode => (isReady(account) ? ExitCode.done : ExitCode.failed);
 
 export function probeReport(view: GroupView, page: Page): StatusReport {
   const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = view;
-  const account = accountOf(view);
+  const account = healthOf(view);
   const nodes = (decision.status.nodes ?? []).map((node) => {
     const seen = situation.observation.nodes.find((one) => one.name === node.name);
     return { ...node, redis: seen?.redis.state, host: seen?.host.state };
@@ -88,7 +88,7 @@ export async function recordReport(
   const [record] = records;
   // The record answers the question if the controller is remote, or sees more than this command.
   if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {
-    const account = recordedAccount(record, now);
+    const account = recordedHealth(record, now);
     const document = { ...groupDocument(access, record, account, now), probeProblem: error.message };
     return { code: codeOf(account), text, document, error };
   }
@@ -108,7 +108,7 @@ export async function recordReport(
 function groupDocument(
   { group, location }: GroupDocument,
   { controllerRunning, status }: Pick<LastRecord, 'controllerRunning' | 'status'>,
-  account: Account,
+  account: GroupHealth,
   now: number,
 ): object {
   const { primary, paused, nodes, units } = withoutRemoved(group).spec;

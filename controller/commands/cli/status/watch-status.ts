@@ -21,7 +21,7 @@ const screen = {
 /** Refreshes the status every second until q or Ctrl-C. The exit code is that of the last refresh. */
 export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
   const ended = new AbortController();
-  const release = terminal.isInteractive ? listenForEnd(ended) : () => undefined;
+  const release = terminal.isInteractive ? listenForQuit(ended) : () => undefined;
   if (terminal.isInteractive) terminal.raw('stdout', screen.open);
   let last: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
   const source = new StatusSource(choice);
@@ -79,7 +79,7 @@ class StatusSource {
   }
 }
 
-function listenForEnd(ended: AbortController): () => void {
+function listenForQuit(ended: AbortController): () => void {
   const { stdin } = process;
   const end = () => ended.abort();
   const onKey = (key: Buffer) => {

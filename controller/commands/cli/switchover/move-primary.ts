@@ -102,8 +102,8 @@ async function submitAndFollow(
   const verdict = await following;
   const { seconds } = progress;
   if (verdict === 'timeout' || verdict === 'interrupted')
-    return stillGoing(access, from, verdict, { to, seconds, message });
-  return ended(access, { from, to }, seconds, verdict);
+    return unfinishedOutcome(access, from, verdict, { to, seconds, message });
+  return finalOutcome(access, { from, to }, seconds, verdict);
 }
 
 const notStarted = (to: string): string => `the controller has not started the switchover to ${to} yet`;
@@ -111,7 +111,7 @@ const notStarted = (to: string): string => `the controller has not started the s
 /** Adds a full stop, unless the step has one or ends with a command: the stop would be pasted with it. */
 const lastStep = (step: string): string => (/\.$| run(?: there)?: /.test(step) ? step : `${step}.`);
 
-async function stillGoing(
+async function unfinishedOutcome(
   access: GroupAccess,
   from: string | undefined,
   outcome: Unfinished,
@@ -133,7 +133,7 @@ async function stillGoing(
   return { code: ExitCode.timeout, text, document: { outcome, ...reached } };
 }
 
-function ended(
+function finalOutcome(
   document: GroupDocument,
   { from, to }: { readonly from: string | undefined; readonly to: string },
   seconds: number,

@@ -74,7 +74,7 @@ export function moveStep(status: Status, to: string): string | undefined {
     return `${transition.kind.toLowerCase()}${from} to ${transition.to} started (epoch ${transition.epoch})`;
   }
   const condition = conditionOf(status, 'PrimaryAsRequested');
-  const past: readonly (string | undefined)[] = ['FailedOver', 'Restored', 'SwitchoverFailed'];
-  const isNews = condition?.status === 'False' && !past.includes(condition.reason);
-  return isNews ? `waiting: ${condition.message}` : undefined;
+  const pastReasons: readonly (string | undefined)[] = ['FailedOver', 'Restored', 'SwitchoverFailed'];
+  const isWaiting = condition?.status === 'False' && !pastReasons.includes(condition.reason);
+  return isWaiting ? `waiting: ${condition.message}` : undefined;
 }

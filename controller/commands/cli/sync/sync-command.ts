@@ -37,7 +37,7 @@ export async function syncCommand(
       const result = await fetchNow(access, options, say);
       if ('code' in result) return result;
       if (result.kind === 'applied') return followGroups(result, options, say);
-      const { reason, message } = syncFinding(result, { commandOptions: sameGroups(access, options) });
+      const { reason, message } = syncFinding(result, { commandOptions: selectorArgs(access, options) });
       return failed(message, { reason, message, ...('head' in result && result.head) });
     });
   } finally {
@@ -69,7 +69,7 @@ async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<s
 }
 
 /** The arguments that select the groups of this command again, not only the one that has carried the request. */
-function sameGroups(
+function selectorArgs(
   { commandOptions: args = [] }: GroupAccess,
   { file, group }: GroupChoice,
 ): readonly string[] {
@@ -101,28 +101,28 @@ async function followGroups(
   options: GroupChoice & SyncFlags,
   say: Say,
 ): Promise<CommandOutcome> {
-  const ends: (CommandOutcome & { readonly group: string })[] = [];
+  const outcomes: (CommandOutcome & { readonly group: string })[] = [];
   for (const group of await groupNames(options)) {
     const end = await withGroup({ ...options, group }, async (access) => {
       if (committed.includes(group)) return followGroup(access, options.timeout, say);
       const { reason, message } = missingGroup(group, (await access.record()).status.source?.path);
       return failed(message, { reason });
     });
-    ends.push({ ...end, group });
+    outcomes.push({ ...end, group });
   }
-  const worst = ends.find(({ code }) => code !== ExitCode.done) ?? done('');
+  const worst = outcomes.find(({ code }) => code !== ExitCode.done) ?? done('');
   return {
     code: worst.code,
     text: [
       `Fetched ${commitText(head)}.`,
       ...warnings,
-      ...ends.map(({ group, text }) => `${group}: ${text}`),
+      ...outcomes.map(({ group, text }) => `${group}: ${text}`),
     ].join('\n'),
     document: {
       ...worst.document,
       ...head,
       ...(warnings.length > 0 && { warnings }),
-      groups: ends.map(({ group, text, document }) => ({ group, ...document, message: text })),
+      groups: outcomes.map(({ group, text, document }) => ({ group, ...document, message: text })),
     },
   };
 }
@@ -153,8 +153,8 @@ function effectOf(
   { primary, paused }: GroupAccess['group']['spec'],
 ): CommandOutcome | undefined {
   const { findings = [], currentPrimary, lastRequestedPrimary, transition, failedAttempt } = status;
-  const unused = findings.find(({ reason }) => reason === Reason.Unconnected);
-  if (unused !== undefined) return failed(unused.message, { reason: unused.reason });
+  const unconnected = findings.find(({ reason }) => reason === Reason.Unconnected);
+  if (unconnected !== undefined) return failed(unconnected.message, { reason: unconnected.reason });
   const notes = findings
     .filter(({ reason }) => reason === Reason.DiffersFromGit)
     .map(({ message }) => message);

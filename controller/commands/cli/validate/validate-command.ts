@@ -1,5 +1,5 @@
 import { formatProblem, type ParsedGroup, problemsOf, warningsOf } from '../../../../crd/parse.ts';
-import { twinsOf } from '../../../../reconcilers/facts/power-fence.ts';
+import { nodesSharingFence } from '../../../../reconcilers/facts/power-fence.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { checkFolder } from '../../access/check-folder.ts';
 import { listDocuments } from '../../access/open-group.ts';
@@ -16,12 +16,12 @@ export async function validateCommand(
   const { location, documents, whenEmpty } = await listDocuments(options);
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
   const isFolder = isInFiles(options) && documents[0]?.location !== location;
-  const { problems, warnings: ofFolder } = isFolder
+  const { problems, warnings: folderWarnings } = isFolder
     ? await checkFolder(location, documents)
     : { problems: documents.flatMap(({ parsed }) => problemsOf(parsed)), warnings: [] };
   const warnings = [
-    ...documents.flatMap(({ parsed }) => [...warningsOf(parsed), ...copiedFences(parsed)]),
-    ...ofFolder,
+    ...documents.flatMap(({ parsed }) => [...warningsOf(parsed), ...fenceWarnings(parsed)]),
+    ...folderWarnings,
   ];
   const document = { groups, problems, ...(warnings.length > 0 && { warnings }) };
   const end = (code: ExitCode, text: string) =>
@@ -36,10 +36,10 @@ export async function validateCommand(
 }
 
 /** Warns of nodes with identical fences. It is no error, because earlier releases accepted such a spec. */
-function copiedFences(parsed: ParsedGroup): string[] {
+function fenceWarnings(parsed: ParsedGroup): string[] {
   if (!parsed.ok) return [];
   const { metadata, spec } = parsed.group;
-  const names = spec.nodes.map(({ name }) => name).filter((name) => twinsOf(name, spec).length > 0);
+  const names = spec.nodes.map(({ name }) => name).filter((name) => nodesSharingFence(name, spec).length > 0);
   if (names.length === 0) return [];
   return [
     `${metadata.name}: the fences of ${names.join(' and ')} are identical, so they are not used. Give each node's fence its own ID or address.`,

@@ -35,7 +35,7 @@ import { describeFault, EventLog } from '../../../serve/telemetry/event-log.ts';
 import { performTask } from '../../operations/tasks/perform-task.ts';
 import { FollowerProbe } from '../follower-probe.ts';
 import { runTerm } from '../run-term.ts';
-import { expectUnreachable, keepingLogins } from './leader-nodes.ts';
+import { expectUnreachable, reuseSshLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
 export interface ContenderOptions {
@@ -61,9 +61,9 @@ export interface ContenderOptions {
 }
 
 const reportMs = 1_000;
-const secretsMs = 4_000;
+const secretCheckMs = 4_000;
 const successionMs = 100;
-const nowhere: Reach = { redis: [], hosts: [] };
+const noReach: Reach = { redis: [], hosts: [] };
 
 /** This process's part in one group: as a follower it probes and reports, and as the leader it runs the loop. */
 export class GroupContender {
@@ -74,7 +74,7 @@ export class GroupContender {
   readonly #probe: FollowerProbe;
   readonly #lastSeen = new LastObservations();
   readonly #roster: Roster;
-  #member: Member = { identity: '', reach: nowhere };
+  #member: Member = { identity: '', reach: noReach };
   #view: GroupView | undefined;
   #leadership: 'leading' | 'following' | 'none' = 'none';
 
@@ -100,7 +100,7 @@ export class GroupContender {
     const { mirror, log, onElection } = this.#options;
     const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
     const identity = `${name}_${randomBytes(8).toString('hex')}`;
-    this.#member = { identity, reach: nowhere };
+    this.#member = { identity, reach: noReach };
     const election = new Election(new RowLease(mirror, this.#key, () => this.#roster.mayBeat), {
       identity,
       times: nodeElectionTimes,
@@ -126,14 +126,14 @@ export class GroupContender {
     for (let spec: unknown, checkedAt = 0; !signal.aborted; ) {
       const next = delay(reportMs, undefined, { signal }).catch(() => undefined);
       const group = this.#options.store.get(this.#key)?.group;
-      if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretsMs)) {
+      if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretCheckMs)) {
         [spec, checkedAt] = [group.spec, performance.now()];
         this.#secrets.keepOnly([group]);
         const found = { node: await this.#ownNode(), ...(await secretReport(group)) };
         this.#member = { ...this.#member, ...found };
       }
       if (this.isLeading) this.#probe.close();
-      else await this.#follow();
+      else await this.#probeAsFollower();
       const { hasDatabase, flapping } = this.#options;
       this.#member = { ...this.#member, hasDatabase: hasDatabase(), flapping: flapping() };
       await this.#roster.report(name, this.#member);
@@ -142,11 +142,11 @@ export class GroupContender {
     this.#probe.close();
   }
 
-  async #follow(): Promise<void> {
+  async #probeAsFollower(): Promise<void> {
     const { store, find, onView, note } = this.#options;
     const [stored, document] = [store.get(this.#key), find(this.#key)];
     if (stored === undefined || document === undefined)
-      return this.#noteReach(nowhere, 'Its release cannot read the spec.');
+      return this.#noteReach(noReach, 'Its release cannot read the spec.');
     try {
       const view = await this.#probe.probe(document, stored, this.#leadership === 'following');
       if (this.isLeading) return;
@@ -157,7 +157,7 @@ export class GroupContender {
     } catch (cause) {
       if (this.isLeading) return;
       this.#view = undefined;
-      this.#noteReach(nowhere, describeFault(cause).split('\n')[0]);
+      this.#noteReach(noReach, describeFault(cause).split('\n')[0]);
       note({ kind: 'fault', key: this.#key, cause, findings: stored.status.findings });
     }
   }
@@ -172,12 +172,12 @@ export class GroupContender {
     const seen = this.#view?.situation.observation.nodes ?? [];
     [this.#leadership, this.#view] = ['leading', undefined];
     const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
-    const logins = keepingLogins(
+    const logins = reuseSshLogins(
       connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),
       this.#probe.release(),
       seen,
     );
-    const [lines, findings, succession] = [new EventLog(log), new PeerFindings(), new Succession()];
+    const [eventLog, findings, succession] = [new EventLog(log), new PeerFindings(), new Succession()];
     const controllers = () => ({
       own: this.#member,
       peers: this.#roster.peers(identity),
@@ -189,10 +189,10 @@ export class GroupContender {
       const stored = this.#options.store.get(key);
       if (stored === undefined || probe !== 'made' || term.signal.aborted) return;
       const { own, peers, now } = controllers();
-      const fit = peers.filter((peer) => secretMismatch(own, peer) === undefined);
+      const eligible = peers.filter((peer) => secretMismatch(own, peer) === undefined);
       const next = succession.decide({
         own,
-        peers: fit,
+        peers: eligible,
         now,
         spec: stored.group.spec,
         status: stored.status,
@@ -211,14 +211,14 @@ export class GroupContender {
       emit: (event) => {
         // Routing is updated first, since clients wait for it.
         note(event);
-        lines.note(event);
+        eventLog.note(event);
         if (event.kind === 'decided') {
           this.#lastSeen.note(event.situation);
           this.#noteReach(reachOf(event.situation.observation));
           probe = 'made';
         } else if (event.kind === 'waiting') probe = 'impossible';
         else if (event.kind === 'fault' && probe === 'pending') {
-          this.#noteReach(nowhere);
+          this.#noteReach(noReach);
           probe = 'made';
         }
       },

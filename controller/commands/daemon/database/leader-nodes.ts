@@ -23,7 +23,7 @@ export const withoutLocalHosts =
  * A new leader keeps its SSH logins to the nodes that answered: the primary's lease is running out, and a new login can
  * take seconds. It owns the follower's connections from here on, and `close` ends those that no term has taken.
  */
-export function keepingLogins(
+export function reuseSshLogins(
   connect: ConnectGroup,
   { nodes, fit }: FollowerNodes,
   seen: readonly NodeObservation[],
@@ -61,17 +61,17 @@ export function keepingLogins(
  * the first pass. Later probes treat an unreachable node in the same way.
  */
 export function expectUnreachable(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
-  const lost = new Set(
+  const unreachable = new Set(
     seen
       .filter(({ redis, host }) => redis.state === 'silent' && host.state !== 'answers')
       .map(({ name }) => name),
   );
-  const hurried = (node: GroupNode): GroupNode => {
-    if (!lost.delete(node.name)) return node;
+  const limitIfUnreachable = (node: GroupNode): GroupNode => {
+    if (!unreachable.delete(node.name)) return node;
     for (const port of [node.redis, node.host]) if (port !== undefined) limitFirstProbe(port);
     return node;
   };
-  return async (group, status) => (await connect(group, status)).map(hurried);
+  return async (group, status) => (await connect(group, status)).map(limitIfUnreachable);
 }
 
 function limitFirstProbe(port: { observe(...args: never[]): Promise<{ readonly state: string }> }): void {

@@ -28,21 +28,24 @@ export class PeerFindings {
   #hasSeenFit = false;
 
   of(stored: StoredGroup, controllers: Controllers): Finding[] {
-    const peers = this.#aboutPeers(stored, controllers);
-    return [...(peers.length > 0 ? peers : aboutFences(controllers)), ...aboutStorage(stored, controllers)];
+    const peers = this.#takeoverFindings(stored, controllers);
+    return [
+      ...(peers.length > 0 ? peers : fenceFindings(controllers)),
+      ...storeFindings(stored, controllers),
+    ];
   }
 
-  #aboutPeers({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
+  #takeoverFindings({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
     const live = peers.filter(({ heardAt }) => now - heardAt < patienceMs);
     const fit = live.filter(
       (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
     );
     // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
-    const isExcused = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
-    this.#fitAt = Math.max(isExcused ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
+    const isHostLost = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
+    this.#fitAt = Math.max(isHostLost ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
     this.#hasSeenFit ||= fit.length > 0;
     if (now - this.#fitAt < patienceMs)
-      return this.#hasSeenFit || isExcused
+      return this.#hasSeenFit || isHostLost
         ? []
         : (status.findings ?? [])
             .filter(({ reason }) => peerReasons.includes(reason))
@@ -68,7 +71,7 @@ export class PeerFindings {
 }
 
 /** Reports a peer that could not use a fence. Only the leader checks fences, so this would show only after a takeover. */
-function aboutFences({ peers, now }: Controllers): Finding[] {
+function fenceFindings({ peers, now }: Controllers): Finding[] {
   const peer = peers.find(
     ({ fenceProblem, heardAt }) => fenceProblem !== undefined && now - heardAt < patienceMs,
   );
@@ -78,11 +81,11 @@ function aboutFences({ peers, now }: Controllers): Finding[] {
   return [{ reason: Reason.PeerControllerImpaired, subject, severity: 'warning', message }];
 }
 
-function aboutStorage({ group: { spec } }: StoredGroup, { own, peers }: Controllers): Finding[] {
-  const beside = [own, ...peers].flatMap(({ node, hasDatabase }) =>
+function storeFindings({ group: { spec } }: StoredGroup, { own, peers }: Controllers): Finding[] {
+  const databaseNodes = [own, ...peers].flatMap(({ node, hasDatabase }) =>
     hasDatabase === true ? (node ?? []) : [],
   );
-  const findings: Finding[] = [...new Set(beside)].sort().map((subject) => ({
+  const findings: Finding[] = [...new Set(databaseNodes)].sort().map((subject) => ({
     reason: Reason.DatabaseOnNode,
     subject,
     message: `The database runs on ${subject}. If that machine loses power, no controller can lead: there is no failover, and the other node stops its programs. Move the database to a third machine.`,
@@ -95,14 +98,14 @@ function aboutStorage({ group: { spec } }: StoredGroup, { own, peers }: Controll
 
 type SecretReport = Pick<Member, 'unreadable' | 'passwordTag' | 'fenceProblem'>;
 
-const read = (source: SecretSource | undefined): Promise<string | undefined> | undefined =>
+const readSecret = (source: SecretSource | undefined): Promise<string | undefined> | undefined =>
   source &&
   resolveSecret(source, { field: '' }, { folder: '/', env: process.env }).then(
     (secret) => secret.reveal().trim(),
     () => undefined,
   );
 
-const isOfFence = (field: string): boolean => field.includes('.fence.agent.');
+const isFenceField = (field: string): boolean => field.includes('.fence.agent.');
 
 function fenceProblemOf(
   { nodes }: FailoverGroup['spec'],
@@ -121,13 +124,13 @@ function fenceProblemOf(
  */
 export async function secretReport({ spec }: FailoverGroup): Promise<SecretReport> {
   const sources = secretSourcesIn(spec);
-  const values = await Promise.all(sources.map(([, source]) => read(source)));
+  const values = await Promise.all(sources.map(([, source]) => readSecret(source)));
   const missing = sources.filter((_, at) => values[at] === undefined).map(([field]) => field);
-  const unreadable = missing.filter((field) => !isOfFence(field));
-  const report = { unreadable, fenceProblem: fenceProblemOf(spec, missing.find(isOfFence)) };
+  const unreadable = missing.filter((field) => !isFenceField(field));
+  const report = { unreadable, fenceProblem: fenceProblemOf(spec, missing.find(isFenceField)) };
   const [key, password] = await Promise.all([
-    read(spec.ssh?.privateKeyFrom),
-    read(spec.redis.auth?.passwordFrom),
+    readSecret(spec.ssh?.privateKeyFrom),
+    readSecret(spec.redis.auth?.passwordFrom),
   ]);
   if (key === undefined || password === undefined) return { ...report, passwordTag: undefined };
   const tag = (text: string): string => createHmac('sha256', key).update(text).digest('hex').slice(0, 16);

@@ -26,7 +26,7 @@ import { keepProbingRoutes } from '../route-probes.ts';
 import type { RunOptions } from '../run-with-files.ts';
 import { settingFindings } from '../setting-findings.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
-import { storeLoginFindings } from '../store-logins.ts';
+import { startStoreLoginChecks } from '../store-logins.ts';
 import { tryDatabaseLogin } from './database-login.ts';
 import { DatabaseMonitor } from './database-monitor.ts';
 import { type ContenderOptions, GroupContender } from './group-contender.ts';
@@ -48,9 +48,9 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const source = checkGitOptions(options);
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
   const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
-  const flaw = connectionWarning(await database.readConnectionString());
+  const warning = connectionWarning(await database.readConnectionString());
   const slips = new Map(options.slips);
-  if (flaw !== undefined) slips.set('database', `${databaseFrom}: ${flaw}`);
+  if (warning !== undefined) slips.set('database', `${databaseFrom}: ${warning}`);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   const copyFile = await ownCopyFile(databaseFrom, stateDir);
@@ -59,7 +59,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     warn: (message, detail) => log.write('warn', message, { detail }),
   });
   const store = new PostgresStore(mirror);
-  const contenders = new Map<string, Running>();
+  const contenders = new Map<string, RunningContender>();
   const leadsAny = (): boolean => [...contenders.values()].some(({ contender }) => contender.isLeading);
   const follower =
     source &&
@@ -111,7 +111,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
       settingFindings(log, slips),
       ports.unserved,
       certificateFindings(options, secrets),
-      storeLoginFindings({
+      startStoreLoginChecks({
         subject: 'database',
         name: 'the database',
         connect: async () => tryDatabaseLogin(await database.readConnectionString()),
@@ -135,7 +135,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     },
   };
   const stopFollowing = mirror.onChange(({ group, kind }) => {
-    if (kind === 'spec') followGroups(contenders, shared);
+    if (kind === 'spec') syncContenders(contenders, shared);
     if (kind === 'status') directory.refresh(group);
   });
   await mirror.start((fault) => {
@@ -169,13 +169,13 @@ function stateDirOf(copyFile: string | undefined): string {
   );
 }
 
-interface Running {
+interface RunningContender {
   readonly contender: GroupContender;
   stop(): Promise<void>;
 }
 
 /** Keeps one contender for each group of the database. */
-function followGroups(contenders: Map<string, Running>, options: ContenderOptions): void {
+function syncContenders(contenders: Map<string, RunningContender>, options: ContenderOptions): void {
   const names = groupNamesIn(options.mirror.rows());
   for (const [key, { stop }] of contenders) {
     if (names.includes(key)) continue;

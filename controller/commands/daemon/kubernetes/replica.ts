@@ -120,13 +120,13 @@ export class Replica {
   /** Runs the loop for one term as leader. */
   async lead(term: Term): Promise<void> {
     const { log, metrics, probeMs, over = withoutLocalHosts } = this.#options;
-    const lines = new EventLog(log);
+    const eventLog = new EventLog(log);
     this.#events = new GroupEvents(this.#recorder, this.store);
     const checkTimes = new CheckTimes(this.store, term, () => metrics.wroteCheckTime());
     const emit = (event: ControllerEvent): void => {
       // The publisher comes first, since clients wait for it.
       this.#publisher.note(event);
-      lines.note(event);
+      eventLog.note(event);
       metrics.note(event);
       this.#options.note?.(event);
       this.#events.note(event);
@@ -202,9 +202,9 @@ class FaultLog {
   note(resource: string, { code, message }: ApiFault): void {
     const last = this.#last.get(resource);
     const at = performance.now();
-    const known = last?.code === code && at - last.at < faultQuietMs;
+    const isRepeat = last?.code === code && at - last.at < faultQuietMs;
     this.#last.set(resource, { code, at });
-    this.#log.write(known ? 'debug' : 'warn', 'API server fault', {
+    this.#log.write(isRepeat ? 'debug' : 'warn', 'API server fault', {
       reason: code,
       detail: `${resource}: ${message}`,
     });
@@ -212,16 +212,16 @@ class FaultLog {
 }
 
 /** A healthy Kubernetes watch is never idle for more than 25 s: then the server closes it, and a new one begins. */
-const longestHealthyMs = 30_000;
-const longestStaleMs = 60_000;
+const maxFreshMs = 30_000;
+const maxStaleMs = 60_000;
 
 /** Whether a mirror of this age (ms) is still in sync with the API server. */
 export const isMirrorFresh = (staleMs: number | undefined): boolean =>
-  staleMs !== undefined && staleMs <= longestHealthyMs;
+  staleMs !== undefined && staleMs <= maxFreshMs;
 
 /** Why a replica is not ready when its mirror of the groups is this old (ms); undefined when it is ready. */
 export function whyNotReady(staleMs: number | undefined): string | undefined {
   if (staleMs === undefined) return 'the groups have not been listed yet';
-  if (staleMs <= longestStaleMs) return undefined;
+  if (staleMs <= maxStaleMs) return undefined;
   return `the API server has said nothing about the groups for ${Math.round(staleMs / 1000)} s`;
 }

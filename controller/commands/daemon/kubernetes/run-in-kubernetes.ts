@@ -28,7 +28,7 @@ import type { SentinelOptions, SentinelSide } from '../sentinel-side.ts';
 import { allowForManyGroups } from '../small-heap.ts';
 import { StandbyPage } from '../standby-page.ts';
 import { LeaseProbe, StoreAlarm } from '../store-alarm.ts';
-import { storeLoginFindings } from '../store-logins.ts';
+import { startStoreLoginChecks } from '../store-logins.ts';
 import { apiCertificates } from './api-certificates.ts';
 import { isMirrorFresh, Replica, type ReplicaOptions, whyNotReady } from './replica.ts';
 
@@ -76,7 +76,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     findingSources: [
       () => [...unserved.values()],
       certificateFindings(options, { read: (source, place) => replica.secrets.read(source, place) }),
-      storeLoginFindings({
+      startStoreLoginChecks({
         subject: 'kubernetes',
         name: 'the Kubernetes API',
         connect: () => apiCertificates(access.peers.cluster, access.peers.user),
@@ -121,7 +121,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       find: documentIn(store),
     },
   );
-  const sentinel = await sentinelFor(options, directory, { log, ending: ending.signal }, unserved);
+  const sentinel = await openSentinel(options, directory, { log, ending: ending.signal }, unserved);
   const labels = selector === undefined ? '' : `, selector ${selector}`;
   log.write('info', 'started', {
     detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await served.side.open()}`,
@@ -165,7 +165,7 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   log.flush();
 }
 
-async function sentinelFor(
+async function openSentinel(
   options: ClusterRunOptions,
   directory: Directory,
   { log, ending }: { readonly log: Log; readonly ending: AbortSignal },

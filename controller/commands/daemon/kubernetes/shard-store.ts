@@ -1,6 +1,6 @@
 import type { Leadership } from '../../../adapters/leadership/leadership.ts';
 import { type ClaimsOptions, ShardClaims } from '../../../adapters/stores/kubernetes/shards/shard-claims.ts';
-import { guarded } from '../../../loop/guarded/guarded-nodes.ts';
+import { guardedConnect } from '../../../loop/guarded/guarded-nodes.ts';
 import { guardedStore } from '../../../loop/guarded/guarded-store.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
 import type { StorePort } from '../../../ports/store.ts';
@@ -20,7 +20,7 @@ export function shardStore(options: ClaimsOptions): ShardStore {
   return {
     guard: (connect) => (group, status) => {
       const { namespace, name } = group.metadata;
-      return guarded(connect, holdOn(`${namespace}/${name}`))(group, status);
+      return guardedConnect(connect, holdOn(`${namespace}/${name}`))(group, status);
     },
     start: (onChange) => claims.start(onChange),
     keys: () => store.keys().filter((key) => claims.holdOn(key) !== undefined),

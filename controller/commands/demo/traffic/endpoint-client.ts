@@ -54,7 +54,7 @@ export class EndpointClient {
   async set(key: string, value: string): Promise<WriteOutcome> {
     const outcome = await this.#attempt(key, value);
     if (outcome.kind === 'acked') this.#failuresInRow = 0;
-    else await this.#moveOn();
+    else await this.#advanceAndBackOff();
     return outcome;
   }
 
@@ -130,7 +130,7 @@ export class EndpointClient {
     return { ...this.endpoint };
   }
 
-  async #moveOn(): Promise<void> {
+  async #advanceAndBackOff(): Promise<void> {
     this.close();
     this.#endpoint += 1;
     const { backoffMs } = this.#settings;

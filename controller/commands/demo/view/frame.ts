@@ -42,7 +42,7 @@ export interface DemoEvent {
 export const frameColumns = 79;
 export const frameLines = 23;
 export const sparkColumns = 60;
-const saysLines = 3;
+const captionHeight = 3;
 const indent = ' ';
 
 const marks: Readonly<Record<StepState, string>> = { todo: '○', now: '●', done: '✓' };
@@ -54,14 +54,14 @@ export function frame(scene: Scene): string[] {
     paint.dim('─'.repeat(frameColumns)),
     indent + scene.steps.map(stepMark).join('  '),
     '',
-    ...says(scene),
+    ...captionLines(scene),
     '',
     ...nodeTable(scene),
     '',
-    ...writes(scene),
+    ...trafficLines(scene),
     '',
   ];
-  return [...head, ...events(scene.events, frameLines - head.length)];
+  return [...head, ...eventLines(scene.events, frameLines - head.length)];
 }
 
 function headline({ elapsedMs, page }: Scene): string {
@@ -75,9 +75,9 @@ function stepMark({ name, state }: Scene['steps'][number]): string {
   return state === 'done' ? paint.green(text) : paint.dim(text);
 }
 
-function says(scene: Scene): string[] {
-  const lines = wrap(scene.says, frameColumns - 2).slice(0, saysLines);
-  return Array.from({ length: saysLines }, (_, index) => indent + (lines[index] ?? ''));
+function captionLines(scene: Scene): string[] {
+  const lines = wrap(scene.says, frameColumns - 2).slice(0, captionHeight);
+  return Array.from({ length: captionHeight }, (_, index) => indent + (lines[index] ?? ''));
 }
 
 function nodeTable(scene: Scene): string[] {
@@ -105,7 +105,7 @@ function nodeCells(scene: Scene, { name, port, working }: NodeScene): string[] {
   return [name, String(port), role, link, ...bots];
 }
 
-function writes({ rates, ackedWrites, results }: Scene): string[] {
+function trafficLines({ rates, ackedWrites, results }: Scene): string[] {
   const now = rates.at(-1) ?? 0;
   const last = results.at(-1);
   const cost =
@@ -125,7 +125,7 @@ function writes({ rates, ackedWrites, results }: Scene): string[] {
   ];
 }
 
-function events(all: readonly DemoEvent[], count: number): string[] {
+function eventLines(all: readonly DemoEvent[], count: number): string[] {
   const shown = all.slice(-count).map(({ elapsedMs, by, text }) => {
     const from = by === 'demo' ? paint.magenta(fit('demo', 11)) : paint.cyan(fit('understudy', 11));
     return `${indent}${paint.dim(seconds(elapsedMs).padStart(7))}  ${from}${fit(text, frameColumns - 21).trimEnd()}`;

@@ -31,7 +31,7 @@ export class Narrator {
   readonly #records = new Map<string, { size: number; grewAt: number }>();
   readonly #timer: NodeJS.Timeout | undefined;
   #meter: WriteMeter | undefined;
-  #says = 'Starting …';
+  #caption = 'Starting …';
   #status: Status = {};
 
   constructor(options: NarratorOptions) {
@@ -51,7 +51,7 @@ export class Narrator {
 
   /** Starts a step. `says` describes it in a sentence or two. */
   begin(name: string, says: string): void {
-    this.#says = says;
+    this.#caption = says;
     this.#states[this.#options.steps.indexOf(name)] = 'now';
     if (this.#options.screen === undefined) this.#print(`${name}: ${says}`);
     this.#draw();
@@ -104,7 +104,7 @@ export class Narrator {
       elapsedMs: this.#elapsed(),
       page: stage.page.url,
       steps: steps.map((name, index) => ({ name, state: this.#states[index] ?? 'todo' })),
-      says: this.#says,
+      says: this.#caption,
       status: this.#status,
       nodes: this.#nodes(),
       bots: botNames,
@@ -140,15 +140,15 @@ export class Narrator {
 /** Describes the changes between two statuses, one line each. */
 function describeChanges(before: Status, after: Status): string[] {
   return [
-    ...transitionStory(before, after),
-    ...roleStory(before, after),
-    ...repairStory(before, after),
-    ...restartStory(before, after),
-    ...conditionStory(before, after),
+    ...transitionEvents(before, after),
+    ...roleEvents(before, after),
+    ...repairEvents(before, after),
+    ...restartEvents(before, after),
+    ...readyEvents(before, after),
   ];
 }
 
-function transitionStory(before: Status, after: Status): string[] {
+function transitionEvents(before: Status, after: Status): string[] {
   const [was, is] = [before.transition, after.transition];
   if (is !== undefined && is.epoch !== was?.epoch) {
     return [`${is.kind} to ${is.to} started (epoch ${is.epoch}): ${is.cause}`];
@@ -162,7 +162,7 @@ function transitionStory(before: Status, after: Status): string[] {
   return [...counted, ...kept];
 }
 
-function roleStory(before: Status, after: Status): string[] {
+function roleEvents(before: Status, after: Status): string[] {
   return (after.nodes ?? []).flatMap(({ name, role, reachable, linkStatus }) => {
     const was = before.nodes?.find((node) => node.name === name);
     if (!reachable) return was?.reachable === false ? [] : [`${name} is unreachable`];
@@ -174,19 +174,19 @@ function roleStory(before: Status, after: Status): string[] {
 }
 
 /** Reports only Ready, which sums up the conditions. The functions above report the details. */
-function conditionStory(before: Status, after: Status): string[] {
+function readyEvents(before: Status, after: Status): string[] {
   const ready = (status: Status) => conditionOf(status, 'Ready')?.status;
   if (ready(after) === undefined || ready(after) === ready(before)) return [];
   return [ready(after) === 'True' ? 'the group is ready' : 'the group is not ready'];
 }
 
-function repairStory(before: Status, after: Status): string[] {
+function repairEvents(before: Status, after: Status): string[] {
   return freshRepairs(before, after)
     .filter(({ kind }) => kind === 'crashedRedis')
     .map(({ node }) => `Redis on ${node} has crashed: starting it`);
 }
 
-function restartStory(before: Status, after: Status): string[] {
+function restartEvents(before: Status, after: Status): string[] {
   return (after.hungUnits ?? [])
     .filter(
       ({ name, restarts }) =>

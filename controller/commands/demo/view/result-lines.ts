@@ -13,20 +13,20 @@ const head = [
   'Writes\nlost',
   'Bot ran\ntwice',
 ];
-const events: Readonly<Record<string, string>> = {
+const stepLabels: Readonly<Record<string, string>> = {
   switchover: 'Planned move (switchover)',
   failover: 'Primary crashed (failover)',
   rejoin: 'Crashed server back (rejoin)',
   failback: 'Planned move back (failback)',
   hang: 'Hung bot restarted (hang)',
 };
-const noFrame = {
+const noBorders = {
   ...{ top: '', 'top-mid': '', 'top-left': '', 'top-right': '', left: '', 'left-mid': '', middle: '  ' },
   ...{ bottom: '', 'bottom-mid': '', 'bottom-left': '', 'bottom-right': '', right: '', 'right-mid': '' },
   ...{ mid: '', 'mid-mid': '' },
 };
 
-const setting =
+const introduction =
   'Understudy managed two Redis servers (primary and standby) and two bots that must run only beside the primary. Four clients wrote to Redis throughout.';
 const legend =
   'Downtime is the longest pause that the clients or bots measured; about 10 ms is normal. A bot counts as hung after 15 s without a heartbeat.';
@@ -36,7 +36,7 @@ export function resultLines(results: readonly StepResult[], colours: boolean): s
   const table = new Table({
     head,
     colAligns: ['left', ...head.slice(1).map(() => 'right' as const)],
-    chars: noFrame,
+    chars: noBorders,
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
   });
   table.push(...results.map(cells));
@@ -45,7 +45,7 @@ export function resultLines(results: readonly StepResult[], colours: boolean): s
     colours ? lines.map((line) => paint[style](line)) : lines;
   const faults = faultsOf(results).map((fault) => `FAILED ${fault}`);
   return [
-    ...wrap(setting, textColumns),
+    ...wrap(introduction, textColumns),
     '',
     ...styled('bold', [upper, lower]),
     ...styled('dim', ['─'.repeat(lower.length)]),
@@ -62,7 +62,7 @@ export function resultLines(results: readonly StepResult[], colours: boolean): s
 
 function cells(result: StepResult): string[] {
   return [
-    events[result.name] ?? result.name,
+    stepLabels[result.name] ?? result.name,
     formatMs(result.writeGapMs),
     formatMs(result.unitsGapMs),
     result.ackedWrites.toLocaleString('en'),

@@ -3,7 +3,7 @@ import { frameColumns, frameLines } from './frame.ts';
 
 const csi = '\x1b[';
 // With synchronised output, a terminal shows a frame only when it is complete. Other terminals ignore both codes.
-const [beginPicture, endPicture] = [`${csi}?2026h`, `${csi}?2026l`];
+const [beginFrame, endFrame] = [`${csi}?2026h`, `${csi}?2026l`];
 const [enter, leave] = [`${csi}?1049h${csi}?25l${csi}2J`, `${csi}?25h${csi}?1049l`];
 
 /** Draws frames in place on the terminal's alternate screen, so that the main screen keeps its content. */
@@ -27,7 +27,7 @@ export class Screen {
     this.#open = true;
     // Overwrite each line and then clear its rest, to avoid flicker.
     const body = lines.map((line) => `${line}${csi}K`).join('\r\n');
-    this.#write(`${opening}${beginPicture}${csi}H${body}${csi}J${endPicture}`);
+    this.#write(`${opening}${beginFrame}${csi}H${body}${csi}J${endFrame}`);
   }
 
   /** Returns to the main screen, and prints `lines` there. */

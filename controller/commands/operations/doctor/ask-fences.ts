@@ -15,10 +15,10 @@ export async function askFences(
   observe: () => Promise<GroupFacts>,
 ): Promise<ReadonlyMap<string, FenceExam>> {
   const deadline = new Deadline(limitSeconds * 1_000);
-  const late = unknown(`It gave no answer within ${limitSeconds} s.`);
+  const timeout = unknown(`It gave no answer within ${limitSeconds} s.`);
   const answers = await Promise.all(
     nodes.flatMap(({ name, fence }) =>
-      fence === undefined ? [] : deadline.race(fence.isOff(), late).then((answer) => ({ name, answer })),
+      fence === undefined ? [] : deadline.race(fence.isOff(), timeout).then((answer) => ({ name, answer })),
     ),
   );
   const after = answers.some(({ answer }) => answer.kind === 'done') ? await observe() : before;

@@ -25,7 +25,7 @@ import type { ControllerAdvice } from '../../../ports/group-access.ts';
 import { type GroupNode, settingsOf } from '../../../ports/group-nodes.ts';
 import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
-import { accountOf } from '../../../serve/render/conditions.ts';
+import { healthOf } from '../../../serve/render/conditions.ts';
 import { fileAdvice } from '../../../serve/render/controller-advice.ts';
 import { Prober, whyUnreliable } from '../probe.ts';
 import { refusedClients } from '../redis-clients.ts';
@@ -48,7 +48,7 @@ export async function examineGroup(
   } catch (error) {
     // A command's own lack of access says nothing about the group.
     if (!(error instanceof UnderstudyError) || context.runBy === 'command') throw error;
-    return withoutNodes(context, error);
+    return unconnectedExamination(context, error);
   }
   const source = {
     group: document,
@@ -68,7 +68,7 @@ export async function examineGroup(
   const script = (await NodeScript.read()).version;
   const askable = all.map((node) => withoutUnreachableRedis(node, group));
   const [nodes, fences] = await Promise.all([
-    Promise.all(askable.map((node) => examined(node, group, { primary, script, all }))),
+    Promise.all(askable.map((node) => examineNode(node, group, { primary, script, all }))),
     askFences(all, group, async () => derive((await prober.probe()).situation)),
   ]);
   const examinedGroup: ExaminedGroup = {
@@ -77,14 +77,14 @@ export async function examineGroup(
     isOwnView: context.runBy === 'controller' || !isControllerRunning,
     // During a rotation, the controller itself may try a password that a node does not accept yet.
     refusedLogins: status.passwordRotation === undefined ? await refusedLogins(askable) : [],
-    openSecrets: await openSecrets(document),
+    openSecrets: await worldReadableSecrets(document),
   };
   const [secretFindings, storeFindings] = await Promise.all([
     checkSecrets(document, context.secrets),
     context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
   ]);
   // The controller has probed again in the meantime.
-  const { findings } = accountOf({ ...view, recorded: context.latestStatus?.() ?? status });
+  const { findings } = healthOf({ ...view, recorded: context.latestStatus?.() ?? status });
   return examine(examinedGroup, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }
 
@@ -94,7 +94,7 @@ function withoutUnreachableRedis(node: GroupNode, group: GroupFacts): GroupNode 
   return nodeOf(group, node.name).redis.state === 'silent' ? rest : node;
 }
 
-function withoutNodes({ status }: Context, { message }: UnderstudyError): Examination {
+function unconnectedExamination({ status }: Context, { message }: UnderstudyError): Examination {
   const unconnected = reported({}, { reason: Reason.Unconnected, severity: 'critical', message });
   return examination(inOrder([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
@@ -134,16 +134,16 @@ async function refusedLogins(nodes: readonly GroupNode[]): Promise<ExaminedGroup
     }));
 }
 
-interface Surroundings {
+interface ExamContext {
   readonly primary: string | undefined;
   readonly script: string;
   readonly all: readonly GroupNode[];
 }
 
-async function examined(
+async function examineNode(
   node: GroupNode,
   group: GroupFacts,
-  { primary, script, all }: Surroundings,
+  { primary, script, all }: ExamContext,
 ): Promise<ExaminedNode> {
   const facts = group.nodes.find(({ name }) => name === node.name) as NodeFacts;
   const others = all.filter(({ name }) => name !== node.name);
@@ -196,7 +196,7 @@ async function logsOf(
   return Object.fromEntries(await Promise.all(logs));
 }
 
-async function openSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
+async function worldReadableSecrets({ spec }: FailoverGroup): Promise<readonly string[]> {
   const sources: readonly (SecretSource | undefined)[] = [
     spec.redis.auth?.passwordFrom,
     spec.ssh?.privateKeyFrom,

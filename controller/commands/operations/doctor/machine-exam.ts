@@ -16,25 +16,25 @@ export function machineExam(
     peers,
   }: { readonly nowSeconds: number; readonly script: string; readonly peers: ReadonlyMap<string, string> },
 ): MachineExam {
-  const said = new Map(
+  const fields = new Map(
     lines.map((line) => [line.split(' ', 1)[0] ?? '', line.slice(line.indexOf(' ') + 1).trim()]),
   );
-  const [free, blocks] = (said.get('data-disk') ?? '').split(' ').map(Number);
-  const [installed, candidate] = (said.get('package') ?? '').split(' ');
-  const [loaded, active] = (said.get('handover') ?? '').split(' ');
+  const [free, blocks] = (fields.get('data-disk') ?? '').split(' ').map(Number);
+  const [installed, candidate] = (fields.get('package') ?? '').split(' ');
+  const [loaded, active] = (fields.get('handover') ?? '').split(' ');
   const optional = <T>(name: string, value: T | undefined) => (value === undefined ? {} : { [name]: value });
-  const at = said.get('now');
-  const memory = said.get('memory');
-  const own = said.get('script');
+  const at = fields.get('now');
+  const memory = fields.get('memory');
+  const hostScript = fields.get('script');
   return {
     cutOffFrom: cutOffFrom(lines, peers),
     ...optional('clockAheadSeconds', at === undefined ? undefined : Number(at) - nowSeconds),
-    ...optional('overcommitMemory', said.get('overcommit')),
-    ...optional('hugePages', said.get('huge-pages')),
+    ...optional('overcommitMemory', fields.get('overcommit')),
+    ...optional('hugePages', fields.get('huge-pages')),
     ...optional('memoryBytes', memory === undefined ? undefined : Number(memory) * 1024),
     ...optional('freeDisk', free === undefined || !blocks ? undefined : free / blocks),
     ...optional('handover', loaded === 'not-found' ? 'missing' : active === 'active' ? 'active' : 'inactive'),
-    ...optional('isScriptCurrent', own === undefined ? undefined : own === script),
+    ...optional('isScriptCurrent', hostScript === undefined ? undefined : hostScript === script),
     ...optional('package', installed && candidate ? { installed, candidate } : undefined),
   };
 }

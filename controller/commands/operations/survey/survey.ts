@@ -105,12 +105,12 @@ const newSalt = (): string => randomBytes(16).toString('hex');
 
 /** Asks machines that no group knows yet about their Redis and its programs. Changes nothing there. */
 export async function survey(inspection: SurveyOptions): Promise<readonly SurveyedHost[]> {
-  const [surveyor, node] = await Promise.all([surveyScript(), NodeScript.read()]);
+  const [script, node] = await Promise.all([surveyScript(), NodeScript.read()]);
   // One salt for all hosts, so that their password hashes can be compared without revealing a password.
   const call = redisCall(inspection, newSalt());
   const first = await Promise.all(
     inspection.places.map(async (place) =>
-      withSshAddress(hostOf(place, await ask(inspection, place, surveyor, call)), place),
+      withSshAddress(hostOf(place, await ask(inspection, place, script, call)), place),
     ),
   );
   const names = first.map(({ name }) => name);
@@ -118,14 +118,14 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   if (twice !== undefined)
     throw new UnderstudyError('BadUsage', `${twice} is named twice: each node needs a name of its own.`);
   const ports = [...new Set(first.flatMap(({ redis }) => redis?.port ?? []))].map(String);
-  const extended = (
+  const extendHosts = (
     hosts: readonly SurveyedHost[],
     more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
   ) =>
     Promise.all(
       hosts.map(async (host, at) => ({ ...host, ...(await more(inspection.places[at] ?? '', host)) })),
     );
-  const second = await extended(first, async (place, host) => {
+  const withPrograms = await extendHosts(first, async (place, host) => {
     const peers = new Map(
       first.flatMap((other) =>
         other === host || other.redis === undefined
@@ -143,15 +143,15 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
       programs: connectedPrograms(programs.lines).filter(({ own }) => !isSentinelLink(own, host, first)),
     };
   });
-  const services = programsOf(second);
-  if (services.length === 0) return second;
-  const third = await extended(second, async (place) => ({
-    timers: (await ask(inspection, place, surveyor, { verb: 'timers', args: services })).named('timer'),
+  const services = programsOf(withPrograms);
+  if (services.length === 0) return withPrograms;
+  const withTimers = await extendHosts(withPrograms, async (place) => ({
+    timers: (await ask(inspection, place, script, { verb: 'timers', args: services })).named('timer'),
   }));
-  const units = programsOf(third);
-  if (units.length === 0) return third;
-  return extended(third, async (place) => ({
-    units: unitsOf(await ask(inspection, place, surveyor, { verb: 'units', args: units })),
+  const units = programsOf(withTimers);
+  if (units.length === 0) return withTimers;
+  return extendHosts(withTimers, async (place) => ({
+    units: unitsOf(await ask(inspection, place, script, { verb: 'units', args: units })),
   }));
 }
 
@@ -160,12 +160,12 @@ export async function linksBetween(
   inspection: SurveyOptions,
   hosts: readonly SurveyedHost[],
 ): Promise<readonly Link[]> {
-  const surveyor = await surveyScript();
+  const script = await surveyScript();
   const peerOf = ({ address, redis }: SurveyedHost): string => `${address}:${redis?.port}`;
   const byHost = hosts.map(async (host, at) => {
     const others = hosts.filter((other) => other !== host);
     const call = { verb: 'round_trips', args: others.map(peerOf) };
-    const output = await ask(inspection, inspection.places[at] ?? '', surveyor, call);
+    const output = await ask(inspection, inspection.places[at] ?? '', script, call);
     return others.map((other): Link => {
       const times = output.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
       return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };

@@ -7,7 +7,7 @@ import {
   taskRequestsIn,
 } from '../../../../crd/requests/task-request.ts';
 import type { Status } from '../../../../crd/status.ts';
-import { replyKeys, unseal } from '../../../loop/tasks/sealed-reply.ts';
+import { newReplyKeys, unseal } from '../../../loop/tasks/sealed-reply.ts';
 import { timeLimitMs } from '../../../loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import type { TaskContext } from '../../../ports/task.ts';
@@ -28,7 +28,7 @@ export async function askController(
   control: Control,
 ): Promise<{ readonly value: unknown } | { readonly notTaken: string }> {
   const id = randomBytes(8).toString('hex');
-  const { replyKey, privateKey } = replyKeys();
+  const { replyKey, privateKey } = newReplyKeys();
   const request = JSON.stringify({ ...task, time: new Date().toISOString(), replyKey });
   try {
     await access.request(taskAnnotationPrefix + id, () => request);
@@ -39,7 +39,7 @@ export async function askController(
   }
   try {
     await withdrawAbandoned(access);
-    const entry = await finished(access, { id, limitMs: timeLimitMs(task) }, control);
+    const entry = await awaitTask(access, { id, limitMs: timeLimitMs(task) }, control);
     if (entry === undefined)
       return {
         notTaken: `No controller accepted the request within ${acceptMs / 1000} s (it may be an earlier release)`,
@@ -53,7 +53,7 @@ export async function askController(
 }
 
 /** Resolves with the task's final status, or undefined if no controller accepted it. */
-async function finished(
+async function awaitTask(
   access: GroupAccess,
   { id, limitMs }: { id: string; limitMs: number },
   { say, signal }: Control,

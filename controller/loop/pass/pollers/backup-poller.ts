@@ -84,12 +84,12 @@ export class BackupPoller {
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
     // The nodes of a group that a restore keeps closed may have old data, which must not become the latest backup.
     const hasData = currentPrimary !== undefined && !isClosedByRestore(status);
-    const isCalm = hasData && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
+    const mayRun = hasData && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
     if (secrets !== undefined && this.#queue.pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
-      if (isDue && isCalm)
+      if (isDue && mayRun)
         this.#scheduled.every(0, (signal) => {
           // Set at once, so that this very pass accepts no request that the backup excludes.
           const time = stamp(wall, clocks.now);
@@ -98,7 +98,7 @@ export class BackupPoller {
         });
       else if (failure !== undefined)
         this.#scheduled.once((signal) =>
-          this.#queue.add(() => this.#findNewer(failure, { group, secrets, signal })),
+          this.#queue.add(() => this.#adoptNewerBackup(failure, { group, secrets, signal })),
         );
       this.#hasCheckedStore = true;
     }
@@ -121,7 +121,7 @@ export class BackupPoller {
   }
 
   /** Looks in the store for a good backup since the failure: the operator may have made one while no controller ran. */
-  async #findNewer(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
+  async #adoptNewerBackup(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
     const found = await knownBackups(source).catch(() => undefined);
     const newest = found?.backups.find(
       (one) =>

@@ -17,7 +17,7 @@ export interface Pair {
   readonly isPromoted?: boolean;
 }
 
-interface Compared {
+interface Comparison {
   readonly nodes: ReadonlyMap<string, GroupNode>;
   /** The primary's count of changes when the job began. */
   readonly changes: number | undefined;
@@ -27,7 +27,7 @@ interface Compared {
 /** Compares the data of each `Pair` in the background. No pass waits for the result. */
 export class ContentPoller {
   readonly #onResult: () => void;
-  readonly #jobs: Jobs<Compared>;
+  readonly #jobs: Jobs<Comparison>;
   readonly #inSync = new InSyncProbes();
 
   constructor(lifetime: Lifetime) {
@@ -89,9 +89,9 @@ function changesOf(node: string, seen: Observation): number | undefined {
 }
 
 function isOutdated(
-  known: Compared | undefined,
+  known: Comparison | undefined,
   pair: Pair | undefined,
-  { seen, nodes }: Omit<Surroundings, 'ledger'>,
+  { seen, nodes }: Omit<PairContext, 'ledger'>,
 ): boolean {
   // A comparison may have failed because one of the two was unreachable, or over the previous connections.
   if (known === undefined || pair === undefined)
@@ -102,7 +102,7 @@ function isOutdated(
   return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
 
-interface Surroundings {
+interface PairContext {
   readonly seen: Observation;
   readonly nodes: ReadonlyMap<string, Pick<GroupNode, 'endpoint'>>;
   readonly ledger: Ledger;
@@ -110,7 +110,7 @@ interface Surroundings {
 
 export function pairOf(
   { name, redis }: NodeObservation,
-  { seen, nodes, ledger }: Surroundings,
+  { seen, nodes, ledger }: PairContext,
 ): Pair | undefined {
   if (redis.state !== 'answers') return undefined;
   if (redis.role === 'primary') return promotedPair(name, redis, { seen, nodes, ledger });
@@ -140,7 +140,7 @@ function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
 }
 
 /** Pairs a promoted replica with a primary restarted from an AOF: with no previous replication ID, offsets prove nothing. */
-function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: Surroundings): Pair | undefined {
+function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: PairContext): Pair | undefined {
   if (own.previousReplicationId === undefined) return undefined;
   for (const { name: primary, redis } of seen.nodes) {
     if (redis.state !== 'answers' || redis.role !== 'primary') continue;

@@ -28,16 +28,16 @@ export class DrillPoller {
     nodes: ReadonlyMap<string, GroupNode>,
     wall: Wall,
   ): Pick<Observation, 'drillDue' | 'drillProbe'> {
-    this.#follow(drills?.open, nodes);
+    this.#startClient(drills?.open, nodes);
     const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill, wall);
-    const isWanted = this.#probe?.startTime === drills?.last?.startTime;
+    const isOfLastDrill = this.#probe?.startTime === drills?.last?.startTime;
     return {
       ...(due === undefined ? {} : { drillDue: due }),
-      ...(this.#probe !== undefined && isWanted ? { drillProbe: this.#probe } : {}),
+      ...(this.#probe !== undefined && isOfLastDrill ? { drillProbe: this.#probe } : {}),
     };
   }
 
-  #follow(open: Drill | undefined, nodes: ReadonlyMap<string, GroupNode>): void {
+  #startClient(open: Drill | undefined, nodes: ReadonlyMap<string, GroupNode>): void {
     if (open?.startTime === this.#open) return;
     this.#open = open?.startTime;
     if (open === undefined) return;
@@ -52,13 +52,13 @@ export class DrillPoller {
 }
 
 /** The pause (ms) after each write, accepted or not. */
-const restMs = 10;
+const writePauseMs = 10;
 /** Matches the errors which show that this user may not write keys. */
-const noRight = /^(NOPERM|NOAUTH)/;
+const permissionError = /^(NOPERM|NOAUTH)/;
 /** How many keys are checked in one request. */
-const portion = 1_000;
+const batchSize = 1_000;
 
-type Written = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
+type WriteLog = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
 
 /** Writes as a program of the group does, to whichever node is the primary. */
 async function writeUntil(
@@ -66,7 +66,7 @@ async function writeUntil(
   { startTime }: Drill,
   clients: readonly ClientPort[],
   clock: Clock,
-): Promise<Written> {
+): Promise<WriteLog> {
   if (clients.length === 0) return { problem: 'There is no way to write to these nodes.' };
   const acked: string[] = [];
   let at = 0;
@@ -83,10 +83,10 @@ async function writeUntil(
     } else {
       // Try the next node, as a client that knows all nodes would.
       at = (at + 1) % clients.length;
-      if (typeof answer === 'object' && noRight.test(answer.refusal))
+      if (typeof answer === 'object' && permissionError.test(answer.refusal))
         return { problem: `Its user may not write keys: ${answer.refusal}` };
     }
-    await clock.sleep(restMs);
+    await clock.sleep(writePauseMs);
   }
   return acked.length === 0 ? { problem: 'No node took a write.' } : { acked, gapMs };
 }
@@ -94,7 +94,7 @@ async function writeUntil(
 /** The test client's report: writes, downtime and lost writes. `step` is the one in which it began to write. */
 async function probeOf(
   { startTime, step }: Drill,
-  written: Written,
+  written: WriteLog,
   clients: readonly ClientPort[],
 ): Promise<DrillProbe> {
   if ('problem' in written) return { startTime, clientProblem: written.problem };
@@ -103,7 +103,7 @@ async function probeOf(
       startTime,
       clientProblem: 'The controller was restarted during the drill, so its client did not see all of it.',
     };
-  const lost = await missing(startTime, written.acked, clients);
+  const lost = await countLostWrites(startTime, written.acked, clients);
   return {
     startTime,
     writes: written.acked.length,
@@ -113,7 +113,7 @@ async function probeOf(
 }
 
 /** How many acknowledged writes the primary lacks; undefined: unknown. */
-async function missing(
+async function countLostWrites(
   startTime: string,
   acked: readonly string[],
   clients: readonly ClientPort[],
@@ -122,8 +122,8 @@ async function missing(
     // The primary is the node that accepts a write.
     if ((await client.write(`understudy:drill:${startTime}:end`)) !== 'done') continue;
     let found = 0;
-    for (let from = 0; from < acked.length; from += portion) {
-      const some = await client.count(acked.slice(from, from + portion));
+    for (let from = 0; from < acked.length; from += batchSize) {
+      const some = await client.count(acked.slice(from, from + batchSize));
       if (some === undefined) return undefined;
       found += some;
     }

@@ -6,11 +6,11 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
 /** The time (ms) between two checks of a fence. It doubles from the shortest to the longest while nothing changes. */
-const shortestMs = 1_000;
-const longestMs = 30_000;
+const minPollMs = 1_000;
+const maxPollMs = 30_000;
 
 /** A change of this value speeds up fence checks. It omits Redis on a live host: a check would only slow the failover. */
-const signOfMachine = ({ redis, host }: NodeObservation): string =>
+const machineState = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
 interface FencePoll {
@@ -43,7 +43,7 @@ export class FencePoller {
     const fenced = [...nodes.values()].filter(({ fence }) => fence !== undefined);
     if (fenced.length === 0) return {};
     const now = this.#clock.now();
-    const picture = seen.nodes.map(signOfMachine).join();
+    const picture = seen.nodes.map(machineState).join();
     if (picture !== this.#nodes.picture) this.#nodes = { picture, since: now };
     const fences: Record<string, FenceAnswer> = {};
     for (const { name, fence } of fenced) {
@@ -60,9 +60,9 @@ export class FencePoller {
   }
 
   #periodMs({ tookMs, changedAt }: FencePoll, askedAt: number): number {
-    const calmMs = askedAt - Math.max(changedAt, this.#nodes.since);
+    const unchangedMs = askedAt - Math.max(changedAt, this.#nodes.since);
     // Probes time out on an overloaded machine, and an agent that ran all the time would add to that.
-    return Math.min(longestMs, Math.max(shortestMs, calmMs, 3 * tookMs));
+    return Math.min(maxPollMs, Math.max(minPollMs, unchangedMs, 3 * tookMs));
   }
 
   async #ask(fence: FencePort, last: FencePoll | undefined): Promise<FencePoll> {

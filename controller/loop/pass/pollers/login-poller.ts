@@ -93,7 +93,7 @@ export class LoginPoller {
 
   /** The login's attempts. Clears their failures if a connection made since the last attempt has answered this probe. */
   #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
-    const attempts = this.#attempts.get(login) ?? this.#join(login);
+    const attempts = this.#attempts.get(login) ?? this.#shareAttempts(login);
     const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;
     if (attempts.triedAt < connectedAt && connectedAt <= begunAt)
       Object.assign(attempts, { triedAt: connectedAt, fault: undefined, failures: 0 });
@@ -107,12 +107,12 @@ export class LoginPoller {
     if (isExpired && attempts.wasExpired !== true) return true;
     const pause =
       attempts.fault === undefined
-        ? pauseWhileWell(certificate, wallNow(clock), phase)
+        ? pauseAfterSuccess(certificate, wallNow(clock), phase)
         : pauseAfterFailure(attempts);
     return now - attempts.triedAt >= loginPauseMs(pause, probeMs);
   }
 
-  #join(login: NewLogin<Fault>): Attempts {
+  #shareAttempts(login: NewLogin<Fault>): Attempts {
     const { id } = login;
     const known =
       id === undefined ? [] : [...this.#options.all()].flatMap((poller) => [...poller.#attempts.values()]);
@@ -140,7 +140,7 @@ export class LoginPoller {
 const parts: readonly Part[] = ['redis', 'host'];
 const never = Number.NEGATIVE_INFINITY;
 
-function pauseWhileWell(certificate: Validity | undefined, now: number, phase: number): number {
+function pauseAfterSuccess(certificate: Validity | undefined, now: number, phase: number): number {
   if (certificate !== undefined && isExpiring(certificate, now)) return loginPauses.expiring;
   return loginPauses.healthy * (1 - phase / 10);
 }

@@ -4,7 +4,7 @@ import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
 import { sourceOf } from '../../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
-import { isLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
+import { isCrashLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { errorText } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
@@ -29,9 +29,9 @@ export class ProgramPoller {
     nodes: ReadonlyMap<string, GroupNode>,
     { currentPrimary = '', outage }: Status,
   ): Pick<Observation, 'heartbeats' | 'rehearsals'> {
-    const isAwaited =
+    const endsOutage =
       outage?.endTime === undefined && (outage?.unitsStartTime ?? outage?.writesResumeTime) !== undefined;
-    const heartbeats = this.#heartbeats?.take(group, nodes.get(currentPrimary), isAwaited) ?? [];
+    const heartbeats = this.#heartbeats?.take(group, nodes.get(currentPrimary), endsOutage) ?? [];
     const rehearsals = this.rehearsals.take(group.spec, nodes.values());
     return {
       ...(heartbeats.length === 0 ? {} : { heartbeats }),
@@ -40,12 +40,12 @@ export class ProgramPoller {
   }
 }
 
-/** A heartbeat is polled this many times per `staleAfterSeconds`, and at least every `rarestMs`. */
+/** A heartbeat is polled this many times per `staleAfterSeconds`, and at least every `maxPollMs`. */
 const pollsPerTimeout = 6;
-const rarestMs = 10_000;
+const maxPollMs = 10_000;
 /** The longest poll interval (ms) while the next heartbeat would end an outage. */
-const awaitedMs = 250;
-const longestProblem = 300;
+const outagePollMs = 250;
+const maxProblemLength = 300;
 
 interface Poll {
   readonly view: HeartbeatView;
@@ -77,12 +77,12 @@ export class HeartbeatPoller {
   }
 
   /** The last answers. Asks again when it is time. */
-  take(group: FailoverGroup, primary: GroupNode | undefined, isAwaited = false): readonly HeartbeatView[] {
+  take(group: FailoverGroup, primary: GroupNode | undefined, endsOutage = false): readonly HeartbeatView[] {
     return group.spec.units.flatMap((unit) => {
       const { name, heartbeat } = unit;
       if (heartbeat === undefined) return [];
       const periodMs = Math.min(
-        isAwaited ? awaitedMs : rarestMs,
+        endsOutage ? outagePollMs : maxPollMs,
         (heartbeat.staleAfterSeconds * 1000) / pollsPerTimeout,
       );
       // After an edit, a reading of the old source must not prove the new one.
@@ -97,55 +97,55 @@ export class HeartbeatPoller {
     const { name } = unit;
     const askedAt = this.#clock.now();
     const reply = await this.#read(group, unit, primary).catch((cause: unknown) =>
-      unreadable(`${errorText(cause)}.`.slice(0, longestProblem)),
+      unreadable(`${errorText(cause)}.`.slice(0, maxProblemLength)),
     );
     const readAt = this.#clock.now();
     if (reply.kind !== 'done') return { first, view: { unit: name, readAt, problem: reply.message } };
-    const { ageSeconds, lagSeconds, stamp, ...said } = reply.value;
+    const { ageSeconds, lagSeconds, stamp, ...details } = reply.value;
     const lag = lagSeconds === undefined ? {} : { lagMs: lagSeconds * 1000 };
-    const view = { unit: name, readAt, ...lag, ...said };
+    const view = { unit: name, readAt, ...lag, ...details };
     if (ageSeconds === undefined) return { first, view };
     const beat = { beatAt: readAt - ageSeconds * 1000, tookMs: readAt - askedAt };
     if (stamp === undefined) return { first, view: { ...view, ...beat } };
-    const ofStamp = first?.stamp === stamp ? first : { ...beat, stamp };
-    return { first: ofStamp, view: { ...view, ...steadyBeat(ofStamp, beat) } };
+    const firstReading = first?.stamp === stamp ? first : { ...beat, stamp };
+    return { first: firstReading, view: { ...view, ...steadyBeat(firstReading, beat) } };
   }
 }
 
 /** How often (ms) each host is asked, and how often while a check runs there or blocks switchovers. */
-const askAgainMs = 30_000;
-const askSoonMs = 5_000;
+const slowPollMs = 30_000;
+const fastPollMs = 5_000;
 
 /** Asks the hosts how the checks of the programs went, and for hashes of their files. No probe waits for the answers. */
 class RehearsalPoller {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
-  readonly #questions: Jobs<RehearsalView>;
+  readonly #jobs: Jobs<RehearsalView>;
   #processes = '';
 
   constructor(lifetime: Lifetime) {
     this.#clock = lifetime.clock;
-    this.#questions = new Jobs(lifetime);
+    this.#jobs = new Jobs(lifetime);
   }
 
   /** What the hosts have answered since the last probe. Asks again when it is time. */
   take(spec: FailoverGroupSpec, nodes: Iterable<GroupNode>): Readonly<Record<string, RehearsalView>> {
-    const asked = questionOf(spec);
+    const asked = checksAndFilesOf(spec);
     if (asked.checks.length + asked.files.length === 0) return {};
     const now = this.#clock.now();
     const answers: Record<string, RehearsalView> = {};
     for (const node of nodes) {
-      const question = this.#questions.of(node.name);
-      const answer = question.collect();
+      const job = this.#jobs.of(node.name);
+      const answer = job.collect();
       if (answer !== undefined) answers[node.name] = answer;
-      if (now >= (this.#dueAt.get(node.name) ?? 0)) question.every(0, () => this.#ask(node, asked));
+      if (now >= (this.#dueAt.get(node.name) ?? 0)) job.every(0, () => this.#ask(node, asked));
     }
     return answers;
   }
 
   /** Checks have started on the node, so it is polled again soon for their results. */
   begun(node: string): void {
-    this.#dueAt.set(node, this.#clock.now() + askSoonMs);
+    this.#dueAt.set(node, this.#clock.now() + fastPollMs);
   }
 
   /** A warm program's start on any node may mean a deployment, so all hosts are asked at once. Crash loops do not count. */
@@ -153,14 +153,14 @@ class RehearsalPoller {
     const processes = units
       .filter(hasTrackedCode)
       .flatMap(({ name }) => Object.values(nodes).map(({ unitRuns }) => unitRuns?.[name]))
-      .map((run) => (isLoop(run) ? undefined : run?.mainPid))
+      .map((run) => (isCrashLoop(run) ? undefined : run?.mainPid))
       .join();
     if (processes !== this.#processes) this.#dueAt.clear();
     this.#processes = processes;
   }
 
   async #ask({ name, host }: GroupNode, asked: RehearsalQuestion): Promise<RehearsalView | undefined> {
-    this.#dueAt.set(name, this.#clock.now() + askAgainMs);
+    this.#dueAt.set(name, this.#clock.now() + slowPollMs);
     const reply = await host?.rehearsal?.(asked).catch(() => undefined);
     if (reply === undefined || reply.kind === 'unknown') return undefined;
     if (reply.kind === 'refused') return { problem: reply.message };
@@ -169,7 +169,7 @@ class RehearsalPoller {
   }
 }
 
-export function questionOf({ units }: Pick<FailoverGroupSpec, 'units'>): RehearsalQuestion {
+export function checksAndFilesOf({ units }: Pick<FailoverGroupSpec, 'units'>): RehearsalQuestion {
   return {
     checks: units.flatMap(({ check }) => check ?? []),
     files: [...new Set(units.flatMap(({ sameFiles = [] }) => sameFiles))],

@@ -62,10 +62,10 @@ export class RestorePoller {
       if (result.failure !== undefined && nodes !== this.#nodes) step.cancel();
       this.#lifetime.wake();
     };
-    const lasting = [...nodes.values()].map((node) => following(() => this.#nodes.get(node.name) ?? node));
+    const live = [...nodes.values()].map((node) => liveNode(() => this.#nodes.get(node.name) ?? node));
     step.once(async (signal) => {
       try {
-        await this.#work({ group, status, restore, nodes: lasting, signal, lifetime, report });
+        await this.#work({ group, status, restore, nodes: live, signal, lifetime, report });
       } catch (cause) {
         const inStore = restore.step === 'Prepare';
         const isRefused = inStore && cause instanceof UnderstudyError && cause.code === 'BadUsage';
@@ -77,13 +77,13 @@ export class RestorePoller {
 }
 
 /** A node that is probed and copied over its present connection, also after a reconnect. */
-function following(present: () => GroupNode): GroupNode {
-  const node = present();
+function liveNode(current: () => GroupNode): GroupNode {
+  const node = current();
   const { snapshot } = node;
-  const get = (_: unknown, name: keyof GroupNode['redis']) => present().redis[name]?.bind(present().redis);
+  const get = (_: unknown, name: keyof GroupNode['redis']) => current().redis[name]?.bind(current().redis);
   return {
     ...node,
     redis: new Proxy<GroupNode['redis']>(node.redis, { get }),
-    ...(snapshot && { snapshot: (range, signal) => (present().snapshot ?? snapshot)(range, signal) }),
+    ...(snapshot && { snapshot: (range, signal) => (current().snapshot ?? snapshot)(range, signal) }),
   };
 }

@@ -6,8 +6,8 @@ import type { Observation, PrimaryView } from '../../../../reconcilers/facts/obs
 import { isSameSnapshot, keptId } from '../../../../reconcilers/facts/replication/kept-copies.ts';
 import {
   isPending,
-  isToCompare,
   lastRestoreAt,
+  needsComparison,
 } from '../../../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import type { Overrides } from '../../../../reconcilers/facts/situation.ts';
 import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
@@ -31,7 +31,7 @@ interface Attempts {
 }
 
 /** A redundant snapshot was deleted. With `problem`: its comparison or deletion failed. */
-export interface SnapshotNews {
+export interface SnapshotEvent {
   readonly id: string;
   readonly problem?: string;
 }
@@ -50,11 +50,11 @@ export interface PolledGroup {
  */
 export class SnapshotPoller {
   readonly #lifetime: Lifetime;
-  readonly #onNews: (news: SnapshotNews) => void;
+  readonly #onNews: (news: SnapshotEvent) => void;
   #attempts: Attempts[] = [];
   #running: { readonly of: Attempts; readonly job: Job<void> } | undefined;
 
-  constructor(lifetime: Lifetime, onNews: (news: SnapshotNews) => void) {
+  constructor(lifetime: Lifetime, onNews: (news: SnapshotEvent) => void) {
     this.#lifetime = lifetime;
     this.#onNews = onNews;
   }
@@ -108,7 +108,8 @@ export class SnapshotPoller {
     if (view === undefined || compareSnapshot === undefined || !this.#mayCompare(group)) return;
     const basis = this.#basisOf(group, view);
     for (const snapshot of status.preserved ?? []) {
-      if (!isToCompare(snapshot, this.#restoredAt(group), group.wall) || snapshot.pruning === true) continue;
+      if (!needsComparison(snapshot, this.#restoredAt(group), group.wall) || snapshot.pruning === true)
+        continue;
       if (!isAvailable(snapshot, view, seen)) continue;
       const of = this.#attemptsOf(snapshot);
       if (this.#running !== undefined || this.#lifetime.clock.now() < of.dueAt) continue;
@@ -126,7 +127,7 @@ export class SnapshotPoller {
         snapshot.comparison?.result === 'Redundant' &&
         snapshot.comparison.time === of.proof.content.time
       )
-        this.#run(of, basis, () => remove(snapshot, nodes, of));
+        this.#run(of, basis, () => deleteSnapshot(snapshot, nodes, of));
     }
   }
 
@@ -138,7 +139,7 @@ export class SnapshotPoller {
     return fresh;
   }
 
-  #run(of: Attempts, basis: string, work: (signal: AbortSignal) => Promise<SnapshotNews | undefined>): void {
+  #run(of: Attempts, basis: string, work: (signal: AbortSignal) => Promise<SnapshotEvent | undefined>): void {
     const job = new Job<void>(this.#lifetime, basis);
     this.#running = { of, job };
     job.once(async (signal) => {
@@ -157,11 +158,11 @@ export class SnapshotPoller {
   }
 }
 
-async function remove(
+async function deleteSnapshot(
   snapshot: PreservedSnapshot,
   nodes: readonly GroupNode[],
   of: Attempts,
-): Promise<SnapshotNews> {
+): Promise<SnapshotEvent> {
   const id = keptId(snapshot);
   const outcome = await holderOf(nodes, snapshot)?.removeCopy?.(snapshot.path);
   if (outcome !== undefined && outcome.kind !== 'done' && outcome.reason !== 'NotSupported')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Backup } from '../../../../controller/adapters/backup/manifest.ts';
-import { expired } from '../../../../controller/adapters/backup/retention.ts';
+import { expiredBackups } from '../../../../controller/adapters/backup/retention.ts';
 
 const full = { keys: 5_000, rdbBytes: 500_000 };
 const kinds: Readonly<Record<string, Partial<Backup>>> = {
@@ -46,7 +46,7 @@ for (const [name, made, left] of cases)
     let stored: Backup[] = [];
     for (const [position, kind] of made.split(' ').entries()) {
       stored.unshift({ ...kinds[kind], id: String(position) } as Backup);
-      const old = expired(stored, 2);
+      const old = expiredBackups(stored, 2);
       stored = stored.filter((backup) => !old.includes(backup));
     }
     assert.deepEqual(stored.map(({ id }) => Number(id)).reverse(), left);

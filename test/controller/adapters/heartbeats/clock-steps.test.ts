@@ -3,7 +3,7 @@ import { utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { touched } from '../../../../controller/adapters/hosts/local/local-liveness.ts';
+import { fileLiveness } from '../../../../controller/adapters/hosts/local/local-liveness.ts';
 import { HeartbeatPoller } from '../../../../controller/loop/pass/pollers/program-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
@@ -21,7 +21,7 @@ for (const [way, stepMs] of Object.entries({ forwards: yearMs, backwards: -yearM
     let known: HeartbeatMemory | undefined;
     const poller = new HeartbeatPoller(
       endless({ now: () => now, sleep: () => assert.fail('nothing waits') }),
-      async () => touched(path),
+      async () => fileLiveness(path),
     );
     const readLater = async () => {
       now += 10_000;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   resolveSecret,
-  usable,
+  validated,
   withoutNewline,
 } from '../../../../controller/adapters/secrets/resolve-secret.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -20,7 +20,7 @@ test('a secret that systemd copies for the service is missing because that does 
 });
 
 test('a bad copy of a secret is corrected where systemd copied it from', () => {
-  assert.throws(() => usable('', file, place), {
+  assert.throws(() => validated('', file, place), {
     message: /is empty: it is a copy\..*LoadCredential=.* run: systemctl restart other\.service$/,
   });
 });

@@ -8,7 +8,7 @@ import type { Terminal } from '../../../../controller/commands/cli/terminal.ts';
 import { validateCommand } from '../../../../controller/commands/cli/validate/validate-command.ts';
 import { LagHistory } from '../../../../controller/serve/page/lag-history.ts';
 import { pageView } from '../../../../controller/serve/page/page-view.ts';
-import { accountOf } from '../../../../controller/serve/render/conditions.ts';
+import { healthOf } from '../../../../controller/serve/render/conditions.ts';
 import type { GroupView } from '../../../../controller/serve/render/group-view.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { recordText, statusText } from '../../../../controller/serve/render/status-text.ts';
@@ -56,7 +56,7 @@ test('status promises no time by a fence that fails, and gives its error once', 
 
 test('rehearse warns of a fence that fails', () => {
   const outcomeOf = (view: GroupView) =>
-    rehearsalOutcome(view.document, accountOf(view), { results: [], model: undefined });
+    rehearsalOutcome(view.document, healthOf(view), { results: [], model: undefined });
   assert.doesNotMatch(outcomeOf(fencedView()).text, /fence/);
   assert.match(
     outcomeOf(fencedView({ ct100: failing })).text,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Account } from '../../../../controller/serve/render/conditions.ts';
+import type { GroupHealth } from '../../../../controller/serve/render/conditions.ts';
 import { headlines } from '../../../../controller/serve/render/headline.ts';
 import { ago, groupOf, now } from '../../../reconcilers/group-of.ts';
 
@@ -12,7 +12,7 @@ test('a past event is not shown as what a switchover waits for', () => {
         from: 'ct100',
         to: 'ct101',
         startTime: ago(12),
-      } as Account['transition'],
+      } as GroupHealth['transition'],
       findings: [
         {
           reason: 'ManualChangeUndone',
@@ -23,7 +23,7 @@ test('a past event is not shown as what a switchover waits for', () => {
         },
       ],
       unrecorded: [],
-    } as Account;
+    } as GroupHealth;
     return headlines(account, groupOf({}).spec, now)[0]?.text.message ?? '';
   };
   assert.match(headline({}), /ago\. A warning\.$/);

@@ -4,7 +4,7 @@ import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { onceApplied } from '../../../../controller/commands/access/proposed-group.ts';
+import { asIfApplied } from '../../../../controller/commands/access/proposed-group.ts';
 import { holdAnnotation } from '../../../../crd/annotations.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { jsonOf } from '../access/synced-group.ts';
@@ -108,7 +108,7 @@ test('in a cluster, an omitted hold or pause stays unless a manifest has set it'
       metadata: { ...group.metadata, annotations, ...more },
       spec: { ...group.spec, paused: true },
     };
-    const { spec, metadata } = onceApplied(live, { group, written: {} });
+    const { spec, metadata } = asIfApplied(live, { group, written: {} });
     return [spec.paused, metadata.annotations?.[holdAnnotation]];
   };
   assert.deepEqual(after({ managedFields: [{ operation: 'Update', fieldsV1 }] }), [true, 'equity.service']);

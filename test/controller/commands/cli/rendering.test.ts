@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { accountOf, isReady } from '../../../../controller/serve/render/conditions.ts';
+import { healthOf, isReady } from '../../../../controller/serve/render/conditions.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { planText } from '../../../../controller/serve/render/plan-text.ts';
 import { statusText } from '../../../../controller/serve/render/status-text.ts';
@@ -30,7 +30,7 @@ for (const [name, view] of Object.entries(views)) {
 test('only a group that is well and has one controller is ready', () => {
   const ready = Object.keys(views).filter((name) => {
     const view = views[name];
-    return view !== undefined && isReady(accountOf(view));
+    return view !== undefined && isReady(healthOf(view));
   });
   assert.deepEqual(ready, ['healthy', 'paused', 'failed-over', 'put-back']);
 });

@@ -5,7 +5,7 @@ import { checkFenceAgents } from '../../../../controller/commands/cli/setup/fenc
 import {
   askOperator,
   type FenceOffer,
-  withFenceDrills,
+  offerFenceDrills,
 } from '../../../../controller/commands/cli/setup/fence-drills.ts';
 import type { Terminal } from '../../../../controller/commands/cli/terminal.ts';
 import { fencedNodes, fencedView, sshFence } from './fenced-view.ts';
@@ -18,7 +18,7 @@ const drilled = { drillTime: ago(60) };
 async function offered(change: Partial<FenceOffer>, failsAt = Number.POSITIVE_INFINITY) {
   const { situation, recorded } = fencedView();
   const ran: string[] = [];
-  const outcome = await withFenceDrills(done('Protected.'), {
+  const outcome = await offerFenceDrills(done('Protected.'), {
     spec: situation.spec,
     status: recorded,
     found: [],

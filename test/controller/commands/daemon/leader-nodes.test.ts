@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keepingLogins } from '../../../../controller/commands/daemon/database/leader-nodes.ts';
+import { reuseSshLogins } from '../../../../controller/commands/daemon/database/leader-nodes.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { NodeObservation } from '../../../../reconcilers/facts/observation.ts';
@@ -19,7 +19,7 @@ function newTerm(fits: boolean) {
     ([name, state]) => ({ name, redis: { state }, host: { state } }) as NodeObservation,
   );
   const follower = { nodes: nodesOf('follower'), fit: () => fits };
-  const { connect, close } = keepingLogins(async () => nodesOf('leader'), follower, seen);
+  const { connect, close } = reuseSshLogins(async () => nodesOf('leader'), follower, seen);
   const hosts = async () => (await connect({} as FailoverGroup, {})).map(({ host }) => open.get(host));
   return { hosts, close, open };
 }

@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
 import { tryDatabaseLogin } from '../../../../controller/commands/daemon/database/database-login.ts';
 import { apiCertificates } from '../../../../controller/commands/daemon/kubernetes/api-certificates.ts';
-import { type Chains, storeLoginFindings } from '../../../../controller/commands/daemon/store-logins.ts';
+import { type Chains, startStoreLoginChecks } from '../../../../controller/commands/daemon/store-logins.ts';
 import { PostgresServer } from '../../../support/postgres/postgres-server.ts';
 import { DatedCertificates, dayMs } from '../../../support/redis/dated-certificates.ts';
 import { until } from '../../../support/redis/until.ts';
@@ -24,7 +24,7 @@ function certificates(t: TestContext) {
 /** Returns a function that waits for exactly these findings. */
 function watched(t: TestContext, connect: () => Promise<Chains>) {
   const login = { subject: 'store', name: 'the store', isServing: () => true, probeMs: 1 };
-  const findings = storeLoginFindings({ ...login, connect, signal: t.signal });
+  const findings = startStoreLoginChecks({ ...login, connect, signal: t.signal });
   const listed = () => findings().map(({ reason, subject }) => `${reason} ${subject}`);
   return (...expected: string[]) => until(`[${expected}]`, async () => listed().join() === expected.join());
 }

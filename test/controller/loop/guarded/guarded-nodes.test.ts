@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { guarded } from '../../../../controller/loop/guarded/guarded-nodes.ts';
+import { guardedConnect } from '../../../../controller/loop/guarded/guarded-nodes.ts';
 import type { FencePort } from '../../../../controller/ports/fence.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
 import type { HostPort } from '../../../../controller/ports/host.ts';
@@ -29,7 +29,7 @@ async function nodeWith(leftMs: number): Promise<{ node: GroupNode; called: stri
     host: noting<HostPort>(called, 'host'),
     fence: noting<FencePort>(called, 'fence'),
   };
-  const connect = guarded(async () => [inner], { leftMs: () => leftMs });
+  const connect = guardedConnect(async () => [inner], { leftMs: () => leftMs });
   const [node] = await connect({} as FailoverGroup, {});
   assert.ok(node !== undefined);
   return { node, called };
@@ -112,7 +112,9 @@ test('a fence can ask how long the lease still lasts, since no epoch stops its o
     },
   };
   const { node } = await nodeWith(0);
-  const connect = guarded(async () => [{ ...node, fence: fence as FencePort }], { leftMs: () => leftMs });
+  const connect = guardedConnect(async () => [{ ...node, fence: fence as FencePort }], {
+    leftMs: () => leftMs,
+  });
   const [led] = await connect({} as never, {});
   await led?.fence?.powerOff();
   assert.deepEqual(seen, [4_000, 5_000]);

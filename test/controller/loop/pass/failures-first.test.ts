@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Controller } from '../../../../controller/loop/pass/controller.ts';
-import { yieldOf } from '../../../../controller/loop/pass/probe-phase.ts';
+import { maxYieldMs } from '../../../../controller/loop/pass/probe-phase.ts';
 import { awayNode, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
@@ -51,7 +51,7 @@ test('routine probes wait for a group that has lost a connection, until its pass
   assert.ok(usual.every(Number.isFinite));
   assert.deepEqual(
     await nextProbes('open'),
-    usual.map((time) => time + yieldOf(groups, 1_000)),
+    usual.map((time) => time + maxYieldMs(groups, 1_000)),
   );
   assert.deepEqual(await nextProbes('settled'), usual);
 });

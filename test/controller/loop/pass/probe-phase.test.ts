@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   batchedPhase,
+  maxYieldMs,
   periodOf,
   phaseOf,
   untilPhase,
-  yieldOf,
 } from '../../../../controller/loop/pass/probe-phase.ts';
 
 const keys = Array.from({ length: 1_000 }, (_, index) => `production/group-${index}`);
@@ -52,9 +52,9 @@ test('many groups are probed in small batches, and a few keep their own phases',
 });
 
 test('routine probes wait for failures only among many groups, and for at most one interval', () => {
-  const waits = [1, 10, 100, 500, 5_000].map((groups) => yieldOf(groups, 1_000));
+  const waits = [1, 10, 100, 500, 5_000].map((groups) => maxYieldMs(groups, 1_000));
   assert.deepEqual(waits, [0, 0, 100, 500, 1_000]);
-  assert.deepEqual([yieldOf(1_000, 100), yieldOf(1_000, 5_000)], [100, 1_000]);
+  assert.deepEqual([maxYieldMs(1_000, 100), maxYieldMs(1_000, 5_000)], [100, 1_000]);
 });
 
 test('a hundred groups wake the processor twice in a period', () => {

@@ -14,13 +14,13 @@ import { monotonicClock } from '../../../../controller/adapters/time/monotonic-c
 import { performTask } from '../../../../controller/commands/operations/tasks/perform-task.ts';
 import { connectGroups } from '../../../../controller/loop/connect/connect-group.ts';
 import { Controller } from '../../../../controller/loop/pass/controller.ts';
-import { replyKeys } from '../../../../controller/loop/tasks/sealed-reply.ts';
+import { newReplyKeys } from '../../../../controller/loop/tasks/sealed-reply.ts';
 import { drillAnnotation, restoreAnnotation } from '../../../../crd/annotations.ts';
 import { taskAnnotationPrefix } from '../../../../crd/requests/task-request.ts';
 import { RealGroup } from '../../../e2e/servers/real-group.ts';
 import { until } from '../../../support/redis/until.ts';
 
-const { replyKey } = replyKeys();
+const { replyKey } = newReplyKeys();
 
 /** The timers, sockets and child processes that keep this process alive. */
 const resources = (): string[] =>

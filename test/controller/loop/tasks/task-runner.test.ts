@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { exitCodeOf } from '../../../../controller/commands/cli/exit-code.ts';
 import { askController } from '../../../../controller/commands/operations/tasks/ask-controller.ts';
-import { replyKeys, unseal } from '../../../../controller/loop/tasks/sealed-reply.ts';
+import { newReplyKeys, unseal } from '../../../../controller/loop/tasks/sealed-reply.ts';
 import { refusalOf, TaskRunner } from '../../../../controller/loop/tasks/task-runner.ts';
 import type { GroupAccess } from '../../../../controller/ports/group-access.ts';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
@@ -11,7 +11,7 @@ import { taskAnnotationPrefix, taskRequestMs } from '../../../../crd/requests/ta
 import type { Status } from '../../../../crd/status.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 
-const { replyKey, privateKey } = replyKeys();
+const { replyKey, privateKey } = newReplyKeys();
 
 class Stage {
   readonly annotations: Record<string, string> = {};
@@ -77,7 +77,7 @@ test('a task starts only once it is recorded, and only its requester can read th
   await stage.sync();
   await stage.sync();
   assert.equal(stage.reply('a'), '{"value":"journal line"}');
-  assert.ok('code' in unseal(stage.status.tasks?.[0]?.result ?? '', replyKeys().privateKey));
+  assert.ok('code' in unseal(stage.status.tasks?.[0]?.result ?? '', newReplyKeys().privateKey));
   assert.deepEqual([stage.started.length, stage.writes], [1, 2]);
 });
 

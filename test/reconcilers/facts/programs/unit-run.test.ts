@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import {
-  isLoop,
+  isCrashLoop,
   provedAt,
   runAfter,
-  runBegun,
+  runAfterStart,
   type UnitRun,
 } from '../../../../reconcilers/facts/programs/unit-run.ts';
 
@@ -21,7 +21,7 @@ const waiting: UnitView = { ...running, state: 'starting', result: 'exit-code' }
 
 /** Probes, once a second, a program that exits after `lifeMs` and is restarted 10 s later. */
 function observe(lifeMs: number, forMs: number): UnitRun {
-  let run = runBegun(undefined, 0);
+  let run = runAfterStart(undefined, 0);
   const cycleMs = lifeMs + 10_000;
   for (let now = 0; now <= forMs; now += 1000) {
     const restarts = Math.floor(now / cycleMs);
@@ -33,12 +33,12 @@ function observe(lifeMs: number, forMs: number): UnitRun {
 
 for (const seconds of [1, 15, 40, 120, 600])
   test(`a program that ends ${seconds} s after each start is in a crash loop`, () => {
-    assert.equal(isLoop(observe(seconds * 1000, 4 * (seconds + 10) * 1000)), true);
+    assert.equal(isCrashLoop(observe(seconds * 1000, 4 * (seconds + 10) * 1000)), true);
   });
 
 test('one that crashes once in some hours is not', () => {
   const hours = 3 * 3_600_000;
-  assert.equal(isLoop(observe(hours, 5 * hours)), false);
+  assert.equal(isCrashLoop(observe(hours, 5 * hours)), false);
 });
 
 test('a crash loop is over when the program has outlived its last crash', () => {
@@ -46,14 +46,14 @@ test('a crash loop is over when the program has outlived its last crash', () => 
   const { restarts } = { restarts: looping.ends };
   let run = looping;
   for (let now = 101_000; now <= 130_000; now += 1000) run = runAfter(run, { ...running, restarts }, now);
-  assert.equal(isLoop(run), false);
+  assert.equal(isCrashLoop(run), false);
 });
 
 test('a planned change waits until a program has lived for longer than before its last crash', () => {
-  const first = runAfter(runBegun(undefined, 0), running, 1000);
+  const first = runAfter(runAfterStart(undefined, 0), running, 1000);
   assert.equal(provedAt(first, running, 20), 20_000);
   const crashed = runAfter(first, waiting, 40_000);
-  const again = runBegun(crashed, 100_000);
+  const again = runAfterStart(crashed, 100_000);
   assert.equal(provedAt(again, running, 20), 150_000);
   assert.equal(provedAt(again, { ...running, notifiesReady: true }, 20), 0);
 });

@@ -13,7 +13,7 @@ import { emptyBaseBytes } from '../../../redis/probe/info.ts';
 
 type Server = Pick<GroupNode, 'direct'>;
 
-const mostBytes = 16_000_000;
+const maxBytes = 16_000_000;
 const chunkBytes = 1_000_000;
 /** Enough for a MULTI and a SELECT. */
 const headBytes = 64;
@@ -27,14 +27,14 @@ export async function haveSameAppends(
   since: SinceInSync,
 ): Promise<boolean> {
   const { time, appendedBytes: bytes } = since;
-  if (bytes < 0 || bytes > mostBytes) return false;
+  if (bytes < 0 || bytes > maxBytes) return false;
   try {
-    const own = await locate(replica, since.replica, time);
-    const theirs = await locate(primary, since.primary, time);
-    const writes = await read(own.file, own.position, bytes + 1);
-    const loaded = await read(theirs.file, theirs.position, bytes + 1);
+    const replicaAof = await locate(replica, since.replica, time);
+    const primaryAof = await locate(primary, since.primary, time);
+    const writes = await read(replicaAof.file, replicaAof.position, bytes + 1);
+    const loaded = await read(primaryAof.file, primaryAof.position, bytes + 1);
     if (writes.length !== bytes || !loaded.startsWith(writes)) return false;
-    return await isProcessStart(theirs.file, theirs.position + bytes);
+    return await isProcessStart(primaryAof.file, primaryAof.position + bytes);
   } catch {
     return false;
   }

@@ -25,14 +25,14 @@ export interface HookedUnit extends RedisUnit {
 export const takesRedisOptions = ([program = '']: readonly string[]): boolean =>
   /(redis|valkey)-server$/.test(program);
 
-const beside = ({ recordFile }: HookedUnit, name = ''): string => join(`${recordFile}.d`, name);
+const hookPath = ({ recordFile }: HookedUnit, name = ''): string => join(`${recordFile}.d`, name);
 
 /** Earlier releases stored no epoch. */
 const storedRecord = ({ recordFile }: HookedUnit): Partial<StartRecord & { epoch: number }> =>
   attempt(() => JSON.parse(readFileSync(recordFile, 'utf8'))) ?? {};
 
 export function assignmentOf(unit: HookedUnit): Assignment {
-  const assigned = readOrAbsent(beside(unit, 'standby'));
+  const assigned = readOrAbsent(hookPath(unit, 'standby'));
   if (assigned !== undefined) return { role: 'standby', epoch: Number(assigned) || 0 };
   const { replicaOf, epoch = 0 } = storedRecord(unit);
   return { role: replicaOf === undefined ? 'primary' : 'standby', epoch };
@@ -68,19 +68,19 @@ export class LocalStartRecord {
     await this.#writing;
     this.#stored = undefined;
     this.announceController(unit);
-    await writeDurably(beside(unit, 'standby'), String(epoch));
+    await writeDurably(hookPath(unit, 'standby'), String(epoch));
   }
 
   /** Registers this process with the start hook. While the process lives, a primary starts closed. */
   announceController(unit: HookedUnit): void {
-    mkdirSync(beside(unit), { recursive: true });
+    mkdirSync(hookPath(unit), { recursive: true });
     if (this.#address === undefined || this.#isClosed) return;
     const { host, port, username, tls } = this.#address;
     const user = username === undefined ? '' : `--user ${username}\n`;
-    writeFileSync(beside(unit, 'client-options'), `-h ${host}\n-p ${port}\n${user}`);
-    if (tls === undefined) rmSync(beside(unit, 'ca'), { force: true });
-    else writeFileSync(beside(unit, 'ca'), tls.ca ?? '');
-    this.#announcement = beside(unit, 'controller');
+    writeFileSync(hookPath(unit, 'client-options'), `-h ${host}\n-p ${port}\n${user}`);
+    if (tls === undefined) rmSync(hookPath(unit, 'ca'), { force: true });
+    else writeFileSync(hookPath(unit, 'ca'), tls.ca ?? '');
+    this.#announcement = hookPath(unit, 'controller');
     writeFileSync(this.#announcement, `${process.pid} ${processStat(process.pid)?.startTicks}\n`);
   }
 
@@ -95,7 +95,7 @@ export class LocalStartRecord {
     const isClosed = fenceNamed(record.minReplicas) === 'closedAtStart';
     const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
     this.announceController(unit);
-    rmSync(beside(unit, 'standby'), { force: true });
+    rmSync(hookPath(unit, 'standby'), { force: true });
     await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));
     const args = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
     await promisify(execFile)('/bin/sh', args, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });

@@ -42,8 +42,8 @@ export function sshLogins(
   if (ssh === undefined)
     throw new UnderstudyError('NotSupported', 'spec.ssh: {privateKeyFrom, knownHostsFrom} is missing.');
   const places = {
-    privateKey: place('spec.ssh.privateKeyFrom', ssh.privateKeyFrom),
-    knownHosts: place('spec.ssh.knownHostsFrom', ssh.knownHostsFrom),
+    privateKey: describeSource('spec.ssh.privateKeyFrom', ssh.privateKeyFrom),
+    knownHosts: describeSource('spec.ssh.knownHostsFrom', ssh.knownHostsFrom),
   };
   const read = async () => {
     const [privateKey, known] = await Promise.all([
@@ -95,7 +95,7 @@ export async function reachBySsh(
   return {
     host: (node) => {
       if (node.ssh === undefined) return undefined;
-      const lease = leaseOf(group, node, redisLogin);
+      const lease = watchdogOf(group, node, redisLogin);
       const redis = { ...redisLogin, redisPort: node.redis.port };
       return new SshHost({
         ...common,
@@ -132,7 +132,7 @@ async function tryLogin(login: SshLogin, script: NodeScript): Promise<Unreached 
   }
 }
 
-function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): WatchdogOptions | undefined {
+function watchdogOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): WatchdogOptions | undefined {
   const seconds = leaseSecondsOf(spec);
   if (seconds === 0) return undefined;
   const peers = spec.nodes.flatMap(({ name, redis }) => (name === node.name ? [] : redis));
@@ -140,7 +140,7 @@ function leaseOf({ spec }: FailoverGroup, node: NodeSpec, login: RedisLogin): Wa
   return { ...login, seconds, redisPort: node.redis.port, peers, stopDeadlineSeconds };
 }
 
-function place(field: string, { file, env, secret }: SecretSource): string {
+function describeSource(field: string, { file, env, secret }: SecretSource): string {
   if (secret !== undefined) return `${field} (Secret ${secret.name}, key ${secret.key})`;
   if (file !== undefined) return `${field} (${file})`;
   return env === undefined ? field : `${field} ($${env})`;

@@ -56,7 +56,7 @@ export class KnownHosts {
   judge(host: string, port: number, key: Buffer): KeyVerdict {
     const lines = this.#linesOf(host, port);
     if (lines.some((line) => isRevocationOf(line, key))) return 'revoked';
-    return lines.some(({ marker, bytes }) => marker === undefined && same(bytes, key))
+    return lines.some(({ marker, bytes }) => marker === undefined && sameBytes(bytes, key))
       ? 'accepted'
       : 'different';
   }
@@ -109,17 +109,17 @@ function matches(patterns: string, name: string): boolean {
   let found = false;
   for (const pattern of patterns.toLowerCase().split(',')) {
     const isNegated = pattern.startsWith('!');
-    if (!wildcard(isNegated ? pattern.slice(1) : pattern, name)) continue;
+    if (!matchesGlob(isNegated ? pattern.slice(1) : pattern, name)) continue;
     if (isNegated) return false;
     found = true;
   }
   return found;
 }
 
-function wildcard(pattern: string, name: string): boolean {
-  const plain = pattern.replace(/^\[([^\]]*)\]:22$/, '$1');
-  if (!/[*?]/.test(plain)) return plain === name;
-  const source = plain
+function matchesGlob(pattern: string, name: string): boolean {
+  const glob = pattern.replace(/^\[([^\]]*)\]:22$/, '$1');
+  if (!/[*?]/.test(glob)) return glob === name;
+  const source = glob
     .replace(/[.+^${}()|[\]\\]/g, '\\$&')
     // Consecutive wildcards are merged, since they would take exponential time.
     .replace(/[*?]*\*[*?]*/g, (run) => `${run.replaceAll('*', '')}.*`)
@@ -132,19 +132,19 @@ function matchesHash(field: string, name: string): boolean {
   const [, version, salt, hash, rest] = field.split('|');
   if (version !== '1' || salt === undefined || hash === undefined || rest !== undefined) return false;
   const digest = createHmac('sha1', Buffer.from(salt, 'base64')).update(name).digest();
-  return same(digest, Buffer.from(hash, 'base64'));
+  return sameBytes(digest, Buffer.from(hash, 'base64'));
 }
 
 const isRevocationOf = (line: KnownLine, key: Buffer): boolean =>
-  line.marker === 'revoked' && same(line.bytes, key);
+  line.marker === 'revoked' && sameBytes(line.bytes, key);
 
-const same = (one: Buffer, other: Buffer): boolean =>
+const sameBytes = (one: Buffer, other: Buffer): boolean =>
   one.length === other.length && timingSafeEqual(one, other);
 
 const limitMs = 5_000;
 
 /** Fetches the server's host key, without logging in. */
-export async function shownHostKey(host: string, port: number): Promise<Buffer | Unreached> {
+export async function fetchHostKey(host: string, port: number): Promise<Buffer | Unreached> {
   const client = new ssh2.Client();
   return new Promise((resolve) => {
     let detail = 'it closed the connection';

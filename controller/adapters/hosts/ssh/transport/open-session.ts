@@ -119,14 +119,14 @@ async function logIn(
   });
   try {
     if ((await deadline.race(connecting, 'late')) === 'late') throw new Error('the login timed out');
-    const isServed = await deadline.race(untilServed(ssh), false);
-    if (!isServed || socket.destroyed) throw new Error('the login was accepted, but no session followed');
+    const isReady = await deadline.race(untilSessionReady(ssh), false);
+    if (!isReady || socket.destroyed) throw new Error('the login was accepted, but no session followed');
     postponeKeepalives(ssh, socket);
     joinWrites(socket);
     return new SshSession(ssh, socket, limits.roundTrip);
   } catch (cause) {
     socket.destroy();
-    return refusal === undefined ? why(login, cause, places.privateKey) : unusable(refusal);
+    return refusal === undefined ? loginFailure(login, cause, places.privateKey) : unusable(refusal);
   }
 }
 
@@ -168,7 +168,7 @@ function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socke
  * sshd accepts the key first, and reads on only after the PAM session has opened, which runs the MOTD. The reply to any
  * request shows that. This one changes nothing: it cancels a forwarding that does not exist (RFC 4254, 7.1).
  */
-function untilServed({ connection }: NodeSSH): Promise<boolean> {
+function untilSessionReady({ connection }: NodeSSH): Promise<boolean> {
   return new Promise((resolve) => {
     if (connection === null) return resolve(false);
     connection.once('close', () => resolve(false));
@@ -197,7 +197,7 @@ const algorithmSettings: readonly (readonly [RegExp, string])[] = [
 /** Whether the key was refused. At boot or shutdown (pam_nologin) a host disconnects instead, which fail2ban ignores. */
 const isRefusal = ({ level }: { level?: string | undefined }): boolean => level === 'client-authentication';
 
-function why(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
+function loginFailure(login: SshLogin, cause: unknown, keyPlace: string): Unreached {
   const { level, message = 'no reason given' } = cause as { level?: string; message?: string };
   const name = loginName(login);
   if (isRefusal({ level })) {

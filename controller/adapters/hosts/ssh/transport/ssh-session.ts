@@ -36,14 +36,14 @@ export type Ran =
   | { readonly kind: 'lost'; readonly detail: string };
 
 /** Concurrent calls on one connection. OpenSSH allows 10 sessions (MaxSessions), and hosts are often set to fewer. */
-const mostChannels = 4;
+const maxChannels = 4;
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1): OpenSSH says so when it has no session left. */
 const openFailed = 2;
 const retryMs = 20;
-const mostOutputBytes = 1_048_576;
+const maxOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
 /** A connection is dead after this many half keepalive periods without a byte. A stall of this process counts as one. */
-const mostQuietChecks = 6;
+const maxQuietChecks = 6;
 /** The round trips until the host has accepted a command: one for the channel, one for the request. */
 const openTrips = 2;
 /** The round trips after that. A piped node script takes four under TCP slow start. */
@@ -53,7 +53,7 @@ const runTrips = 6;
 export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
-  readonly #channels = new PQueue({ concurrency: mostChannels });
+  readonly #channels = new PQueue({ concurrency: maxChannels });
   readonly #held: HeldProgram;
   readonly #roundTrip: RoundTrip;
   #hasTimedOut = false;
@@ -92,43 +92,43 @@ export class SshSession {
     const stop = onBeat(keepaliveMs / 2, () => {
       quiet = this.#socket.bytesRead === heard ? quiet + 1 : 0;
       heard = this.#socket.bytesRead;
-      if (quiet >= mostQuietChecks) this.close();
+      if (quiet >= maxQuietChecks) this.close();
     });
     void this.ended.then(stop);
   }
 
   /** Runs a command line. Never rejects. */
   async run(command: Command): Promise<Ran> {
-    return this.#inTurn(command.limitMs, (deadline) => this.#within(deadline, command));
+    return this.#enqueue(command.limitMs, (deadline) => this.#runWithin(deadline, command));
   }
 
   /**
-   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isAsked`. Never
+   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isStopRequested`. Never
    * rejects. undefined: the program is unavailable on this connection.
    */
   ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#hold(limitMs, (deadline) => this.#held.ask(question, command, deadline));
+    return this.#useHeld(limitMs, (deadline) => this.#held.ask(question, command, deadline));
   }
 
   /** As `ask`, for a command. undefined: the held program is not running, and the command was not sent. */
   runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#hold(limitMs, (deadline) => this.#held.runCommand(command, deadline));
+    return this.#useHeld(limitMs, (deadline) => this.#held.runCommand(command, deadline));
   }
 
-  async #hold(
+  async #useHeld(
     limitMs: number,
-    say: (deadline: Deadline) => Promise<Answer | 'late' | 'starting' | 'cut' | undefined>,
+    send: (deadline: Deadline) => Promise<Answer | 'late' | 'starting' | 'cut' | undefined>,
   ): Promise<Ran | undefined> {
     this.isAsked = true;
     try {
-      return await this.#inTurn<Ran | undefined>(limitMs, async (deadline) => {
-        const heardBefore = this.#socket.bytesRead;
-        const answer = await say(deadline);
+      return await this.#enqueue<Ran | undefined>(limitMs, async (deadline) => {
+        const bytesBefore = this.#socket.bytesRead;
+        const answer = await send(deadline);
         if (answer === 'cut') return lost('it ended without an answer');
         if (answer === 'starting') return lost('the node script is still starting');
         if (typeof answer === 'object') this.#roundTrip.noteReply(answer.heardAt - answer.sentAt);
         if (answer !== 'late') return answer && { kind: 'ended', code: 0, stderr: '', ...answer };
-        this.#noteTimeout(heardBefore);
+        this.#noteTimeout(bytesBefore);
         return lost('there was no answer in time');
       });
     } finally {
@@ -159,7 +159,7 @@ export class SshSession {
     this.#socket.destroy();
   }
 
-  async #inTurn<T>(limitMs: number, work: (deadline: Deadline) => Promise<T>): Promise<T | Ran> {
+  async #enqueue<T>(limitMs: number, work: (deadline: Deadline) => Promise<T>): Promise<T | Ran> {
     const deadline = new Deadline(limitMs).ignoreStalls();
     const granted = Promise.withResolvers<'free'>();
     const released = Promise.withResolvers<void>();
@@ -176,9 +176,9 @@ export class SshSession {
     }
   }
 
-  async #within(deadline: Deadline, { command, stdin, onStart }: Command): Promise<Ran> {
+  async #runWithin(deadline: Deadline, { command, stdin, onStart }: Command): Promise<Ran> {
     for (;;) {
-      const heardBefore = this.#socket.bytesRead;
+      const bytesBefore = this.#socket.bytesRead;
       const channels: ClientChannel[] = [];
       const sentAt = performance.now();
       let openedAt = sentAt;
@@ -193,7 +193,7 @@ export class SshSession {
       const isStarting = inTime === 'late' && channels.length > 0;
       const result = isStarting ? await new Deadline(extraMs).ignoreStalls().race(running, inTime) : inTime;
       if (result === 'late') {
-        this.#abandon(channels, heardBefore);
+        this.#abandon(channels, bytesBefore);
         return lost('there was no answer in time');
       }
       if (result === 'busy') {
@@ -232,7 +232,7 @@ export class SshSession {
     let bytes = 0;
     const count = (chunk: Buffer): void => {
       bytes += chunk.length;
-      if (bytes > mostOutputBytes) for (const channel of channels) channel.destroy();
+      if (bytes > maxOutputBytes) for (const channel of channels) channel.destroy();
     };
     try {
       const result = await this.#ssh.execCommand(command, {
@@ -249,7 +249,7 @@ export class SshSession {
         },
       });
       // The exit status may already have been in transit when the channel was destroyed.
-      return bytes > mostOutputBytes ? lost(`it said more than ${mostOutputBytes} bytes`) : result;
+      return bytes > maxOutputBytes ? lost(`it said more than ${maxOutputBytes} bytes`) : result;
     } catch (cause) {
       if ((cause as { reason?: number }).reason === openFailed) return 'busy';
       return lost(cause instanceof Error ? remoteText(cause.message) : 'the connection was lost');
@@ -257,9 +257,9 @@ export class SshSession {
   }
 
   /** Gives up on a command. A live host would at least have accepted it, so the connection is closed if nothing arrived. */
-  #abandon(channels: readonly ClientChannel[], heardBefore: number): void {
-    if (this.#socket.bytesRead === heardBefore) this.close();
-    else this.#noteTimeout(heardBefore);
+  #abandon(channels: readonly ClientChannel[], bytesBefore: number): void {
+    if (this.#socket.bytesRead === bytesBefore) this.close();
+    else this.#noteTimeout(bytesBefore);
     if (this.isOpen) for (const channel of channels) channel.close();
   }
 
@@ -267,9 +267,9 @@ export class SshSession {
    * A timeout ends the connection, unless others wait on it, or it carries the probes of a host that is only slow: on an
    * overloaded host, a new login can take longer than the lease lasts. The keepalives then decide whether it is dead.
    */
-  #noteTimeout(heardBefore: number): void {
+  #noteTimeout(bytesBefore: number): void {
     this.#hasTimedOut = true;
-    const isOnlySlow = this.#held.isInUse && this.#socket.bytesRead > heardBefore;
+    const isOnlySlow = this.#held.isInUse && this.#socket.bytesRead > bytesBefore;
     if (!isOnlySlow && this.#channels.pending <= 1) this.close();
   }
 }

@@ -86,7 +86,7 @@ function primarySlices(published: Published, apiVersion: string): OwnedObject[] 
   });
 }
 
-interface Behind {
+interface ServiceBackends {
   readonly service: string;
   readonly addresses: readonly Address[];
 }
@@ -95,7 +95,7 @@ interface Behind {
 function slicesByPort(
   published: Published,
   apiVersion: string,
-  { service: of, addresses: all }: Behind,
+  { service: of, addresses: all }: ServiceBackends,
 ): OwnedObject[] {
   return families.flatMap((family) => {
     const own = all.filter((address) => familyOf(address) === family);
@@ -108,7 +108,7 @@ function slicesByPort(
   });
 }
 
-interface SliceOptions extends Behind {
+interface SliceOptions extends ServiceBackends {
   readonly apiVersion: string;
   readonly name: string;
   readonly family: Family;
@@ -206,6 +206,6 @@ export function serviceNames(group: string): ServiceNames {
 
 function shortenedStem(group: string): string {
   const hash = createHash('sha256').update(group).digest('hex').slice(0, hashLength);
-  const plain = group.replace(/[^a-z0-9-]/g, '-').replace(/^(?![a-z])/, 'fg-');
-  return `${plain.slice(0, longestStem - hashLength - 1).replace(/-+$/, '')}-${hash}`;
+  const sanitised = group.replace(/[^a-z0-9-]/g, '-').replace(/^(?![a-z])/, 'fg-');
+  return `${sanitised.slice(0, longestStem - hashLength - 1).replace(/-+$/, '')}-${hash}`;
 }

@@ -7,7 +7,7 @@ export type LookUp = (host: string) => Promise<readonly string[]>;
 const systemLookUp: LookUp = async (host) =>
   (await lookup(host, { all: true })).map(({ address }) => address).sort();
 
-interface Known {
+interface Resolution {
   readonly ips: readonly string[];
   /** The last try failed, so the addresses are older ones. */
   readonly failed: boolean;
@@ -19,8 +19,8 @@ interface Known {
  */
 export class HostAddresses {
   readonly #lookUp: LookUp;
-  readonly #known = new Map<string, Known>();
-  readonly #asking = new Map<string, Promise<void>>();
+  readonly #known = new Map<string, Resolution>();
+  readonly #inFlight = new Map<string, Promise<void>>();
 
   constructor(lookUp: LookUp = systemLookUp) {
     this.#lookUp = lookUp;
@@ -39,18 +39,18 @@ export class HostAddresses {
   /** Resolves the hosts that were never resolved. */
   async learn(hosts: readonly string[]): Promise<void> {
     const unknown = hosts.filter((host) => this.of(host) === undefined);
-    await Promise.all(unknown.map((host) => this.#ask(host)));
+    await Promise.all(unknown.map((host) => this.#query(host)));
   }
 
   /** Resolves all these hosts again, and forgets every other. */
   async refresh(hosts: ReadonlySet<string>): Promise<void> {
     for (const host of [...this.#known.keys()]) if (!hosts.has(host)) this.#known.delete(host);
-    await Promise.all([...hosts].filter((host) => isIP(host) === 0).map((host) => this.#ask(host)));
+    await Promise.all([...hosts].filter((host) => isIP(host) === 0).map((host) => this.#query(host)));
   }
 
-  #ask(host: string): Promise<void> {
-    const asked = this.#asking.get(host) ?? this.#resolve(host);
-    this.#asking.set(host, asked);
+  #query(host: string): Promise<void> {
+    const asked = this.#inFlight.get(host) ?? this.#resolve(host);
+    this.#inFlight.set(host, asked);
     return asked;
   }
 
@@ -60,7 +60,7 @@ export class HostAddresses {
     } catch {
       this.#known.set(host, { ips: this.#known.get(host)?.ips ?? [], failed: true });
     } finally {
-      this.#asking.delete(host);
+      this.#inFlight.delete(host);
     }
   }
 }

@@ -8,7 +8,7 @@ const resources: Readonly<Record<OwnedKind, string>> = {
   Service: 'services',
   EndpointSlice: 'endpointslices',
 };
-const discoveryAgainMs = 1_000;
+const discoveryRetryMs = 1_000;
 
 /** An object by its kind, namespace and name: `Service prod/a-primary`. */
 export const idOf = (kind: OwnedKind, namespace: string, name: string): string =>
@@ -28,7 +28,7 @@ export class OwnedMirror {
   readonly #options: MirrorOptions;
   readonly #objects = new Map<string, KubeObject>();
   /** Ids by NAMESPACE/NAME of their Service. */
-  readonly #parts = new Map<string, Set<string>>();
+  readonly #byService = new Map<string, Set<string>>();
   readonly #reflectors: Reflector[] = [];
   readonly #stopping = new AbortController();
   #sliceVersion = '';
@@ -40,7 +40,7 @@ export class OwnedMirror {
 
   /** Resolves when both lists are in, or when stopped. */
   async start(): Promise<void> {
-    this.#sliceVersion = await this.#discover();
+    this.#sliceVersion = await this.#discoverSliceVersion();
     if (this.#stopping.signal.aborted) return;
     await Promise.all([this.#reflect('Service'), this.#reflect('EndpointSlice')]);
   }
@@ -64,7 +64,7 @@ export class OwnedMirror {
   }
 
   partsOf(service: string): readonly string[] {
-    return [...(this.#parts.get(service) ?? [])];
+    return [...(this.#byService.get(service) ?? [])];
   }
 
   /** Path of the object with that id. */
@@ -85,7 +85,7 @@ export class OwnedMirror {
     const reflector = new Reflector(this.#access, {
       path: `${this.#root(kind)}${scope}/${resources[kind]}`,
       query: { labelSelector: `${label}=${value}` },
-      onChange: (key, object) => this.#take(`${kind} ${key}`, object),
+      onChange: (key, object) => this.#applyChange(`${kind} ${key}`, object),
       onFault,
     });
     this.#reflectors.push(reflector);
@@ -93,15 +93,15 @@ export class OwnedMirror {
   }
 
   /** Updates the mirror and its index, and reports the change. Items of a list lack `kind`, which nothing here needs. */
-  #take(id: string, object: KubeObject | undefined): void {
+  #applyChange(id: string, object: KubeObject | undefined): void {
     const before = this.#objects.get(id);
     const [was, is] = [before, object].map((one) => one && `${one.metadata.namespace}/${serviceOf(one)}`);
     if (was !== undefined) {
-      const ids = this.#parts.get(was);
+      const ids = this.#byService.get(was);
       ids?.delete(id);
-      if (ids?.size === 0) this.#parts.delete(was);
+      if (ids?.size === 0) this.#byService.delete(was);
     }
-    if (is !== undefined) this.#parts.set(is, (this.#parts.get(is) ?? new Set()).add(id));
+    if (is !== undefined) this.#byService.set(is, (this.#byService.get(is) ?? new Set()).add(id));
     if (object === undefined) this.#objects.delete(id);
     else this.#objects.set(id, object);
     for (const service of new Set([was, is]))
@@ -109,7 +109,7 @@ export class OwnedMirror {
   }
 
   /** EndpointSlices are v1 since Kubernetes 1.21. v1beta1 has all the fields that are used here. */
-  async #discover(): Promise<string> {
+  async #discoverSliceVersion(): Promise<string> {
     const { signal } = this.#stopping;
     while (!signal.aborted) {
       try {
@@ -120,7 +120,7 @@ export class OwnedMirror {
       } catch (cause) {
         if (!(cause instanceof ApiFault)) throw cause;
         this.#options.onFault(cause);
-        await delay(discoveryAgainMs, undefined, { signal }).catch(() => undefined);
+        await delay(discoveryRetryMs, undefined, { signal }).catch(() => undefined);
       }
     }
     return '';

@@ -148,14 +148,14 @@ export class PublishedGroup {
     const known = this.#kept.get(id);
     if (known !== undefined) return known;
     const { access, queue, mirror } = this.#context;
-    const emit = (event: KeptEvent): void => this.#note(id, event);
+    const emit = (event: KeptEvent): void => this.#onKeeperEvent(id, event);
     const options = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), emit };
     const keeper = new KeptObject(options, mirror.get(id));
     this.#kept.set(id, keeper);
     return keeper;
   }
 
-  #note(id: string, event: KeptEvent): void {
+  #onKeeperEvent(id: string, event: KeptEvent): void {
     if (event.kind !== 'written') {
       const [known, fault] = [this.#faults.get(id), objectFault(id, event)];
       this.#faults.set(id, withoutFigures(known) === withoutFigures(fault) ? known : fault);

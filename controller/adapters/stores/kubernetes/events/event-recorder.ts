@@ -25,9 +25,9 @@ interface Series extends EventOptions {
 }
 
 /** An event that repeats within this time (ms) is counted, not sent again (k8s.io/client-go/tools/record, events_cache.go). */
-const sameWithinMs = 600_000;
-const longestQueue = 200;
-const mostSeries = 2_000;
+const dedupWindowMs = 600_000;
+const maxQueued = 200;
+const maxSeries = 2_000;
 /** Retry backoff after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
 
@@ -43,7 +43,7 @@ export class EventRecorder {
   readonly #queue = new PQueue({ concurrency: 1 });
   /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
   readonly #buckets = new TokenBuckets(75, 10_000);
-  #lastName = 0n;
+  #lastStamp = 0n;
   readonly #ending = new AbortController();
 
   constructor(access: Pick<KubeAccess, 'call'>, options: RecorderOptions) {
@@ -56,10 +56,10 @@ export class EventRecorder {
     const now = this.#options.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);
     const known = this.#series.get(key);
-    const series = known !== undefined && now - known.lastAt <= sameWithinMs ? known : undefined;
+    const series = known !== undefined && now - known.lastAt <= dedupWindowMs ? known : undefined;
     // An Event that still waits to be sent will include the new count.
     if (series?.queued !== true && !this.#mayQueue(ref, now)) return;
-    if (series === undefined) this.#begin({ key, ref, news }, now);
+    if (series === undefined) this.#startSeries({ key, ref, news }, now);
     else {
       series.count += 1;
       series.lastAt = now;
@@ -77,17 +77,17 @@ export class EventRecorder {
   #mayQueue(ref: ObjectRef, now: number): boolean {
     return (
       !this.#ending.signal.aborted &&
-      this.#queue.size < longestQueue &&
+      this.#queue.size < maxQueued &&
       this.#buckets.take(`${ref.namespace}/${ref.name}`, now)
     );
   }
 
-  #begin({ key, ref, news }: Pick<Series, 'key' | 'ref' | 'news'>, now: number): void {
-    if (this.#series.size >= mostSeries) this.#forgetOld(now);
+  #startSeries({ key, ref, news }: Pick<Series, 'key' | 'ref' | 'news'>, now: number): void {
+    if (this.#series.size >= maxSeries) this.#forgetOld(now);
     // Nanoseconds, as in client-go. Each stamp is higher than the last, so names are unique and in order.
     const stamp = BigInt(Math.round(now)) * 1_000_000n;
-    this.#lastName = stamp > this.#lastName ? stamp : this.#lastName + 1n;
-    const name = eventName(ref.name, this.#lastName);
+    this.#lastStamp = stamp > this.#lastStamp ? stamp : this.#lastStamp + 1n;
+    const name = eventName(ref.name, this.#lastStamp);
     const times = { firstAt: now, lastAt: now, count: 1 };
     const series: Series = { key, name, ref, news, ...times, created: false, queued: false };
     this.#series.set(key, series);
@@ -96,7 +96,7 @@ export class EventRecorder {
 
   #forgetOld(now: number): void {
     for (const [key, { lastAt }] of this.#series)
-      if (now - lastAt > sameWithinMs || this.#series.size >= mostSeries) this.#series.delete(key);
+      if (now - lastAt > dedupWindowMs || this.#series.size >= maxSeries) this.#series.delete(key);
   }
 
   #enqueue(series: Series): void {
@@ -152,7 +152,7 @@ interface Bucket {
   at: number;
 }
 
-const mostBuckets = 5_000;
+const maxBuckets = 5_000;
 
 /** A token bucket for each key: `burst` tokens at once, then one every `everyMs`. The caller gives the times (ms). */
 class TokenBuckets {
@@ -170,7 +170,7 @@ class TokenBuckets {
     const { tokens } = this.#filled(key, now);
     if (tokens < 1) return false;
     this.#buckets.set(key, { tokens: tokens - 1, at: now });
-    if (this.#buckets.size > mostBuckets) this.#forgetFull(now);
+    if (this.#buckets.size > maxBuckets) this.#forgetFull(now);
     return true;
   }
 

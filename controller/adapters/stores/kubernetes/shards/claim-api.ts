@@ -76,13 +76,13 @@ export class ClaimApi {
   }
 }
 
-const attempts = 3;
+const reportAttempts = 3;
 
 /** Clears `Ready` on a released group that no shard took. Never overwrites a new holder. Rejects with ApiFault. */
 async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
-  await retryOnConflict(attempts, async () => {
+  await retryOnConflict(reportAttempts, async () => {
     // The controller may list groups, but not get one.
     const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({
       method: 'GET',

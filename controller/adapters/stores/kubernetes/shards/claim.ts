@@ -47,7 +47,7 @@ export const quietMs = 2_000;
 const challengeAgainMs = 30_000;
 
 /** `overlap`: the holder has answered the challenge, so its selector matches too. */
-type Move = 'challenge' | 'wait' | 'report' | 'take' | 'overlap';
+type ContestStep = 'challenge' | 'wait' | 'report' | 'take' | 'overlap';
 
 /** One shard's attempt to get a group that another may still manage. */
 export class Contest {
@@ -55,7 +55,7 @@ export class Contest {
   #seenAt = Number.NEGATIVE_INFINITY;
 
   /** `now`: monotonic (ms). Any shard's challenge counts, since each one keeps the holder from renewing. */
-  next({ challenge }: Pick<Claim, 'challenge'>, now: number): Move {
+  next({ challenge }: Pick<Claim, 'challenge'>, now: number): ContestStep {
     const before = this.#challenge;
     this.#challenge = challenge;
     if (challenge !== before) this.#seenAt = now;

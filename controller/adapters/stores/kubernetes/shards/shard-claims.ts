@@ -62,7 +62,7 @@ export class ShardClaims {
     // The store has just listed, which confirms the claims of the previous leader without a write.
     for (const key of store.keys()) {
       const claim = store.claimOn(key);
-      if (claim !== undefined && isUncontested(claim, shard.id)) this.#hold(key, claim, since);
+      if (claim !== undefined && isUncontested(claim, shard.id)) this.#beginHold(key, claim, since);
     }
     const reviewAll = (): void => {
       for (const key of store.keys()) void this.#review(key);
@@ -110,12 +110,12 @@ export class ShardClaims {
 
   #inBackground(work: Promise<void>): void {
     const release: Promise<void> = work
-      .catch((cause: unknown) => this.#note(cause))
+      .catch((cause: unknown) => this.#reportFault(cause))
       .finally(() => this.#releases.delete(release));
     this.#releases.add(release);
   }
 
-  #hold(key: string, { uid }: Claim, since: Stopwatch): void {
+  #beginHold(key: string, { uid }: Claim, since: Stopwatch): void {
     const { store, shard, term } = this.#options;
     if (this.#holds.has(key)) return;
     const hold = new Hold(term, since, () => {
@@ -133,7 +133,7 @@ export class ShardClaims {
     const holds = [...this.#holds];
     if (holds.length === 0) return;
     const since = new Stopwatch();
-    const claims = await api.matching().catch((cause: unknown) => this.#note(cause));
+    const claims = await api.matching().catch((cause: unknown) => this.#reportFault(cause));
     for (const [key, hold] of holds) {
       const claim = claims?.get(this.#uids.get(hold) ?? '');
       if (claim !== undefined && isUncontested(claim, shard.id)) hold.renew(since);
@@ -151,7 +151,7 @@ export class ShardClaims {
     this.#reviewing.add(key);
     try {
       if (hold !== undefined) await this.#defend(key, claim, hold);
-      else if (this.#isFree(key, claim)) await this.#take(key, claim);
+      else if (this.#isFree(key, claim)) await this.#acquire(key, claim);
       else await this.#contend(key, claim);
     } finally {
       this.#reviewing.delete(key);
@@ -173,11 +173,11 @@ export class ShardClaims {
     if ((await store.annotate(key, heldBy(shard.id), claim.version)).kind === 'done') hold.renew(since);
   }
 
-  async #take(key: string, claim: Claim): Promise<void> {
+  async #acquire(key: string, claim: Claim): Promise<void> {
     const { store, shard } = this.#options;
     const since = new Stopwatch();
     if ((await store.annotate(key, heldBy(shard.id), claim.version)).kind !== 'done') return;
-    this.#hold(key, claim, since);
+    this.#beginHold(key, claim, since);
     this.#onChange(key);
   }
 
@@ -186,8 +186,8 @@ export class ShardClaims {
     const contest = this.#contests.get(key) ?? new Contest();
     this.#contests.set(key, contest);
     const move = contest.next(claim, performance.now());
-    if (move === 'take') await this.#take(key, claim);
-    if (move === 'report') await this.#report(key, claim);
+    if (move === 'take') await this.#acquire(key, claim);
+    if (move === 'report') await this.#reportHandover(key, claim);
     if (move === 'challenge')
       await store.annotate(key, challengedWith(`${shard.id} ${randomUUID()}`), claim.version);
     if (move === 'overlap')
@@ -197,7 +197,7 @@ export class ShardClaims {
       });
   }
 
-  async #report(key: string, { holder, version }: Claim): Promise<void> {
+  async #reportHandover(key: string, { holder, version }: Claim): Promise<void> {
     const { store } = this.#options;
     const stored = store.get(key);
     const reason = Reason.ShardHandover;
@@ -208,7 +208,7 @@ export class ShardClaims {
     await store.writeStatus(key, unconnectedStatus(stored.status, { reason, message }, at), version);
   }
 
-  #note(cause: unknown): undefined {
+  #reportFault(cause: unknown): undefined {
     if (!(cause instanceof ApiFault)) throw cause;
     this.#options.onFault(cause);
     return undefined;

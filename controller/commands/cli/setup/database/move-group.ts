@@ -14,7 +14,7 @@ import {
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { DatabaseView, withTable } from '../../../access/database/database-view.ts';
 import { checkPortable, checkServersFree, groupsInForce } from '../../../access/database/document-checks.ts';
-import { forgetState } from '../../../access/file/file-access.ts';
+import { deleteState } from '../../../access/file/file-access.ts';
 import { withGroup } from '../../../access/open-group.ts';
 import { type Change, thisMachine } from '../changes.ts';
 import { putFile } from '../local-files.ts';
@@ -72,7 +72,7 @@ export function moveIn(
       await systemctl('start', service).catch(() => undefined);
       throw cause;
     }
-    await forgetState(file, group.metadata.name, stateDir);
+    await deleteState(file, group.metadata.name, stateDir);
   };
   return {
     on: thisMachine,
@@ -90,13 +90,13 @@ export function moveIn(
 function copyToDatabase(file: string, database: string, stateDir: string | undefined): Promise<void> {
   return withGroup({ file, stateDir }, async (access) => {
     const document = await readGroupText(file);
-    const plain = validGroup(document, file);
+    const declared = validGroup(document, file);
     const { generation, status, problem } = await access.record();
     if (problem !== undefined) throw new UnderstudyError('EditFailed', problem);
-    const [written, merged] = [plain.metadata.annotations ?? {}, access.group.metadata.annotations ?? {}];
+    const [written, merged] = [declared.metadata.annotations ?? {}, access.group.metadata.annotations ?? {}];
     const requests = Object.keys({ ...written, ...merged })
       .filter((name) => written[name] !== merged[name])
-      .reduce<Overlay>((overlay, name) => withValue(overlay, plain, [name, merged[name] ?? '']), {});
+      .reduce<Overlay>((overlay, name) => withValue(overlay, declared, [name, merged[name] ?? '']), {});
     await withTable(database, (table) => importGroup(table, { document, generation, status, requests }));
   });
 }
@@ -127,7 +127,7 @@ export const retireController = (node: Machine, credentials: readonly string[]):
         ${forgetDatabase} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
 });
 
-interface Leaving extends ServiceGroup {
+interface LeavingGroup extends ServiceGroup {
   readonly database: string;
   readonly stateDir: string | undefined;
   /** The database has other groups, so the nodes' services go on. */
@@ -135,7 +135,7 @@ interface Leaving extends ServiceGroup {
 }
 
 /** Leaves the group in its file on this machine, with history and requests, and no controller working on it. */
-export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promise<Change[]> {
+export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): Promise<Change[]> {
   const { file, group, database, hasOthers } = leaving;
   await checkSettled(choiceOf(leaving));
   const credentials = await credentialFiles(group);
@@ -165,7 +165,7 @@ export async function moveOut(leaving: Leaving, { own, nodes }: Machines): Promi
 }
 
 /** Saves spec, status and requests to files. The next controller finishes a change of primary that has begun meanwhile. */
-async function copyToFile({ file, group, database, stateDir }: Leaving): Promise<void> {
+async function copyToFile({ file, group, database, stateDir }: LeavingGroup): Promise<void> {
   const view = await DatabaseView.open(database);
   view.close();
   if (view.fault !== undefined) throw view.fault;
@@ -173,7 +173,7 @@ async function copyToFile({ file, group, database, stateDir }: Leaving): Promise
   if (rows?.inForce === undefined)
     throw new UnderstudyError('GroupInvalid', 'The database no longer has a valid group of that name.');
   await putFile(file, rows.inForce.document, 0o644);
-  await forgetState(file, group.metadata.name, stateDir);
+  await deleteState(file, group.metadata.name, stateDir);
   await writeStatusFile(statusFileOf(file), {
     generation: rows.spec.generation,
     specHash: '',

@@ -13,7 +13,7 @@ import { type Machine, readFiles, writeFiles } from './machines.ts';
 const startSeconds = 60;
 const noticeMs = 15_000;
 
-const inspection = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
+const inspectScript = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
   started=$(systemctl show -P ExecMainStartTimestamp ${service})
   [ -z "$started" ] || [ -z "$(find ${optionsFile} -newerct "$started" 2>/dev/null)" ] || echo outdated
   if grep -qsE 'kind: *FailoverGroup' /var/lib/understudy-controller/*.y*ml; then echo groups; fi`;
@@ -27,7 +27,7 @@ export async function nodeServiceChanges(
 ): Promise<Change[]> {
   const url = Buffer.from(`${await new Database(database, 0).readConnectionString()}\n`).toString('base64');
   const changes = nodes.map(async (node) => {
-    const facts = (await node.run(inspection)).split('\n');
+    const facts = (await node.run(inspectScript)).split('\n');
     if (!facts.includes('LoadState=loaded'))
       throw new UnderstudyError(
         'BadUsage',
@@ -53,10 +53,10 @@ export async function nodeServiceChanges(
       apply: () =>
         node.run(`systemctl daemon-reload; systemctl enable ${service}; systemctl restart ${service}`),
     };
-    const isFine = !isStale && isRunning && facts.includes('UnitFileState=enabled');
+    const isUpToDate = !isStale && isRunning && facts.includes('UnitFileState=enabled');
     return {
       isRepointed: current !== undefined && current !== url,
-      steps: [...(current === url ? [] : [save]), ...(isFine ? [] : [start])],
+      steps: [...(current === url ? [] : [save]), ...(isUpToDate ? [] : [start])],
     };
   });
   const found = await Promise.all(changes);

@@ -45,7 +45,7 @@ export async function storePlan(
   const database = flags.fileMode === true ? undefined : serviceDatabase(flags);
   await checkFenceAgents(found.group.spec, database === undefined ? [machines.own] : machines.nodes, fetched);
   const context = { found, machines, others, flags, reconfigured };
-  const plan = database === undefined ? inFile(context) : await inDatabase(context, database);
+  const plan = database === undefined ? filePlan(context) : await databasePlan(context, database);
   return { ...plan, fetched, fetch: fetchChanges(machines, fetched) };
 }
 
@@ -69,7 +69,7 @@ function draftChange(
   return [{ on: thisMachine, summary, details, apply: () => apply(draft) }];
 }
 
-function inFile({ found, machines, others, flags, reconfigured }: Context): Plan {
+function filePlan({ found, machines, others, flags, reconfigured }: Context): Plan {
   const { file, group, database } = found;
   if (others.some((other) => other.database !== undefined))
     throw new UnderstudyError(
@@ -90,7 +90,7 @@ function inFile({ found, machines, others, flags, reconfigured }: Context): Plan
   };
 }
 
-async function inDatabase(
+async function databasePlan(
   { found, machines, others, flags, reconfigured }: Context,
   database: string,
 ): Promise<Plan> {

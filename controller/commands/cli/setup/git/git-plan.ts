@@ -16,7 +16,7 @@ import type { Change, Listed } from '../changes.ts';
 import { machinesOf } from '../database/machines.ts';
 import { textOf } from '../local-files.ts';
 import { type ServiceGroup, serviceDatabase, serviceGroups } from '../service-group.ts';
-import { givenKeys, requestedSource, withHostKey } from './requested-source.ts';
+import { givenGitFlags, requestedSource, withHostKey } from './requested-source.ts';
 import {
   checkPackages,
   isMirrored,
@@ -25,7 +25,7 @@ import {
   sourceChanges,
   sourceRemoval,
 } from './service-source.ts';
-import { type Subject, takeOver, withCommittedDraft } from './take-over.ts';
+import { commitEffects, type Subject, withCommittedDraft } from './take-over.ts';
 import { createDeployKey, type Fetched, trialFetch } from './trial-fetch.ts';
 
 /** The steps of a setup that concern the repository. */
@@ -64,7 +64,7 @@ export async function gitPlan(session: Session, subject: Subject): Promise<GitPl
     ...(fetched === undefined ? subject : withCommittedDraft(subject, fetched)),
     configure: (await Promise.all(next.map((machine) => sourceChanges(machine, source)))).flat(),
     retire: await sourceRemoval(previous.filter((machine) => !next.includes(machine))),
-    effects: fetched === undefined ? [] : await takeOver(session, found, fetched),
+    effects: fetched === undefined ? [] : await commitEffects(session, found, fetched),
     advice: isMissing ? commitAdvice(found, inDatabase, source.options.gitPath) : undefined,
   };
 }
@@ -73,7 +73,7 @@ async function trySource(
   session: Session,
   requested: ServiceSource,
 ): Promise<{ source: ServiceSource; fetched?: Fetched } | CommandOutcome> {
-  const checked = givenKeys(session.flags).length > 0 && checkGitOptions(requested.options);
+  const checked = givenGitFlags(session.flags).length > 0 && checkGitOptions(requested.options);
   if (!checked) return { source: requested };
   const [keyFile, files] = [checked.gitSshKeyFrom, new Map(requested.files)];
   if (isMirrored(keyFile) && !files.get(keyFile)) {
@@ -101,7 +101,7 @@ export async function awaitSource(
   access: GroupAccess,
   choice: GroupChoice,
 ): Promise<CommandOutcome | undefined> {
-  if (givenKeys(flags).length === 0) return undefined;
+  if (givenGitFlags(flags).length === 0) return undefined;
   const follows = flags.git !== false;
   if (!(await untilTrue(access, syncSeconds, ({ source }) => (source !== undefined) === follows))) {
     const message =

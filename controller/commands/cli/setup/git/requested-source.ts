@@ -22,7 +22,7 @@ import {
   type ServiceSource,
 } from './service-source.ts';
 
-export const givenKeys = (flags: SetupFlags): (keyof GitOptions)[] =>
+export const givenGitFlags = (flags: SetupFlags): (keyof GitOptions)[] =>
   optionKeys.filter((key) => flags[key] !== undefined);
 
 export const withoutGitFlags = (flags: SetupFlags): SetupFlags =>
@@ -43,7 +43,7 @@ function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
 
 /** The service's source with the flags applied. An empty value removes an option. Throws UnderstudyError. */
 export async function requestedSource(current: ServiceSource, flags: SetupFlags): Promise<ServiceSource> {
-  const given = givenKeys(flags);
+  const given = givenGitFlags(flags);
   if (given.length === 0) return current;
   const git = flags.git ?? current.options.git ?? false;
   if (git === false) {

@@ -105,13 +105,13 @@ export async function checkPackages(machine: Machine, { options, files }: Servic
 export async function sourceChanges(machine: Machine, { options, files }: ServiceSource): Promise<Change[]> {
   const named = fileKeys.map((key) => options[key]).filter(isMirrored);
   const present = await readTexts(machine, [optionsFile, ...named]);
-  const due = [...files].filter(([file, text]) => named.includes(file) && present.get(file) !== text);
+  const outdated = [...files].filter(([file, text]) => named.includes(file) && present.get(file) !== text);
   const lines = optionLines(options);
   const save: Change = {
     on: machine.name,
     summary: 'Save the credentials for Git',
-    details: due.map(([file]) => file),
-    apply: () => writeFiles(machine, encoded(due)),
+    details: outdated.map(([file]) => file),
+    apply: () => writeFiles(machine, encoded(outdated)),
   };
   const configure: Change = {
     on: machine.name,
@@ -127,7 +127,7 @@ export async function sourceChanges(machine: Machine, { options, files }: Servic
     },
   };
   const isConfigured = isDeepStrictEqual(optionLines(optionsIn(present.get(optionsFile) ?? '')), lines);
-  return [...(due.length === 0 ? [] : [save]), ...(isConfigured ? [] : [configure])];
+  return [...(outdated.length === 0 ? [] : [save]), ...(isConfigured ? [] : [configure])];
 }
 
 /** Removes Git options and credentials from machines left without a group, whose service would otherwise fetch it again. */

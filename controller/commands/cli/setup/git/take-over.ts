@@ -50,7 +50,7 @@ export function withCommittedDraft({ found, logins }: Subject, { groups }: Fetch
 }
 
 /** What the commit does to each group, since the service follows the repository with all of them. */
-export async function takeOver(
+export async function commitEffects(
   session: Session,
   found: DraftedGroup,
   { head, groups }: Fetched,

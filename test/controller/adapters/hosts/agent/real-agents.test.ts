@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import { AgentFence } from '../../../../../controller/adapters/hosts/agent/agent-fence.ts';
 import { Secret } from '../../../../../controller/ports/secret.ts';
-import { noPowerFences } from '../../../../../crd/spec/fence-agent-rules.ts';
+import { nonPowerAgents } from '../../../../../crd/spec/fence-agent-rules.ts';
 import { fenceAgentSpec } from '../../../../../crd/spec/fence-agent-spec.ts';
 import { refused, unknown } from '../../../../../reconcilers/action.ts';
 import { guide, yamlOf } from '../../../../e2e/lab/page-blocks.ts';
@@ -154,7 +154,7 @@ test('every installed agent that cuts a fabric, or cannot report the power, is r
   );
   assert.ok(unfit.includes('fence_scsi'));
   assert.deepEqual(
-    unfit.filter((name) => !noPowerFences.includes(name)),
+    unfit.filter((name) => !nonPowerAgents.includes(name)),
     [],
   );
 });
