@@ -109,12 +109,12 @@ export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
 function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: HungProgram): Finding {
   const { name, since, record, next } = hung;
   const fact = `${name} runs on ${primary.name}, but has given no sign of life since ${stampSecond(wall, since)}.`;
-  const steps: Readonly<Record<string, string>> = {
+  const steps: Partial<Record<HungProgram['next'], string>> = {
     restart: 'The controller restarts it.',
     move: 'Restarts did not help, so the primary moves to another node as soon as one is ready.',
     stay: 'Restarts did not help. The primary stays, because nothing shows that another node would do better.',
     wait: `The controller ${(record?.restarts ?? 0) === 0 ? 'restarts it' : 'does more'} if that lasts.`,
-    emit: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
+    report: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
   };
   const step = whyIdle === undefined ? (steps[next] ?? '') : `Nobody restarts it: ${whyIdle}.`;
   return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };

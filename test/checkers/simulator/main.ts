@@ -136,7 +136,7 @@ async function oneSeed(seed: number, settings: Options): Promise<number> {
   const { hours, json, verbose, except, placement, setup, isOrderly } = settings;
   // Progress messages stay out of the JSON document.
   const line = json ? console.error : console.log;
-  const options = { except, ...(verbose ? { emit: line } : {}) };
+  const options = { except, ...(verbose ? { report: line } : {}) };
   const history = isOrderly ? historyOfSeed(seed, setup) : undefined;
   if (verbose && history !== undefined) line(JSON.stringify(history));
   const result = await (history === undefined

@@ -64,8 +64,8 @@ test('a change of the address is told in the order in which clients miss least',
     [
       ['let Redis on', 'ct100'],
       ['let Redis on', 'ct101'],
-      ['report', 'ct101'],
-      ['report', 'ct100'],
+      ['tell', 'ct101'],
+      ['tell', 'ct100'],
     ],
   );
 });
