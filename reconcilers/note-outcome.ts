@@ -230,7 +230,7 @@ function runsBegun(
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
 
-/** Counts starts in a row. After `moveWindowMs` the count begins again: what was started has then ended for another reason. */
+/** Counts starts in a row. After `withinMs` the count begins again: what was started has then ended for another reason. */
 const nextStart = (before: Attempts | undefined, now: number, withinMs: number): Attempts => ({
   count: before === undefined || now - before.at > withinMs ? 1 : before.count + 1,
   at: now,

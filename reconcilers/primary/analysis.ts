@@ -277,7 +277,7 @@ export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
   readonly decidesInMs?: number;
 }
 
-/** Decides if the primary is alive or dead. `isStopRequested`: an operator asks for the node that a failover would promote. */
+/** Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would promote. */
 export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis {
   const row = analysisTable.find((candidate) => fits(candidate, evidence, policy));
   if (row === undefined) throw new Error(`no row of the analysis table fits ${JSON.stringify(evidence)}`);

@@ -57,7 +57,7 @@ export class Minimality {
     this.#moves = movesOf(names);
   }
 
-  /** Undefined: nothing found leads there within `maxMoves`. */
+  /** Undefined: nothing found leads there within `mostMoves`. */
   shortest(state: ModelState, { leader, moves }: Stage): number | undefined {
     const world = state.world.clone();
     // Whoever followed such a plan would renew the leases meanwhile.

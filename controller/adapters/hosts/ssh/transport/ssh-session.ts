@@ -103,7 +103,7 @@ export class SshSession {
   }
 
   /**
-   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isStopRequested`. Never
+   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isAsked`. Never
    * rejects. undefined: the program is unavailable on this connection.
    */
   ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
