@@ -88,7 +88,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   if (!hasWatchdog(from)) return 'nothing proves that it is off';
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)
-    return `its watchdog may not have stopped it: ${missing} is unreachable too, and as its replica may keep its lease alive`;
+    return `its watchdog may not have stopped it: ${missing} does not answer either, and as its replica may keep its lease alive`;
   if (cannotBeClosed(from))
     return 'it may still accept writes: its Redis turned new connections away, and its watchdog cannot stop that Redis';
   return isKeptWriting(from)

@@ -7,7 +7,7 @@ const shortLived = /^controller\/commands\/(?:access|cli|demo|operations)\//;
 
 /** Races in which every promise soon settles or is dropped, or which run once for each term or process. */
 const reviewed: readonly string[] = [
-  'adapters/hosts/ssh/ssh-fence.ts: [concluded, alongside]',
+  'adapters/hosts/ssh/ssh-fence.ts: [concluded, confirmedEarly]',
   'adapters/redis/direct-client.ts: clients.map',
   'adapters/redis/transport/connection.ts: [accepted, connected]',
   'adapters/redis/transport/connection.ts: [connected, plain]',

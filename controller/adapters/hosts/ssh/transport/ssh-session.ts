@@ -40,7 +40,7 @@ const maxChannels = 4;
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1): OpenSSH says so when it has no session left. */
 const openFailed = 2;
 const retryMs = 20;
-const maxOutputBytes = 1_048_576;
+const mostOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
 /** A connection is dead after this many half keepalive periods without a byte. A stall of this process counts as one. */
 const maxQuietChecks = 6;
@@ -232,7 +232,7 @@ export class SshSession {
     let bytes = 0;
     const count = (chunk: Buffer): void => {
       bytes += chunk.length;
-      if (bytes > maxOutputBytes) for (const channel of channels) channel.destroy();
+      if (bytes > mostOutputBytes) for (const channel of channels) channel.destroy();
     };
     try {
       const result = await this.#ssh.execCommand(command, {
@@ -249,7 +249,7 @@ export class SshSession {
         },
       });
       // The exit status may already have been in transit when the channel was destroyed.
-      return bytes > maxOutputBytes ? lost(`it said more than ${maxOutputBytes} bytes`) : result;
+      return bytes > mostOutputBytes ? lost(`it said more than ${mostOutputBytes} bytes`) : result;
     } catch (cause) {
       if ((cause as { reason?: number }).reason === openFailed) return 'busy';
       return lost(cause instanceof Error ? remoteText(cause.message) : 'the connection was lost');
