@@ -62,7 +62,7 @@ const limits: readonly Limit[] = [
     'Output of an SSH command',
     '# bytes',
     'controller/adapters/hosts/ssh/transport/ssh-session.ts',
-    'maxOutputBytes',
+    'mostOutputBytes',
   ],
   ['PostgreSQL heartbeat query', '# ms', 'controller/adapters/heartbeats/postgres-pools.ts', 'limitMs'],
   ['Response time of an HTTP sink', '# ms', 'controller/adapters/notify/http-request.ts', 'limitMs'],
