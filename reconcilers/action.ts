@@ -9,10 +9,7 @@ export interface ProvedStopped {
   readonly proof: FencingProof;
 }
 
-/**
- * The node-wide commands that a host runs, each with its verb in deploy/understudy-node. An effect with one of these names
- * is sent to the host as that command.
- */
+/** Maps each node-wide host command to its verb in deploy/understudy-node. An effect of that kind runs the verb. */
 export const hostCommands = {
   /** Stops Redis's own unit so that it stays down; done only when it is proved gone. */
   stopRedis: 'stop-redis',
@@ -20,9 +17,9 @@ export const hostCommands = {
   stopReplaced: 'stop-replaced',
   /** Starts Redis's own unit again; done when it runs. */
   startRedis: 'start-redis',
-  /** Disconnects the clients of a primary at maxclients over the waker's connection, unless it accepts writes by then. */
+  /** Disconnects the clients of a primary at maxclients, via the watchdog's connection, unless it accepts writes by then. */
   makeRoom: 'make-room',
-  /** Records on a replaced primary's host that its Redis must start closed to writes. Redis may be down. */
+  /** Records on a replaced primary's host that its Redis must refuse writes when it starts. Redis may be down. */
   assignStandby: 'assign-standby',
   /** Releases a shutdown of Redis that is being delayed until another node is primary. */
   allowStop: 'allow-stop',
@@ -42,7 +39,7 @@ export interface Pruning {
 interface Recording {
   readonly kind: 'record';
   readonly status: Status;
-  /** This record begins a change of primary, or takes one over. */
+  /** True if this write begins a change of primary, or takes over an unfinished one. */
   readonly opens?: boolean;
 }
 
@@ -57,15 +54,14 @@ export type Effect =
       readonly to: string;
       /** The old primary's replication ID at the last probe. Another one means that its Redis has restarted. */
       readonly history?: string;
-      /** The new primary's `errorReplies` that a full resync has made up for. */
+      /** The new primary's `unexpected_error_replies` count that is harmless, because a full resync has followed. */
       readonly knownErrorReplies?: number;
-      /** Its `evictedKeys` at the last probe. */
+      /** The new primary's `evicted_keys` and `maxmemory` (if set) at the last probe. */
       readonly knownEvictedKeys?: number;
-      /** Its `maxmemory` at the last probe, if it had one. */
       readonly knownMaxMemoryBytes?: number;
       /** The new primary's `repl-backlog-size` until the old one has connected to it. */
       readonly backlogBytes?: number;
-      /** Its backlog is too small for that, so its writes stay paused until then. */
+      /** The new primary's backlog is too small, so its writes stay paused until the old primary has connected. */
       readonly holdsWrites?: boolean;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
@@ -88,7 +84,7 @@ export type Effect =
       readonly to: string;
       /** The node was a primary: its paused writers are released and its clients disconnected. */
       readonly wasPrimary: boolean;
-      /** Its last probed offset, under a replication ID other than `to`'s. With more data now, it is not repointed. */
+      /** The node's last probed offset, under a replication ID other than `to`'s. With more data, it is not repointed. */
       readonly expectedOffset?: number;
       /** The node refuses writes, but its offset may have grown by the PINGs that it sends to its own replicas. */
       readonly closed?: boolean;
@@ -131,7 +127,6 @@ export type Effect =
       readonly proofs: readonly ProvedStopped[];
     }
   | { readonly kind: 'stopUnits'; readonly node: string; readonly units: readonly string[] }
-  /** The node is about to become the primary, and its host takes the virtual IP then. */
   | { readonly kind: 'expectAddress'; readonly node: string }
   /**
    * Moves the virtual IP after a handover. The new primary gets it before the old one loses it, and clients that reconnected
@@ -143,7 +138,7 @@ export type Effect =
       readonly from: string;
       readonly units: readonly string[];
     }
-  /** Starts units on a standby behind shut gates: their programs load, and wait there. */
+  /** Starts units on a standby. Their programs load, and then wait at their gates until they are allowed to work. */
   | { readonly kind: 'warmUp'; readonly node: string; readonly units: readonly string[] }
   /** Stops warm units that ignore their gates. They are not started on the node again until it is primary. */
   | { readonly kind: 'shutOut'; readonly node: string; readonly units: readonly string[] }
@@ -154,7 +149,7 @@ export type Effect =
   | {
       readonly kind: 'fence';
       readonly node: string;
-      /** How: stop Redis over its own host, or have its fence switch it off. */
+      /** `stopRedis`: stop Redis through the node's host. `outOfBand`: power the node off (STONITH). */
       readonly method: 'stopRedis' | 'outOfBand';
     }
   /** Ends a stuck CLIENT PAUSE or FAILOVER on the primary. */
@@ -163,18 +158,17 @@ export type Effect =
   | { readonly kind: 'endScript'; readonly node: string }
   /** Begins a snapshot (BGSAVE) on a node whose last one failed. */
   | { readonly kind: 'saveSnapshot'; readonly node: string }
-  /** Starts a Redis that has crashed, or that a fence of ours stopped. */
+  /** Starts a Redis that has crashed, or that the controller stopped to fence it. */
   | { readonly kind: 'startRedis'; readonly node: string }
   | { readonly kind: 'makeRoom'; readonly node: string }
   | { readonly kind: 'assignStandby'; readonly node: string }
   | { readonly kind: 'stopReplaced'; readonly node: string }
-  /** Releases a shutdown of Redis that is being delayed until another node is primary. */
   | { readonly kind: 'allowStop'; readonly node: string }
   /** For a drill: kills units without warning (SIGKILL). */
   | { readonly kind: 'kill'; readonly node: string; readonly units: readonly string[] }
   /** For a drill: powers the node off through its fence. The controller has to detect the failure by itself. */
   | { readonly kind: 'cutPower'; readonly node: string }
-  /** Asks its fence whether the node is off already; nothing is switched. */
+  /** Asks the node's power fence whether the node is already off. Changes nothing. */
   | { readonly kind: 'askWhetherOff'; readonly node: string }
   /** Powers the node on again through its fence. */
   | {
@@ -196,7 +190,7 @@ export type Effect =
       readonly step: 'hold' | 'save' | 'copy' | 'pull';
       /** The node's position at the last probe. */
       readonly data: { readonly runId: string; readonly replicationId: string; readonly offset: number };
-      /** Only for `copy` and `pull`, and only if the disk is short. */
+      /** Old snapshots to delete. Set only for `copy` and `pull`, and only if disk space is short. */
       readonly prune?: Pruning;
     }
   | {
@@ -240,11 +234,12 @@ export type Effect =
       readonly hash: string;
       readonly isAccepted: boolean;
     }
-  /** Makes clients authenticate again at the end of the rotation that began at this time. */
+  /** Disconnects clients after a password rotation, so that they authenticate again. `rotation`: its start time. */
   | { readonly kind: 'disconnectClients'; readonly node: string; readonly rotation: string }
   /** accept: the group's password and the previous one both work. retire: only the group's. No action holds a password. */
   | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
 
+/** One step of a plan: a write of status, or an operation on a node. */
 export type Action = Recording | Effect;
 
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;

@@ -11,6 +11,5 @@ export interface Attempts {
 /** When (ms) the next attempt is due. The backoff grows from a second to a minute. */
 export const backoffEnd = ({ at, count }: Attempts): number => at + backoffMs(count, 1000, 60_000);
 
-/** How long (ms) the next attempt must still wait. */
 export const backoffLeftMs = (last: Attempts | undefined, now: number): number =>
   last === undefined ? 0 : Math.max(0, backoffEnd(last) - now);

@@ -1,7 +1,7 @@
 import { foundPrograms, isSingleton } from './programs.ts';
 import { primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
-/** Where the service has its secrets (deploy/systemd/understudy.service). */
+/** The directory in which systemd provides the controller's secrets (deploy/systemd/understudy.service). */
 const credentials = '/run/credentials/understudy.service';
 
 /** What differs between a file for the service and a manifest for a cluster. */
@@ -30,9 +30,9 @@ const flowMap = (fields: Readonly<Record<string, string | number>>): string =>
     .join(', ')}}`;
 
 interface DraftOptions {
-  /** Makes it a manifest for a cluster. */
+  /** If set, the draft is a Kubernetes manifest in this namespace. */
   readonly namespace?: string | undefined;
-  /** For a draft that a person reviews. Otherwise limits and persistence stay with redis.conf. */
+  /** Copy the primary's limits and persistence settings into the spec, for review. Otherwise they stay with redis.conf. */
   readonly copiesSettings?: boolean;
   /** Whether the group has leases even without programs. */
   readonly hasLease?: boolean;
@@ -131,12 +131,11 @@ function programLines(hosts: readonly SurveyedHost[]): string[] {
 export const lanFailover = { unreachableAfterSeconds: 2, leaseSeconds: 5, killAfterSeconds: 2 } as const;
 
 /**
- * The same with a controller on each node. The lease is the shortest that outlasts an election (docs/design/database.md).
+ * Fast timings for a controller on each node. The lease is the shortest that outlasts an election (docs/design/database.md).
  * Detection keeps its default, so that in a partition the leader hands over before it would fail over.
  */
 export const pairFailover = { leaseSeconds: 9, killAfterSeconds: 2 } as const;
 
-/** Formats settings as lines of `spec.failover`, below a comment. */
 const failoverLines = (settings: object, ...comment: readonly string[]): string =>
   [
     ...comment.map((line) => `    # ${line}`),

@@ -1,3 +1,4 @@
+/** The checks of `understudy adopt`: each finds one problem that keeps running hosts from becoming a working group. */
 import { plural } from '../../crd/plural.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import {
@@ -54,7 +55,7 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, rerun) =>
 
 const answersPing = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 
-/** Redis is open, or rejects the password of its own config file. */
+/** Finds a `user default` line that makes Redis need no password, or reject the `requirepass` of its own config file. */
 const overriddenPassword: Obstacle = ({ name, redis }) => {
   if (redis === undefined) return undefined;
   return leftoverFindings(name, redis).find(
@@ -259,7 +260,7 @@ export const blockingObstacles = (
   rerun: RerunCommand,
 ): readonly DoctorFinding[] => runChecks(blocking, hosts, rerun);
 
-/** What stands between these machines and a group that can fail over, the most urgent first. */
+/** Returns every problem that keeps these hosts from forming a group that can fail over, the most urgent first. */
 export function obstaclesOf(
   hosts: readonly SurveyedHost[],
   rerun: RerunCommand,
@@ -272,7 +273,7 @@ export function obstaclesOf(
   );
 }
 
-/** What CONFIG REWRITE has done to the config files of these machines, or will do. None of it prevents a failover. */
+/** Reports what CONFIG REWRITE has done, or will do, to the hosts' config files. None of it prevents a failover. */
 export function configNotes(hosts: readonly SurveyedHost[]): readonly DoctorFinding[] {
   const unhooked = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
   return [

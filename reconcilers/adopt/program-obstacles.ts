@@ -81,7 +81,7 @@ const obstacles: readonly Obstacle[] = [
   idleTimer,
 ];
 
-/** Programs that belong to no system service, such as those in a login session or a container. */
+/** Reports Redis clients that belong to no system service, such as those in a login session or a container. */
 const unitlessPrograms = (hosts: readonly SurveyedHost[]): Finding[] =>
   hosts.flatMap(({ name, programs }) =>
     [
@@ -103,6 +103,7 @@ function externalClients(hosts: readonly SurveyedHost[]): Finding[] {
   return [{ reason: 'outside-clients', message }];
 }
 
+/** Returns the problems that `understudy adopt` finds with Redis's client programs, such as one that runs on two hosts. */
 export const programObstacles = (hosts: readonly SurveyedHost[]): readonly WithFix<Finding>[] => [
   ...foundPrograms(hosts).flatMap((program) => obstacles.flatMap((check) => check(program, hosts))),
   ...unitlessPrograms(hosts),

@@ -1,14 +1,13 @@
 import { isLocal, type SurveyedHost, type SurveyedProgram } from './surveyed-host.ts';
 
-/** Whether the unit is Redis itself or part of Understudy. */
 const isOwn = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   unit.startsWith('understudy') || hosts.some(({ redis }) => redis?.unit === unit);
 
-/** Also matches by name, because a stopped Sentinel is still among the units that start after Redis. */
+/** True for a Sentinel unit. The name counts too: a stopped Sentinel is still among the units that start after Redis. */
 const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   /^(redis|valkey|keydb)-sentinel[@.]/.test(unit) || hosts.some(({ sentinels }) => sentinels?.includes(unit));
 
-/** Whether the connection from `own` on this host is a Sentinel's, with or without a unit. */
+/** True if the connection from `clientAddress` (IP:port) on `host` belongs to a Sentinel, with or without a unit. */
 export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly SurveyedHost[]): boolean =>
   (isLocal(own) ? [host] : hosts).some(({ redis }) => redis?.sentinelLinks?.includes(own));
 
@@ -19,15 +18,14 @@ export const serviceOf = ({ place }: SurveyedProgram): string | undefined =>
 /** A service that uses Redis, and its state on each host. */
 export interface FoundProgram {
   readonly unit: string;
-  /** Where it runs. */
+  /** The hosts on which the unit is active, and those on which it is not installed. */
   readonly on: readonly SurveyedHost[];
-  /** Where it is not installed. */
   readonly missingOn: readonly SurveyedHost[];
   /** The Redis addresses that it is connected to. undefined: it is not connected now, but starts after Redis. */
   readonly peers: readonly string[] | undefined;
 }
 
-/** Every service that uses the group's Redis, by name. A timer stands for its job. */
+/** Lists the services that connect to Redis or start after it, sorted by name. A timer's job is listed as the timer. */
 export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundProgram[] {
   const listedAs = (service: string): string =>
     hosts.flatMap(({ timers }) => timers?.[service] ?? [])[0] ?? service;
@@ -51,5 +49,5 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
   }));
 }
 
-/** Connected now, and running on one machine only: it may have to run exactly once. */
+/** True if the program is connected to Redis and runs on at most one host, so that it may have to run exactly once. */
 export const isSingleton = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;

@@ -12,9 +12,9 @@ export interface SurveyedInfo {
   /** `Redis 7.0.15`, `Valkey 8.1.1`. */
   readonly version?: string;
   readonly mode: string;
-  /** In all databases. */
+  /** The key count of all databases together. */
   readonly keys: number;
-  /** The address of its primary; absent: it is one itself. */
+  /** The address of the primary that this Redis replicates from. Absent on a primary. */
   readonly follows?: string;
 }
 
@@ -22,6 +22,7 @@ export interface SurveyedRedis extends ConfigState {
   readonly port: number;
   /** Its systemd unit. Empty if it was started by hand. */
   readonly unit: string;
+  /** The addresses that it listens on, and the `Restart=` value of its unit. */
   readonly listens: readonly string[];
   readonly restart: string;
   /** Its reply to PING. */
@@ -35,7 +36,7 @@ export interface SurveyedRedis extends ConfigState {
   readonly clients: readonly string[];
   /** Address and port from which each Sentinel is connected. These are not among `clients`. */
   readonly sentinelLinks?: readonly string[];
-  /** What systemd starts after it. */
+  /** The units that systemd starts after this Redis. */
   readonly after: readonly string[];
 }
 
@@ -45,19 +46,19 @@ export interface SurveyedUnit {
   readonly startsAtBoot: boolean;
 }
 
-/** The survey of a host that is not in a group yet. */
+/** What `understudy adopt` has found on a host that is not in a group yet: its Redis, client programs and units. */
 export interface SurveyedHost {
   readonly name: string;
-  /** Where the others reach it. */
+  /** The address at which the other hosts reach this one. */
   readonly address: string;
   /** Where the controller reaches its sshd; by default, port 22 of `address`. */
   readonly ssh?: { readonly host: string; readonly port: number };
-  /** Ports of the Redis servers there, when somebody must choose one. */
+  /** The ports of the host's Redis servers, if the user has to choose one with --port. */
   readonly ports: readonly number[];
   readonly redis: SurveyedRedis | undefined;
   /** Units of the Sentinels that run there. */
   readonly sentinels?: readonly string[];
-  /** Other units that may move Redis. */
+  /** The units of other failover agents, which may also move the primary. */
   readonly agents: readonly string[];
   readonly programs: readonly SurveyedProgram[];
   readonly units: Readonly<Record<string, SurveyedUnit>>;
@@ -67,7 +68,7 @@ export interface SurveyedHost {
   readonly cutOffFrom: readonly string[];
 }
 
-/** Whether only programs on the same machine reach that address. */
+/** True for a loopback address. */
 export const isLocal = (address: string): boolean => /^(127\.|\[?::1)/.test(address);
 
 export const isReplica = ({ redis }: SurveyedHost): boolean => redis?.info?.follows !== undefined;

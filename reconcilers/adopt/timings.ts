@@ -3,7 +3,6 @@ import { lanLines, pairLines } from './group-draft.ts';
 /** A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings allow. */
 const maxLanRttMs = 20;
 
-/** The round trip of one link that the group depends on. */
 export interface Link {
   readonly from: string;
   readonly to: string;
@@ -14,11 +13,11 @@ export interface Link {
 export interface Timings {
   /** The lines for `spec.failover` in the draft. */
   readonly lines: string;
-  /** What was chosen, and why. */
+  /** Tells the user which timings were chosen, and why. */
   readonly message: string;
 }
 
-/** The failover settings of a new group: fast ones only if every link is known to be a LAN, and otherwise the defaults. */
+/** Chooses a new group's failover timings: fast ones if every round trip is known to be a LAN's, otherwise the defaults. */
 export function timingsFor(links: readonly Link[], controllers: 'one' | 'onEachNode'): Timings {
   const [slowest] = links.toSorted((one, other) => rankOf(other) - rankOf(one));
   const defaults = 'so the group keeps the default timings of spec.failover.';

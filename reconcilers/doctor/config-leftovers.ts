@@ -1,3 +1,4 @@
+/** Reports side effects ("leftovers") of CONFIG REWRITE in redis.conf, such as a line that overrides `requirepass`. */
 import { runOn } from '../facts/advice.ts';
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { implicitSettings } from '../plan/settings/overrides.ts';
@@ -5,7 +6,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './doctor-finding.ts';
 import type { ConfigLine, ConfigState, ExaminedGroup, ExaminedNode, Leftover } from './examined-group.ts';
 
-/** The controller sets these, so a copy that differs from an included file is intended. */
+/** The controller always sets these. If redis.conf overrides an included file on one of them, that is intended. */
 const managedAlways = [
   ...implicitSettings,
   'replicaof',
@@ -60,7 +61,7 @@ function findingOf(node: string, { kind, name, at, overrides }: Leftover): Findi
   }
 }
 
-/** What CONFIG REWRITE has done to a node. `managed`: the settings that the spec makes the controller change. */
+/** Returns a finding for each leftover on the node. `managed`: the names of the settings in `spec.redis.config`. */
 export function leftoverFindings(
   node: string,
   { leftovers = [], ignoresRequirepass }: ConfigState,
@@ -99,7 +100,7 @@ export const rewriteNotes = (nodes: readonly string[]): Finding[] =>
         },
       ];
 
-/** Suggests a `user default` line as the cause of a rejected login. That Redis does not name its config file. */
+/** Suggests a `user default` line as the cause of a rejected login. Without a login, the config file cannot be located. */
 function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): Finding[] {
   if (facts.redis.state !== 'unauthorised' || leftovers !== undefined || ignoresRequirepass) return [];
   const message = `The config file of Redis on ${facts.name} could not be checked. If its requirepass is right, look for a 'user default' line from CONFIG REWRITE, which overrides it. Delete that line and restart Redis.`;

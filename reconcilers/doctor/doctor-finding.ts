@@ -3,20 +3,19 @@ import { printed } from '../facts/advice.ts';
 import { reported, severityOf } from '../findings/reported.ts';
 import { type Finding, traitsOf } from '../reasons.ts';
 
-/** A finding as `doctor` and `adopt` print it: their released JSON. */
+/** A finding as `doctor` and `adopt` print it. The fields are their public JSON format. */
 export interface DoctorFinding {
   /** A stable identifier for the kind of fault. */
   readonly subject: string;
   /** 1: data or money may be lost now. 2: it matters in a failure. 3: it costs time or is untidy. */
   readonly urgency: 1 | 2 | 3;
-  /** What is wrong, and why that matters. */
   readonly message: string;
   /** Where the command is run: a node, or the controller. */
   readonly on?: string;
   readonly command?: string;
   /** The commands as data. `on` and `command` show the first. */
   readonly remedies?: readonly Remedy[] | undefined;
-  /** Reason and subject as spec.acknowledge takes them. The default reason is `subject`. */
+  /** The reason and subject (`about`) to list in `spec.acknowledge`. If `reason` is absent, `subject` is the reason. */
   readonly reason?: string;
   readonly about?: string;
 }

@@ -17,9 +17,9 @@ import { groupFindings } from './group-checks.ts';
 import { machineFindings } from './machine-checks.ts';
 import { redisFindings } from './redis-checks.ts';
 
-/** Each finding, doctor's own included, is in one of the first three lists. */
+/** The result of `understudy doctor`. Each finding, from status or doctor's checks, is in one of the first three lists. */
 export interface Examination {
-  /** What needs fixing, the most urgent first. */
+  /** The findings that need fixing, the most urgent first. */
   readonly ailments: readonly DoctorFinding[];
   readonly notes: readonly DoctorFinding[];
   readonly acknowledged: readonly DoctorFinding[];
@@ -27,11 +27,11 @@ export interface Examination {
   readonly findings: readonly ReportedFinding[];
 }
 
-/** Expected states need no fixing, unless they prevent a failover or the catalogue says so. */
+/** True for an `info` finding that needs no fix: it blocks no failover, and its reason is not marked `failsDoctor`. */
 const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
   severity === 'info' && condition !== 'FailoverReady' && traitsOf(reason).failsDoctor !== true;
 
-/** Sorts the findings of the group, and doctor's own, into the lists. */
+/** Sorts findings into the lists. One of `fromDoctor` replaces a finding of status with the same fault and subject. */
 export function examination(
   findings: readonly ReportedFinding[],
   own: readonly WithFix<ReportedFinding>[] = [],
@@ -85,7 +85,7 @@ export function examine(
     ...more,
   ].map((one) => {
     const finding = withDefaults(one);
-    // `fence` stands in for `FenceFailing`, so it is as urgent, and either name acknowledges it.
+    // Doctor's reason `fence` replaces `FenceFailing`, so it is as urgent, and either name acknowledges it.
     const twin = one.reason === 'fence' ? outdated.find(({ subject }) => subject === one.subject) : undefined;
     const acknowledged =
       twin?.acknowledged === true ||

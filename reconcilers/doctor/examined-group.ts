@@ -1,3 +1,4 @@
+/** The data that `understudy doctor` collects from each host, Redis and power fence. Its checks read these types. */
 import type { Outcome } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
@@ -13,16 +14,21 @@ export interface MachineExam {
   readonly freeDisk?: number;
   /** The state of the unit that delays Redis's stop until another node has taken over. */
   readonly handover?: 'active' | 'inactive' | 'missing';
-  /** The installed script is the controller's own. undefined: none is installed. */
+  /** True if the installed node script is the one that this controller ships. undefined: none is installed. */
   readonly isScriptCurrent?: boolean;
+  /** The installed version of the Redis package, and the version that an upgrade would install. */
   readonly package?: { readonly installed: string; readonly candidate: string };
   /** Nodes whose Redis it cannot connect to. */
   readonly cutOffFrom: readonly string[];
 }
 
 /**
- * A `user default` line leaves Redis `open` or overrides its `password`, or has `pinned` the current one. A setting from an
- * included file is `copied` below it, or is `overriding` it with another value. A password is `readable` by every user.
+ * The side effects ("leftovers") that CONFIG REWRITE can have on redis.conf:
+ * - open: a `user default on nopass` line overrides `requirepass`, so Redis needs no password.
+ * - password: a `user default` line overrides `requirepass` with another password.
+ * - pinned: a `user default` line does no harm yet, but would override a new `requirepass`.
+ * - copied, overriding: a setting of an included file is repeated below the include, with the same or another value.
+ * - readable: every user of the host can read a password in the file.
  */
 export const leftoverKinds = ['open', 'password', 'pinned', 'copied', 'overriding', 'readable'] as const;
 
@@ -31,7 +37,7 @@ export interface ConfigLine {
   readonly line: number;
 }
 
-/** An effect of CONFIG REWRITE on a directive. It holds no value, since that may be a secret. */
+/** One such side effect, on the directive `name` in line `at`. The value is left out, since it may be a secret. */
 export interface Leftover {
   readonly kind: (typeof leftoverKinds)[number];
   readonly name: string;
@@ -42,42 +48,40 @@ export interface Leftover {
 export interface ConfigState {
   /** undefined: the config file could not be read. */
   readonly leftovers?: readonly Leftover[] | undefined;
-  /** Redis shows its requirepass to a client without a password. */
+  /** True if `requirepass` is set, but Redis accepts commands without a password. */
   readonly ignoresRequirepass?: boolean;
-  /** The controller then has to use CONFIG REWRITE. */
+  /** True if no start hook sets Redis's role when it starts, so the controller has to save the role with CONFIG REWRITE. */
   readonly lacksStartHook?: boolean;
 }
 
 export interface FenceExam {
   /** The fence's reply when asked whether the node is off. */
   readonly answer: Outcome;
-  /** The node was running before the question, and after an "off". */
+  /** True if the node was seen running both before the query and after a reply of "off", which is then wrong. */
   readonly ranThroughout: boolean;
 }
 
 export interface ExaminedNode extends ConfigState {
   readonly facts: NodeFacts;
-  /** undefined: the host could not be asked. */
+  /** undefined if the host could not be examined. `examFailure` may say why. */
   readonly machine: MachineExam | undefined;
-  /** Why a host gave no `machine`. */
   readonly examFailure?: { readonly reason: string; readonly message: string };
   /** Settings of its Redis; empty if they could not be read. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Absent: Redis is unreachable. */
+  /** The configuration that Redis starts from. Absent: Redis is unreachable. */
   readonly config?: StartupConfig;
   readonly fence?: FenceExam | undefined;
-  /** The last lines of programs that should run there and do not. */
+  /** By unit: the last log lines of each program that should run on this node and does not. */
   readonly logs: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Everything that `doctor` has collected about a group. */
 export interface ExaminedGroup {
   readonly group: GroupFacts;
   readonly nodes: readonly ExaminedNode[];
-  /** Programs whose password a node refused in the last minutes, each with its address. */
+  /** The clients whose password a node has rejected in the last minutes (ACL LOG). `who` includes the client's address. */
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
-  /** Files with secrets that others may read. */
+  /** The paths of secret files that every user of the controller's machine can read. */
   readonly openSecrets: readonly string[];
-  /** No running controller has other permissions or another network than this examination. */
+  /** True if doctor's results hold for the controller too: none is running with other permissions or on another network. */
   readonly isOwnView?: boolean;
 }

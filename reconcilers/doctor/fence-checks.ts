@@ -5,7 +5,7 @@ import { fenceFault } from '../findings/power-fences.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
-/** Each of these explains an "off" for a running node. */
+/** The reasons that explain why a power fence reports a running node as off. */
 const wrongOffReasons: readonly string[] = Object.values(fenceFaults).filter(
   (one) => one !== Reason.FenceFailing,
 );
@@ -14,7 +14,7 @@ const wrongOffReasons: readonly string[] = Object.values(fenceFaults).filter(
 export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boolean =>
   ['fence', Reason.FenceFailing, ...wrongOffReasons].includes(reason);
 
-/** The findings from doctor's own query of each fence. `known`: the group's findings. */
+/** Reports each power fence that failed doctor's status query, or that called a running node "off". */
 export const fenceQueryFindings = (
   { group, nodes }: ExaminedGroup,
   known: readonly ReportedFinding[],
@@ -33,8 +33,8 @@ export const fenceQueryFindings = (
   });
 
 /**
- * Doctor's newer query supersedes `FenceFailing`. A successful one counts only if it ran with the controller's access,
- * because a command may have permissions that the controller lacks.
+ * True if doctor's newer query of the fence supersedes a `FenceFailing` finding in status. A successful query counts only
+ * if it ran with the controller's access (`isOwnView`), because the CLI may have permissions that the controller lacks.
  */
 export function isOutdatedFailure({ reason, subject }: ReportedFinding, examined: ExaminedGroup): boolean {
   const answer = examined.nodes.find(({ facts }) => facts.name === subject)?.fence?.answer;

@@ -4,6 +4,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
+/** Runs doctor's checks for timer jobs that fail or start at boot, rejected client logins and world-readable secrets. */
 export const groupFindings = (examined: ExaminedGroup): Finding[] => [
   ...timerFindings(examined),
   ...refusedFindings(examined),
@@ -29,7 +30,6 @@ const refusedFindings = ({ group, refusedLogins }: ExaminedGroup): Finding[] =>
     };
   });
 
-/** A timer's job on one node. */
 interface Job extends NonNullable<UnitView['job']> {
   readonly timer: UnitView;
   readonly node: string;

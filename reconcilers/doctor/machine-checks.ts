@@ -8,7 +8,7 @@ import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 
 type MachineCheck = (node: ExaminedNode, examined: ExaminedGroup) => Finding | false | undefined;
 
-/** How far (s) two clocks may differ: the logs of both are read side by side. */
+/** Clocks must agree this closely, because operators compare the logs of different machines. */
 const maxSkewSeconds = 5;
 const minFreeDisk = 0.1;
 
@@ -33,7 +33,7 @@ const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
     remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
   };
 
-/** If the nodes' clocks agree with each other but not with this machine's, this machine's is the wrong one. */
+/** Reports the controller's clock as wrong if the nodes' clocks agree with each other, but not with it. */
 function controllerSkew({ nodes }: ExaminedGroup): Finding | undefined {
   const offsets = nodes.flatMap(({ machine }) => machine?.clockAheadSeconds ?? []);
   const [least, most] = [Math.min(...offsets), Math.max(...offsets)];
@@ -78,7 +78,7 @@ const oldNodeScript: MachineCheck = ({ facts: { name }, machine }, { group }) =>
 const unexamined: MachineCheck = ({ facts: { name, host }, examFailure }, { group }) => {
   if (examFailure === undefined || host.state !== 'answers') return undefined;
   const skipped = 'its kernel, clock, disk and network were not checked';
-  // That is how a script refuses a command that it does not have.
+  // An older node script rejects the unknown `examine` command with `InvalidArgument`.
   if (examFailure.reason !== 'InvalidArgument')
     return {
       reason: 'not-examined',
@@ -147,6 +147,7 @@ const checks: readonly MachineCheck[] = [
   pendingUpdate,
 ];
 
+/** Runs doctor's checks of each node's machine: network, kernel settings, disk, clock, systemd units and packages. */
 export const machineFindings = (examined: ExaminedGroup): Finding[] =>
   examined.nodes
     .flatMap((node): Finding[] =>

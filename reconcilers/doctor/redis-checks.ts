@@ -11,9 +11,8 @@ import type { Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './doctor-finding.ts';
 import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 
-/** A risky Redis setting: how to detect it, its effect, and a better value. */
 interface RiskySetting {
-  /** Also the reason of its finding. */
+  /** The name of the Redis setting, which is also the reason of its finding. */
   readonly setting: Reason;
   readonly isTrap: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
   readonly why: string;
@@ -100,6 +99,7 @@ export const examinedSettings: readonly string[] = [
   'bind',
 ];
 
+/** Runs doctor's checks of each Redis: risky settings, and config files that would keep it from starting. */
 export const redisFindings = (examined: ExaminedGroup): WithFix<Finding>[] => [
   ...configFindings(examined),
   ...examined.nodes.flatMap((node) =>
@@ -125,7 +125,7 @@ function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedG
   };
 }
 
-/** Config files that Redis cannot start from, or that cannot be checked for that. */
+/** Reports config files that Redis cannot start from, or that CONFIG REWRITE might damage. */
 const configFindings = ({ nodes }: ExaminedGroup): WithFix<Finding>[] =>
   nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];
@@ -161,7 +161,7 @@ function usersBesideAclFile(node: string, { declared = [] }: StartupConfig): Wit
 }
 
 function unsafeRewrite(node: string, { loaded, declared }: StartupConfig): WithFix<Finding>[] {
-  // Without the files, an earlier rewrite is no reassurance: it may have done the damage.
+  // If the files could not be read, an earlier rewrite does not prove that one is safe: it may have done the damage.
   const wasRewritten = loaded.wasRewritten && declared !== undefined;
   const hazard = rewriteHazard({ loaded: { ...loaded, wasRewritten }, declared });
   if (hazard === undefined) return [];

@@ -11,12 +11,12 @@ import type { ConditionType } from '../reasons.ts';
 import { stepsOf } from '../transition/drill.ts';
 import { withDueDrill } from './due-drill.ts';
 
-/** How long (ms) the drill's own client writes before anything happens. */
+/** How long the drill's test client writes before the fault is injected (the `Watch` step). */
 const baselineMs = 1_000;
 /** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
 const minKillWaitMs = 3_000;
 
-/** Returns the status after advancing the open drill, or opening one that is due. */
+/** Updates `status.drills`: advances the drill (a failover test) that is in progress (`open`), or starts one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
   const known = withClientResults(group, scheduleInForce(group.spec.drill, status.drills, group));
@@ -25,7 +25,7 @@ export function withDrill(group: GroupFacts): Status {
   return withOutcome(status, 'drills', withDueDrill(group, drills));
 }
 
-/** Adds the results of the drill's own client, which arrive a moment after the drill ends. */
+/** Adds the results of the drill's test client, which arrive a moment after the drill ends. */
 function withClientResults({ reports }: GroupFacts, drills: Drills | undefined): Drills | undefined {
   const [probe, last] = [reports.drillProbe, drills?.last];
   if (probe === undefined || last === undefined || probe.startTime !== last.startTime) return drills;
@@ -38,7 +38,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
   const { open } = drills;
   const { spec, status, now, wall } = group;
   const attempt = status.failedAttempt;
-  // First, because a rollback changes lastRequestedPrimary, too.
+  // Check for a rollback first: it changes `lastRequestedPrimary`, and would look like an operator's request below.
   if (attempt !== undefined && pastInstantOf(group, attempt.time) >= instantOf(wall, open.startTime))
     return endDrill(
       group,

@@ -21,7 +21,7 @@ const lateMs = 600_000;
 
 type Wanted = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
 
-/** Updates `status.drills`: opens or refuses a requested drill, or opens the scheduled one if it is due. */
+/** Starts or refuses a requested drill (a failover test), or starts a scheduled one. Returns the new `status.drills`. */
 export function withDueDrill(group: GroupFacts, known: Drills | undefined): Drills | undefined {
   const { drill: asked } = group.overrides;
   // A server may take minutes to boot.
@@ -69,7 +69,7 @@ export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: Dri
   const { spec, status } = group;
   const running = blocker(group, 'drill');
   if (running !== undefined) return running;
-  // Only a drill shows that a misdirected fence is right again.
+  // Allow a power-off drill despite `FenceMisdirected`, because only a drill can show that the fence has been corrected.
   const isTolerated =
     kind === 'power-off' ? isBlockedOnlyBy(status, [Reason.FenceMisdirected]) : isStandbyReady(spec, status);
   for (const type of ['Ready', 'FailoverReady'] as const) {

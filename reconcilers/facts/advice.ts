@@ -1,3 +1,4 @@
+/** Builds messages for operators. Each command in a message (a `Remedy`) is also returned as data. */
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Advice } from '../reasons.ts';
 import { commandLine } from './shell-word.ts';
@@ -7,7 +8,7 @@ export const theController = 'the controller';
 
 export const runOn = (on: string, ...args: string[]): Remedy => ({ on, args });
 
-/** A remedy as a shell command, ready to paste. */
+/** Formats a remedy as a shell command, ready to paste. */
 export const printed = ({ args, andThen }: Remedy): string =>
   andThen === undefined ? commandLine(args) : `${commandLine(args)} && ${commandLine(andThen)}`;
 

@@ -1,9 +1,10 @@
+/** Defines and reads the write fence: the `min-replicas-*` settings with which a primary is made to refuse writes. */
 import { acknowledging, type PrimaryView, type ServerView } from './observation.ts';
 
 /** An isolated primary refuses writes after this long (redis.conf: min-replicas-max-lag). */
 export const maxLagSeconds = 3;
 
-/** With a lag of 0, Redis ignores min-replicas-to-write (redis.conf). */
+/** A dormant fence has no effect: with a lag of 0, Redis ignores `min-replicas-to-write`. An awake fence is enforced. */
 export const dormantFence = { 'min-replicas-max-lag': '0' } as const;
 export const awakeFence = { 'min-replicas-max-lag': String(maxLagSeconds) } as const;
 
@@ -17,7 +18,7 @@ export const fenceValues = {
   off: '0',
   /** Refuses writes that no replica acknowledges. */
   fenced: '1',
-  /** The watchdog opens it again by itself. */
+  /** Set by the node's watchdog, which also lifts it again. */
   closedByWatchdog: '1000',
   closedByController: '1001',
   /** Only a start sets this value, so a server that has it has accepted no write since then. */
@@ -26,7 +27,7 @@ export const fenceValues = {
 
 type Fence = keyof typeof fenceValues;
 
-/** The name of a value. A user's own value has none. */
+/** Returns the key of `fenceValues` for a `min-replicas-to-write` value, or undefined for any other value. */
 export const fenceNamed = (value: string | number | undefined): Fence | undefined =>
   (Object.keys(fenceValues) as Fence[]).find((name) => fenceValues[name] === String(value));
 
@@ -64,9 +65,9 @@ export const isClosedToWrites = (view: ServerView): boolean => isAtLeast('closed
 /** Whether the primary refuses writes when no replica acknowledges them. */
 export const refusesAlone = (view: PrimaryView): boolean => isAtLeast('fenced', view);
 
-/** Whether its watchdog, its start or the controller has closed it. */
+/** True if the primary refuses all writes, whether it was closed by the watchdog, by the controller or at its start. */
 export const refusesAll = (view: PrimaryView): boolean => isAtLeast('closedByWatchdog', view);
 
-/** A primary that refuses writes now, since too few replicas acknowledge them. */
+/** True for a primary that refuses writes right now, because too few replicas acknowledge them. */
 export const isFenced = (view: ServerView | undefined): boolean =>
   view?.role === 'primary' && acknowledging(view, maxLagSeconds) < requiredReplicas(view);

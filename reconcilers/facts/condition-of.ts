@@ -19,7 +19,7 @@ type Policy = Pick<FailoverGroupSpec, 'units' | 'failover'>;
 export const needsStopProof = ({ units, failover }: Policy): boolean =>
   units.length > 0 && failover.fencing === 'Required';
 
-/** Whether nothing but findings of these reasons keeps the group from being FailoverReady. */
+/** True if `FailoverReady` is false for these reasons only. */
 export function isBlockedOnlyBy(status: Report, reasons: readonly string[]): boolean {
   const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
   return [conditionOf(status, 'FailoverReady'), ...obstacles].every((one) =>
@@ -35,8 +35,8 @@ const machineLossReasons = (spec: Policy): readonly string[] => [
 ];
 
 /**
- * FailoverReady, as a precondition for other work. A group without `needsStopProof` may be set up to survive only a crash of
- * Redis. It would wait forever, so `machineLossReasons` is ignored for it.
+ * True if the group is ready enough to begin planned work, which normally needs `FailoverReady`. A group without
+ * `needsStopProof` may be set up to survive only a Redis crash. It would wait forever, so `machineLossReasons` are ignored.
  */
 export const isStandbyReady = (spec: Policy, status: Report): boolean =>
   isTrue(status, 'FailoverReady') ||

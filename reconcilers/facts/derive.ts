@@ -30,7 +30,7 @@ const unreachableProbe = (name: string): NodeObservation => ({
   host: { state: 'silent' },
 });
 
-/** The node's probe. The host of a foreign Redis counts as unreachable, even if it is a clone with the same SSH keys. */
+/** Returns the node's probe. If the Redis is not this group's, its host counts as unreachable, even with valid SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
   const probe = nodes.find((node) => node.name === name) ?? unreachableProbe(name);
   return 'isForeign' in probe.redis && ssh?.host === redis.host
@@ -38,7 +38,7 @@ function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeOb
     : probe;
 }
 
-/** The facts that one pass uses, each derived once. */
+/** Combines spec, status, memory and the latest probes into the `GroupFacts` that every decision of a pass reads. */
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
   const probes = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
@@ -86,12 +86,11 @@ function whyIdle({ spec, isUnattended }: Situation): string | undefined {
   return spec.paused ? 'the group is paused' : undefined;
 }
 
-/** The same observation with another status. Only the facts that depend on status are derived again. */
+/** Returns the facts with a new status. Only those that depend on status are derived again. */
 export function withStatus(group: GroupFacts, status: Status): GroupFacts {
   return status === group.status ? group : withStoredFacts({ ...group, status });
 }
 
-/** The same observation with another memory. */
 export function withMemory(group: GroupFacts, memory: Memory): GroupFacts {
   return memory === group.memory ? group : withStoredFacts({ ...group, memory });
 }
@@ -112,7 +111,7 @@ interface ProbeContext extends Pick<GroupFacts, 'spec' | 'drained'> {
   readonly comparisons?: Observation['comparisons'];
 }
 
-/** The facts that follow from the probe alone. */
+/** Derives a node's facts from the probes alone. `withNodeRecords` later fills in those from memory and status. */
 function fromProbe(
   {
     name,
@@ -198,7 +197,7 @@ function withoutIdleUnit(
 const knownIntegrity = (name: string, { status, memory }: Situation): KnownIntegrity | undefined =>
   memory.nodes[name]?.integrity ?? integrityFromRecord(status.nodes?.find((one) => one.name === name));
 
-/** A replica that lacks data, or may, is not in sync, whatever its offset. */
+/** Adds `integrity`: whether the replica has dropped writes. If it has, or may have, it is not in sync at any offset. */
 function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: Situation): NodeFacts {
   const { name, data, follows } = node;
   const { currentPrimary } = situation.status;
@@ -216,11 +215,12 @@ function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: 
   return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };
 }
 
+/** Returns the name of the node that a replica replicates from, matched by host and port. */
 export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroupSpec): string | undefined {
   return nodes.find(({ redis }) => redis.host === of.host && redis.port === of.port)?.name;
 }
 
-/** Whether the unit is running, starting or stopping. One that is behind its gate or not set up does not count. */
+/** True if the unit is running, starting or stopping, unless it is not set up or its gate still keeps it from working. */
 function isActive(unit: UnitView): boolean {
   const { notSetUp, state } = unit;
   // safeguard: open-gate-is-active
@@ -243,7 +243,7 @@ function withStoredFacts(group: GroupFacts): GroupFacts {
   };
 }
 
-/** The facts about a node that come from memory and from status. Both change within a pass. */
+/** Adds the facts about a node that come from memory and from status. Both change within a pass. */
 function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
   const { name, data, primary } = node;
   const { status } = group;
@@ -264,7 +264,7 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
   };
 }
 
-/** The proof that a whole node is off; a host that answers is on. */
+/** Returns the proof that the whole node is off, if there is one. A reply from its host or its Redis voids any proof. */
 function proofOfPowerOff(
   node: NodeFacts,
   fence: NodeFacts['powerFence'],

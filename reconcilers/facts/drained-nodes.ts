@@ -7,7 +7,7 @@ import { isRemoved } from './members.ts';
 import { understudy } from './operator-command.ts';
 import type { Situation } from './situation.ts';
 
-/** The nodes that an operator wants to switch off or has removed: the primary and the programs keep away from them. */
+/** Returns the nodes that the primary and programs must avoid: drained by the spec or `understudy drain`, or removed. */
 export const drainedNodes = ({
   spec,
   overrides: { drains = [] },

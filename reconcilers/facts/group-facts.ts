@@ -19,7 +19,7 @@ import type { KnownIntegrity } from './replication/integrity.ts';
 import { epochOf, type Situation } from './situation.ts';
 import type { Absence } from './time/observed-time.ts';
 
-/** Everything that a pass knows about one node, looked up once. */
+/** Everything that a reconcile pass knows about one node, from its probe, the spec, status and memory. See `derive`. */
 export interface NodeFacts {
   readonly name: string;
   /** undefined: the node was taken out of the spec, and status still names it. */
@@ -29,13 +29,12 @@ export interface NodeFacts {
   readonly redisAt: number | undefined;
   /** Has no `redisUnit` if Redis runs outside that unit. */
   readonly host: HostView;
-  /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
+  /** The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage for them. */
   readonly pulled: SnapshotDisk | undefined;
   /** Its Redis is not run by spec.redis.unit, or was not when it last answered. */
   readonly runsOutsideUnit: boolean;
   /** Redis is about to stop there, and may wait for that until another node is primary. */
   readonly isLeaving: boolean;
-  /** It is among the group's `drained`. */
   readonly isDrained: boolean;
   /** Its Redis answers with replica-priority 0. */
   readonly isNeverPromoted: boolean;
@@ -45,7 +44,7 @@ export interface NodeFacts {
   readonly data: ServerView | undefined;
   readonly primary: PrimaryView | undefined;
   readonly replica: ReplicaView | undefined;
-  /** The node of the group that it is set to replicate from, by the address. */
+  /** The name of the node that it is configured to replicate from, matched by address. */
   readonly follows: string | undefined;
   /** Whether it heard its primary just now. The link's state is no proof: it stays up for a minute after a power loss. */
   readonly hearsPrimary: boolean;
@@ -53,7 +52,7 @@ export interface NodeFacts {
   readonly reachesPrimary: boolean;
   /** No name server answers for its host name. */
   readonly isDnsUnreachable: boolean;
-  /** The primary that it hears and whose data it holds, up to the lag that is tolerated. */
+  /** The name of its primary, if it is a connected replica that has all data, up to `spec.failover.maxLagBytes`. */
   readonly inSyncWith: string | undefined;
   /** The comparison of its keys with those of the primary that it replicates from, if there is one. */
   readonly content: ContentComparison | undefined;
@@ -63,15 +62,16 @@ export interface NodeFacts {
   readonly hasOutsideReplica: boolean;
   /** Its config files have just been read, and would give it another role at the next start. undefined: nothing was read. */
   readonly startsInOldRole: boolean | undefined;
+  /** On a node of an earlier release: the `tcp-keepalive` of its config files. */
   readonly ownKeepalive: string | undefined;
   /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
   readonly memory: NodeMemory;
-  /** The node as status has it on record. */
+  /** The node's entry in `status.nodes`. */
   readonly recorded: NodeStatus | undefined;
-  /** What is known of its fence. undefined: it has none. */
+  /** The state of its power fence (STONITH). undefined: it has none. */
   readonly powerFence: FenceMemory | undefined;
-  /** The proof on record that it was fenced. */
+  /** Its entry in `status.fences`: the recorded proof that it was fenced. */
   readonly fence: Fence | undefined;
   /** The node as a primary, when it was last seen alive: by this process, or by the one that began the change under way. */
   readonly lastSeen: LastSeen | undefined;
@@ -86,15 +86,14 @@ export interface GroupFacts
   readonly begunAt: number;
   /** By when (ms) the probe had been sent to every host. */
   readonly askedAt: number;
-  /** When the controller was not running: see `observedMs`. */
+  /** The periods in which the controller was not running: see `observedMs`. */
   readonly absences?: readonly Absence[] | undefined;
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly InForce[];
-  /** Nodes that an operator wants to switch off. */
   readonly drained: readonly InForce[];
-  /** What hosts have just said about their checks and files, by node. */
+  /** By node: the results of the programs' `check` units and the hashes of their `sameFiles`, if just reported. */
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
-  /** What the controller's other parts report. */
+  /** The results of the controller's background work, such as backups, heartbeats and fence checks. */
   readonly reports: Omit<Observation, 'nodes'>;
   readonly problem: Finding | undefined;
   readonly commandOptions: readonly string[] | undefined;
@@ -102,7 +101,7 @@ export interface GroupFacts
   readonly whyIdle: string | undefined;
   /** In the order of the spec. */
   readonly nodes: readonly NodeFacts[];
-  /** This process's progress with the recorded change; undefined when another process began it, or when none is open. */
+  /** This process's progress with `status.transition`. undefined if there is none, or if another process began it. */
   readonly progress: Progress | undefined;
 }
 
@@ -114,7 +113,7 @@ export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts
 export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status'>): Ledger =>
   memory.ledger ?? status.lineage ?? [];
 
-/** The role that a controller last stored in the node's start record. One without an epoch is only a default. */
+/** Returns the role that a controller has stored on the host for Redis's next start. Epoch 0 is only a default. */
 export const assignmentOf = ({ host }: NodeFacts): Extract<HostView, { state: 'answers' }>['assignment'] =>
   host.state === 'answers' && host.assignment?.epoch !== 0 ? host.assignment : undefined;
 
@@ -132,8 +131,8 @@ export function highestEpoch({ nodes, status }: Pick<GroupFacts, 'nodes' | 'stat
 }
 
 /**
- * The epoch that an operator's answer must name. If the record is lost, the hosts still know the epoch. Example: the group's
- * file still contains a@0, the answer that chose the first primary. It must not choose a again.
+ * Returns the epoch that an operator's `accept-data-of` must name. If status is lost, the hosts still know the epoch.
+ * Example: the group's file still contains `a@0`, which chose the first primary. That must not choose node a again.
  */
 export function askedEpoch(group: Pick<GroupFacts, 'nodes' | 'status'>): number {
   const { status } = group;

@@ -2,7 +2,7 @@ import type { Status } from '../../crd/status.ts';
 import { wholeSecond } from './iso-time.ts';
 import { type Clocks, instantOf, offWall } from './time/wall-clock.ts';
 
-/** An operator's hold on a program, or drain of a node, that is in effect. */
+/** An active hold (an operator keeps a program stopped) or drain (of a node). `name` is the unit or the node. */
 export interface InForce {
   readonly name: string;
   /** When it expires (ms). Absent: it lasts until it is withdrawn. */
@@ -21,13 +21,13 @@ interface Subject {
   readonly recorded: Status['heldUnits'];
 }
 
-/** How `status.expiredOverrides` names a command that has expired. `until`: ms of the wall clock. */
+/** Formats the entry of `status.expiredOverrides` for an expired hold or drain. `until`: ms of the wall clock. */
 export const endedCommand = (annotation: string, name: string, until: number): string =>
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
- * The subject's current hold or drain, if any: from the spec, or else from the command that lasts longest. It expires by the
- * wall clock. Setting that clock back neither extends nor revives it.
+ * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else from the CLI
+ * command that lasts longest. It expires by the wall clock, but setting that clock back neither extends nor revives it.
  */
 export function inForce(
   { name, bySpec, annotation, recorded = [] }: Subject,

@@ -2,12 +2,12 @@ import type { Fault, Internal } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { withFields } from '../fields.ts';
 
-/** The status with these fields of `internal`. Empty ones are left out. */
+/** Returns status with these fields set in `status.internal`. Empty ones are left out. */
 export function withInternal(status: Status, fields: Internal): Status {
   const internal = withFields(status.internal ?? {}, fields);
   return withFields(status, { internal: Object.keys(internal).length === 0 ? undefined : internal });
 }
 
-/** What the last pass found on this node. */
+/** Returns the fault with this reason that the last pass recorded for the node, if any. */
 export const faultOn = ({ internal }: Status, node: string, reason: Fault['reason']): Fault | undefined =>
   internal?.faults?.find((one) => one.node === node && one.reason === reason);

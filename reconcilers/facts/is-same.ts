@@ -1,4 +1,4 @@
-/** By field name, at any depth. `number`: any number equals any other. `anything`: the field is not compared. */
+/** Differences to ignore, by field name at any depth. `number`: all numbers are equal. `anything`: skip the field. */
 export type Tolerance = ReadonlyMap<string, 'number' | 'anything'>;
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ function hasSameFields(one: Fields, other: Fields, tolerance: Tolerance | undefi
     if (tolerated === 'number' && typeof before === 'number' && typeof after === 'number') continue;
     if (!isSame(before, after, tolerance)) return false;
   }
-  // Counting is cheaper than looking each name up in another object.
+  // Detect extra fields in `other` by counting, which is cheaper than looking each name up in `one`.
   for (const name in other) if (other[name] !== undefined) shared -= 1;
   if (shared === 0) return true;
   for (const name in other)

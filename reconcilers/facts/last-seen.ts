@@ -1,3 +1,4 @@
+/** Tracks a primary's last observed replication position, key count and write rate, which are needed once it has failed. */
 import type { LastSeen, Status } from '../../crd/status.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { isEarlier } from '../lineage/estimate.ts';
@@ -11,7 +12,7 @@ import type { LastSeenMemory, Memory, Pace } from './memory.ts';
 import type { PrimaryView, ServerView } from './observation.ts';
 import { type Clocks, instantOf, stamp } from './time/wall-clock.ts';
 
-/** The position of the recorded primary, if that is the node. It may be hours old. */
+/** Returns `status.primaryLastSeen` if it describes this node as the current primary. It may be hours old. */
 export function lastSeenOnRecord(status: Status, node: string): LastSeen | undefined {
   const { currentPrimary, primaryReplicationId, primaryLastSeen: seen } = status;
   return currentPrimary === node && seen?.replicationId === primaryReplicationId ? seen : undefined;
@@ -30,13 +31,13 @@ export function lastSeenAheadOf(status: Status, node: string, copy: History): La
   return isBehind ? seen : undefined;
 }
 
-/** A primary's last probe, with the writes until its demotion. Only that node shows them, and its resync may be near. */
+/** Returns a demoted primary's last observation, raised to its final offset. Only it knows that, and it may soon resync. */
 export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
   return { ...lastSeen, offset: replica.offset };
 }
 
-/** Whether the probe is later than that of the recorded primary: then a loss of its data is not recorded either. */
+/** True if the observation is newer than `status.primaryLastSeen`. A loss of its data is then not recorded either. */
 const isUnrecorded = ({ status: { primaryLastSeen: seen }, wall }: Recorded, { time }: LastSeen): boolean =>
   seen === undefined || instantOf(wall, time) > instantOf(wall, seen.time);
 
@@ -47,7 +48,7 @@ const latestFirst =
   (one: LastSeen, other: LastSeen): number =>
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
-/** The last probes of the node's ended replication IDs that status has not accounted for, latest first. */
+/** Returns the last observation under each earlier replication ID of the node that status does not cover, latest first. */
 export function endedHistories(group: Recorded, name: string): LastSeen[] {
   const { status } = group;
   return ledgerOf(group)
@@ -56,7 +57,7 @@ export function endedHistories(group: Recorded, name: string): LastSeen[] {
     .sort(latestFirst(group));
 }
 
-/** The same for data that its replicas had while the node was down or lacked it, unless it was older data from disk. */
+/** Like `endedHistories`, for data that replicas had while the node was down or lacked it. Skips older data from disk. */
 export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
@@ -91,7 +92,7 @@ export function lastSeenNow(
     return replica?.link === 'up' && status.currentPrimary !== node.name ? { lastSeen: undefined } : {};
   const pace = measured(before.pace, primary, now);
   const needsWaker = isDormant(primary) || mayBeDormant(node, access);
-  // A waker that loses its connection would get no new one.
+  // The waker is the watchdog's connection for activating a dormant write fence. It cannot reconnect if Redis rejects it.
   // safeguard: waker-has-room
   const hasRoom = access.turnsAway !== true;
   const lastSeen: LastSeen = {
@@ -105,7 +106,7 @@ export function lastSeenNow(
   return { lastSeen, pace, needsWaker };
 }
 
-/** Whether the watchdog can wake a write fence, and could end the writes in another way if its waker failed. */
+/** True if the write fence may stay inactive: the watchdog can activate it, or stop writes in another way if that fails. */
 export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memory): boolean {
   const { host } = node;
   return (
@@ -113,7 +114,7 @@ export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memo
   );
 }
 
-/** Whether the watchdog would wake a dormant write fence. A partition may begin between the two halves of a probe. */
+/** True if the watchdog would activate a dormant fence. A partition may begin between the probes of Redis and host. */
 function wouldWake({ host, memory }: NodeFacts): boolean {
   if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
   // safeguard: fence-waker
@@ -149,7 +150,6 @@ export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: C
 /** How long (ms) a peak write rate counts. The latest may be too low: clients pause and servers hang before a failure. */
 const peakWindowMs = 60_000;
 
-/** Speed is not measured between two probes that are closer together than this (ms). */
 const shortestMeasureMs = 500;
 
 /** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */
@@ -161,6 +161,7 @@ export function fastestPace(memory: Memory, now: number): number | undefined {
   return speeds.length === 0 ? undefined : Math.max(...speeds);
 }
 
+/** Updates a primary's write rate from the growth of its offset. A higher rate of the last `peakWindowMs` is kept. */
 export function measured(
   before: Pace | undefined,
   { replicationId, offset }: PrimaryView,

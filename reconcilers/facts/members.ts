@@ -4,7 +4,7 @@ import { nodeSpec } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isSame } from './is-same.ts';
 
-/** A node of the spec in force. */
+/** A node of the effective spec: `spec.nodes`, plus the removed nodes that the group still needs. */
 type Member = NodeSpec & { readonly isRemoved?: true };
 
 interface Recorded {
@@ -22,15 +22,15 @@ export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
   (one.local !== undefined && isSame(one.local, other.local));
 
 /**
- * The spec in force, and status with its node names. A node that status lists as needed outlives its entry in `spec.nodes`:
- * it stays, and counts as drained. If a new entry has its address, the node is renamed instead, and status follows.
- * `previous` is the last spec in force, which has the fence over SSH that status lacks.
+ * Returns the effective spec, and status to match. A node that was deleted from `spec.nodes` stays, as drained, while
+ * `status.internal.members` lists it as needed. If a new entry has its address, it is renamed in status instead.
+ * `previous` is the last effective spec. It supplies a power fence over SSH, which status does not store.
  */
 export function withMembers({ spec, status }: Recorded, previous?: FailoverGroupSpec): Recorded {
   const removed: Member[] = [];
   let current = status;
   for (const { name, node: text } of status.internal?.members ?? []) {
-    // An earlier release carries the list along without updating it.
+    // Check `status.nodes` too, because an earlier release keeps `members` without updating it.
     if (hasName(spec.nodes, name) || !hasName(status.nodes, name)) continue;
     const fence = spec.ssh && previous?.nodes.find((one) => one.name === name)?.fence;
     const node = attempt(
@@ -41,14 +41,14 @@ export function withMembers({ spec, status }: Recorded, previous?: FailoverGroup
     if (newEntry === undefined) removed.push({ ...reachableWith(spec, node), isRemoved: true });
     else if (!hasName(status.nodes, newEntry.name)) current = renamed(current, name, newEntry.name);
   }
-  // Of two entries that lead to one server, only the first is used.
+  // Put removed nodes first: of two entries that lead to one server, only the first is used.
   return {
     spec: removed.length === 0 ? spec : { ...spec, nodes: [...removed, ...spec.nodes] },
     status: current,
   };
 }
 
-/** The same for a whole document. Unchanged parts keep their identity. */
+/** Applies `withMembers` to a stored group. Unchanged parts keep their object identity. */
 export function groupInForce<T extends { readonly group: FailoverGroup; readonly status: Status }>(
   stored: T,
   previous?: FailoverGroupSpec,
@@ -58,7 +58,7 @@ export function groupInForce<T extends { readonly group: FailoverGroup; readonly
   return { ...stored, group: spec === group.spec ? group : { ...group, spec }, status };
 }
 
-/** The document as it was written. */
+/** Returns the group as the user wrote it, without the nodes that `withMembers` has added back. */
 export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   ...group,
   spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },

@@ -1,3 +1,4 @@
+/** What the controller remembers between reconcile passes. Unlike status, it is lost on exit, which must always be safe. */
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
@@ -38,9 +39,8 @@ export interface Progress {
   readonly failedFences?: number;
   /** Why units cannot be started beside the new primary. */
   readonly unitsRefusal?: { readonly reason: string; readonly message: string };
-  /** Actions of unknown outcome so far. */
+  /** How many actions have had an unknown outcome, and the message of the last one. */
   readonly unknowns: number;
-  /** The message of the last of them. */
   readonly doubt?: string;
 }
 
@@ -75,7 +75,6 @@ interface KeptCopy {
   readonly bytes: number;
   readonly replicationId: string;
   readonly offset: number;
-  /** When it was made (ms). */
   readonly at: number;
 }
 
@@ -87,11 +86,10 @@ export interface Pace {
   /** The peak rate of the last minute, and when it was measured (ms). Absent until one replication ID is probed twice. */
   readonly bytesPerSecond?: number;
   readonly measuredAt?: number;
-  /** The previous sample. */
   readonly earlier?: { readonly offset: number; readonly at: number };
 }
 
-/** By other node: until when (ms) it may have acknowledged this node's writes, and if that was over at the last probe. */
+/** By peer: until when (ms) it may have acknowledged this node's writes, and whether that had ended at the last probe. */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
 /** By other node: since when (ms) it has received nothing of this node's replication stream, and its position in it. */
@@ -120,7 +118,7 @@ export interface Episode {
 }
 
 export interface Crashes extends Episode {
-  /** The last one ended a process that was still loading its data. */
+  /** The last crash happened while Redis was still loading its data. */
   readonly wasLoading?: boolean | undefined;
 }
 
@@ -147,7 +145,7 @@ export interface FenceMemory extends PowerFence {
   readonly endedAt?: number | undefined;
   /** A power-off command has returned, but may still take effect. */
   readonly isInDoubt?: boolean | undefined;
-  /** The fence has said at this time (ms) that the node is off, and no probe has settled that yet. */
+  /** The fence has reported the node as off at this time (ms), and no probe has confirmed or disproved that yet. */
   readonly claim?: { readonly proof: OffProof; readonly at: number } | undefined;
   /** A claim that a probe has confirmed. */
   readonly off?: OffProof | undefined;
@@ -172,11 +170,11 @@ export interface PodAbsence {
   readonly uid: string | undefined;
   /** Since when (ms) the pod has been unreachable, without even refusing a connection. */
   readonly unreachableSince: number | undefined;
-  /** The position that the primary must have reached, for the group to do without its volume. */
+  /** The replication position that the primary must have reached before the pod's volume can be given up. */
   readonly held: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-/** Written by `note-probe.ts` at each probe. A resync also amends `integrity`. */
+/** What probes have shown of one node ("it" below). Written by `note-probe.ts`. A resync also amends `integrity`. */
 interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemory, ProgramMemory {
   /** Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next probe. */
   readonly previousView?: ServerView | undefined;
@@ -207,30 +205,26 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly hostUnreachableSince?: number | undefined;
   /** Since when (ms) neither the controller nor any reachable replica has heard from it. */
   readonly lostSince?: number | undefined;
-  /** Whether its host answered the last probe. */
   readonly hostAnswers?: boolean | undefined;
-  /** The boot ID that its host last reported. */
   readonly bootId?: string | undefined;
   /** Whether its Redis turned new connections away when it last replied. */
   readonly turnsAway?: boolean | undefined;
-  /** Whether its watchdog stops a Redis that it cannot close, as its host last reported. */
+  /** Whether its watchdog stops a Redis that it cannot make refuse writes, as its host last reported. */
   readonly stopsRedis?: boolean | undefined;
-  /** For a standby whose Redis has exited since it last answered: whether the next process starts closed to writes. */
+  /** For a standby whose Redis has exited since it last answered: whether the next process refuses writes (`closed`). */
   readonly restartsAs?: 'closed' | 'open' | undefined;
-  /** Since when every other node has answered and none was its replica: nothing acknowledges to it (ms). */
+  /** Since when (ms) all other nodes have been reachable and none was its replica, so that none acknowledges its writes. */
   readonly aloneSince?: number | undefined;
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */
   readonly heard?: { readonly of: string; readonly at: number } | undefined;
   readonly integrity?: KnownIntegrity | undefined;
-  /** Since when it has been a healthy replica in sync. */
   readonly inSyncSince?: number | undefined;
   /** Since when (ms) it has been out of sync with a primary that answers. */
   readonly outOfSyncSince?: number | undefined;
   /** Since when (ms) it has been a primary that cannot save. */
   readonly diskFailingSince?: number | undefined;
-  /** When (ms) it was last seen to have lost sync. */
   readonly lostSyncAt?: number | undefined;
-  /** The address at which it does not find its primary, and since when (ms). */
+  /** The pinned IP address at which it fails to reach its primary, and since when (ms). */
   readonly failingPin?: { readonly ip: string | undefined; readonly since: number } | undefined;
   readonly run?: Run | undefined;
   /** Whether its Redis saved its data when it last answered. */
@@ -239,7 +233,7 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly hadKeys?: boolean | undefined;
   /** When (ms) its Redis refused connections while its host was unreachable, as in a reboot. Cleared when either answers. */
   readonly restartingAt?: number | undefined;
-  /** Set while it is a primary that is closed to writes. */
+  /** Set while it is a primary that is set to refuse all writes. */
   readonly closed?: ClosedData | undefined;
   /** Its users when it last listed them, so that a failover can name those that its successor lacks. */
   readonly lastUsers?: UsersOfServer | undefined;
@@ -251,7 +245,7 @@ export interface LastSeenMemory {
   readonly lastSeen?: LastSeen | undefined;
   /** How fast its replication stream grows, and from where that is measured. */
   readonly pace?: Pace | undefined;
-  /** Its write fence was dormant at the last probe of its Redis, or was about to be. */
+  /** Its write fence was inactive at the last probe, or about to be, so it relies on the watchdog to activate it. */
   readonly needsWaker?: boolean | undefined;
 }
 
@@ -271,7 +265,6 @@ export interface KeyMemory {
 
 /** Written by `programsNow` in `note-probe.ts`. A start or a stop also amends `unitRuns`. */
 export interface ProgramMemory {
-  /** The starts, exits and crashes of each unit. */
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
   /** The programs that were lately unable to run there. */
   readonly unitFailures?: Readonly<Record<string, UnitFailure>> | undefined;
@@ -330,7 +323,7 @@ export interface OutcomeMemory {
     | undefined;
   /** Start time of the rotation at whose end its clients were disconnected. */
   readonly disconnectedFor?: string | undefined;
-  /** When checks were last begun there (ms). */
+  /** When (ms) the programs' `check` units were last started on the node. */
   readonly rehearsedAt?: number | undefined;
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
@@ -339,9 +332,8 @@ export interface OutcomeMemory {
    * status.repairs, because they should not wait for a write of their own.
    */
   readonly redisStarts?: Attempts | undefined;
-  /** When its fence was last asked to switch it on again (ms). */
+  /** When (ms) its power fence was last asked to power it on, and last asked whether it is off. */
   readonly switchedOnAt?: number | undefined;
-  /** When (ms) its fence was last asked whether the node is off. */
   readonly askedIfOffAt?: number | undefined;
   /** When (ms) a setting that may soon change again was last set. The config file is written once the setting has lasted. */
   readonly passingSetAt?: number | undefined;
@@ -383,7 +375,6 @@ export interface Repetition {
   readonly neededAt: number;
 }
 
-/** The planner's memory between two passes of one controller process. Losing it is always safe. */
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
@@ -391,7 +382,7 @@ export interface Memory {
   readonly isChangeInDoubt?: true;
   /** The lineage of replication IDs. It goes into status with the next write. */
   readonly ledger?: Ledger;
-  /** What is known of the programs' heartbeats, by unit. */
+  /** By unit. */
   readonly heartbeats?: Readonly<Record<string, HeartbeatMemory>>;
   readonly repetitions?: readonly Repetition[];
   readonly blackout?: Blackout | undefined;

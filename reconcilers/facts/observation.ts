@@ -1,3 +1,4 @@
+/** The types of a probe's results, as decoded by the adapters. Times are ms on the controller's clock, sizes are bytes. */
 import type { SourceStatus } from '../../crd/git-source.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
 import type { StoredPosition } from '../../crd/status/lineage-status.ts';
@@ -10,12 +11,7 @@ import type { GuardView } from './replication/resync-guard.ts';
 import type { LastDue } from './schedule-in-force.ts';
 import type { Absence } from './time/observed-time.ts';
 
-/**
- * The result of one probe of the nodes. Adapters have translated names and encodings of the protocols.
- * Times are milliseconds of the controller's own clock (`now`), sizes bytes.
- */
-
-/** The seconds-old picture of one replica that a primary reports (INFO replication, `slaveN:`). */
+/** One replica as its primary lists it (INFO replication, `slaveN:`). The values may be seconds old. */
 export interface AttachedReplica {
   readonly host: string;
   readonly port: number;
@@ -24,7 +20,7 @@ export interface AttachedReplica {
   readonly lagSeconds: number;
 }
 
-/** How many replicas of a primary are online, and have acknowledged within so many seconds. */
+/** Counts the primary's replicas that are online and have acknowledged within `seconds`. */
 export const acknowledging = ({ replicas }: PrimaryView, seconds: number): number =>
   replicas.filter(({ state, lagSeconds }) => state === 'online' && lagSeconds <= seconds).length;
 
@@ -32,11 +28,11 @@ export const acknowledging = ({ replicas }: PrimaryView, seconds: number): numbe
 export interface Validity {
   readonly from: number;
   readonly to: number;
-  /** Its subject, if it is that of an authority in a chain. */
+  /** The certificate's subject. Set only for a CA certificate in the chain. */
   readonly authority?: string;
 }
 
-/** The data of a Redis that answers. Offsets compare only within one replication id. */
+/** What a reachable Redis ("it" below) reports, mostly in INFO. Offsets are comparable only within one replication ID. */
 export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientView {
   readonly runId: string;
   /** The address at which the probe reached it, if the spec has a host name. */
@@ -45,7 +41,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly isBehindProxy?: boolean;
   /** A pod that no controller has set up has announced itself here. */
   readonly hasUnlistedPod?: boolean;
-  /** A hook has announced that it is about to stop. Where there is a host, that one says so. */
+  /** A hook has announced that Redis is about to stop. With host access, `HostView.leaving` reports that instead. */
   readonly isStopping?: boolean;
   /** The server and its version, such as 'Redis 7.0.15'. */
   readonly version?: string;
@@ -98,7 +94,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly isAofRewriting?: boolean;
   /** Changes to its data since its last snapshot. */
   readonly unsavedChanges?: number;
-  /** Changes with each save; undefined before the first. */
+  /** A value that changes with each save; undefined before the first. */
   readonly lastSave?: number;
   /** A snapshot (BGSAVE) is being written. */
   readonly isSaving?: boolean;
@@ -166,7 +162,7 @@ export interface PrimaryView extends RedisData {
 export interface ReplicaView extends RedisData {
   readonly state: 'answers';
   readonly role: 'replica';
-  /** Its primary. A node that it is pinned to appears with its host name. */
+  /** The address of its primary. If the replica was given a node's IP address, this still has that node's host name. */
   readonly of: { readonly host: string; readonly port: number };
   /** Where that host name leads for this replica, if known. */
   readonly linkIp?: string;
@@ -208,7 +204,7 @@ export type RedisView =
   | { readonly state: 'refused'; readonly byUnit?: true }
   /**
    * Unreachable: no reply in time; the port may be open. `detail`: why the connection failed, if that is known. `isForeign`:
-   * another server answers at its address, and `groupId` is the one in its mark.
+   * a server from outside the group answers at the address, and `groupId` is the group ID in its `masterauth`.
    */
   | {
       readonly state: 'silent';
@@ -311,11 +307,11 @@ export interface LeaseView {
   readonly refusesAll?: boolean;
   /** The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound. */
   readonly killAfterSeconds?: number;
-  /** The watchdog has a connection to Redis, over which it can wake a dormant write fence. */
+  /** The watchdog has a connection to Redis, over which it can activate the write fence (`min-replicas-max-lag`). */
   readonly wakesFence?: boolean;
   /** That connection shows a primary at maxclients that refuses writes, and has no replica. */
   readonly isStranded?: boolean;
-  /** The watchdog stops a primary that it cannot close. Absent: an older script, which leaves it open. */
+  /** The watchdog stops a primary that it cannot make refuse writes. Absent: an older script, which leaves it writable. */
   readonly stopsRedis?: boolean;
 }
 
@@ -359,20 +355,20 @@ export type HostView =
       readonly addressTaken?: string;
       /** The start hook is installed, so the config file of its Redis is never rewritten. */
       readonly hasStartHook?: boolean;
-      /** Its node script knows the group's mark in `masterauth`. */
+      /** Its node script supports the group ID in `masterauth`. */
       readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
       /** The role of its Redis at the next start, and since which epoch. Absent: the host lacks `assignStandby`. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
-      /** Absent: the host keeps none. */
+      /** The host's log of Redis's starts, stops and promotions. Absent: it keeps none. */
       readonly journal?: Journal;
       readonly uptimeSeconds?: number;
-      /** The uptime (s) at which the watchdog last closed Redis, and at which it last found it closed. */
+      /** The uptime (s) at which the watchdog last made Redis refuse writes, and at which it last found it refusing. */
       readonly refusal?: { readonly from: number; readonly until: number };
       /** How long ago (s) the watchdog last stopped running units. */
       readonly stoppedByWatchdogSeconds?: number;
-      /** The watchdog has stopped Redis, which it could not close, and no Redis has started since. */
+      /** The watchdog has stopped Redis because it could not make it refuse writes, and no Redis has started since. */
       readonly redisStoppedByWatchdog?: boolean;
     }
   | { readonly state: 'silent' }
@@ -387,7 +383,6 @@ export type HostView =
   /** The spec names no way to reach the machine: only its Redis is known. */
   | { readonly state: 'none' };
 
-/** The group's units on a host; none if it is unreachable. */
 export const unitsOn = (host: HostView): readonly UnitView[] => (host.state === 'answers' ? host.units : []);
 
 export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
@@ -414,7 +409,7 @@ export interface NodeObservation {
   /** When (ms) the reply of Redis arrived. Absent: by the end of the probe. */
   readonly redisAt?: number;
   readonly host: HostView;
-  /** The snapshots of it that the controller keeps. undefined: there is no place for them. */
+  /** The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage for them. */
   readonly pulled?: SnapshotDisk | undefined;
   /**
    * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one probe after the
@@ -432,7 +427,6 @@ export interface NodeObservation {
 /** The latest reading of a program's heartbeat source. */
 export interface HeartbeatView {
   readonly unit: string;
-  /** When the source was read (ms). */
   readonly readAt: number;
   /** The program's last heartbeat (ms). undefined: the source has none. */
   readonly beatAt?: number;
@@ -448,7 +442,7 @@ export interface HeartbeatView {
   readonly problem?: string;
 }
 
-/** How a check went the last time that it ran on a host, whoever started it. */
+/** The result of the last run of a program's `check` unit on a host, whoever started it. */
 export interface CheckView {
   readonly unit: string;
   readonly state: 'running' | 'passed' | 'failed' | 'never' | 'missing';
@@ -521,7 +515,7 @@ type PodPlace =
   /** It has no address: it is pending, or does not exist. */
   | { readonly state: 'absent' };
 
-/** What a probe of a node would find without the connections that are open. */
+/** How new connections to a node fail, while the existing ones still work. */
 export interface FailedLogins {
   readonly redis?: Exclude<RedisView, ServerView>;
   readonly host?:
@@ -555,7 +549,7 @@ export interface Observation {
   readonly sinks?: Readonly<Record<string, SinkReport>>;
   /** By node; only in the one probe after the host was asked. */
   readonly rehearsals?: Readonly<Record<string, RehearsalView>>;
-  /** By node; only in the one probe after the answer. */
+  /** The replies of power fences, by node. Present only in the first probe after a reply. */
   readonly fences?: Readonly<Record<string, FenceAnswer>>;
   /** By node, for those that answer but accept no new login. */
   readonly failedLogins?: Readonly<Record<string, FailedLogins>>;

@@ -1,9 +1,10 @@
+/** Builds the `understudy` commands that messages suggest to an operator. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import { printed, runOn, theController } from './advice.ts';
 import { commandLine, optionsOf } from './shell-word.ts';
 
-/** The arguments that select a group. Absent or empty: a bare command finds it. */
+/** The CLI options that select a group, such as --file. Absent or empty: none are needed. */
 export interface Target {
   readonly commandOptions?: readonly string[] | undefined;
 }
@@ -17,19 +18,18 @@ export function understudy({ commandOptions = [] }: Target, ...args: string[]): 
   return runOn(theController, 'understudy', ...leading, ...(dashed.length === 0 ? [] : ['--', ...dashed]));
 }
 
-/** The same as text, for a message without remedies. It ends a line: what follows it would be pasted too. */
+/** Returns the command as text, for a message without remedies. End the line after it, or the rest gets pasted too. */
 export const operatorCommand = (target: Target, ...args: string[]): string =>
   printed(understudy(target, ...args));
 
-/** The same for a command that uses the backups in `to`, the value of --to. */
+/** Like `operatorCommand`, with `--to` for the backup location. */
 export const storeCommand = (target: Target, to: string | undefined, ...args: string[]): string =>
   operatorCommand(target, ...args, ...optionsOf({ to }));
 
-/** Answers the question whose data to keep. */
+/** The command with which an operator chooses the node whose data the group keeps. */
 export const acceptDataOf = (target: Target, node: string): Remedy =>
   understudy(target, 'accept-data-of', node);
 
-/** The command with which an operator confirms that a node is powered off. */
 export const confirmOff = (target: Target, node: string): Remedy => understudy(target, 'confirm-off', node);
 
 /** Whether the remedy is `accept-data-of` or `confirm-off`. Status stores a remedy only as its arguments. */
@@ -38,7 +38,7 @@ export const isOperatorAnswer = ({ args }: Remedy): boolean =>
 
 type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
 
-/** `setup`, only for a group of the service: it needs no option but --group, and has its key where `setup` puts it. */
+/** Returns `understudy setup` if it manages this group: no option but --group is needed, and the SSH key is in its place. */
 export function setupOf({ commandOptions = [], spec }: Installed): Remedy | undefined {
   const isOfService =
     commandOptions.filter(isOption).every((option) => option === '--group') &&
@@ -47,7 +47,7 @@ export function setupOf({ commandOptions = [], spec }: Installed): Remedy | unde
   return isOfService ? understudy({ commandOptions }, 'setup') : undefined;
 }
 
-/** Sets a node up again, so that it knows new units, its data folder and the present script. */
+/** Returns the command that sets a node up again, for new units, a new data folder or a newer node script. */
 export const installNode = (target: Installed, node: string): Remedy =>
   setupOf(target) ?? understudy(target, 'node', 'install', '--node', node);
 

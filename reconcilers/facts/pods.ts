@@ -1,4 +1,4 @@
-/** What is known of nodes that are pods of a StatefulSet. */
+/** Tracks nodes that are StatefulSet pods: their names, how long one has been absent, and which data it last had. */
 import type { Status } from '../../crd/status.ts';
 import { hasPassed } from '../lineage/compare.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
@@ -11,17 +11,17 @@ export interface PodName {
   readonly namespace: string;
 }
 
-/** From a host name of the form POD.SERVICE.NAMESPACE.svc. */
+/** Parses a host name of the form POD.SERVICE.NAMESPACE.svc. */
 export function podNamedBy(host: string): PodName | undefined {
   const [, name, service = '', namespace = ''] = /^([^.]+)\.([^.]+)\.([^.]+)\.svc(\.|$)/.exec(host) ?? [];
   return name === undefined ? undefined : { name, service, namespace };
 }
 
-/** What follows `.svc.` in such a host name. */
+/** Returns the cluster domain: the part of a pod's host name after `.svc.`. */
 export const domainIn = (host: string): string | undefined =>
   /^(?:[^.]+\.){3}svc\.(.+?)\.?$/.exec(host)?.[1]?.toLowerCase();
 
-/** The node's pod, if it is named as our chart names them. Only then is the name of its claim known. */
+/** Returns the node's pod and PersistentVolumeClaim. The claim is known only if the pod is named as in our Helm chart. */
 export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly claim: string }) | undefined {
   const pod = host.state === 'none' && spec !== undefined ? podNamedBy(spec.redis.host) : undefined;
   const [, set] = /^(.+)-\d+$/.exec(pod?.name ?? '') ?? [];
@@ -45,13 +45,13 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
 
 type Position = NonNullable<PodAbsence['held']>;
 
-/** A failover has given up a primary's last writes already, so only its replication ID counts. */
+/** The position that covers a pod's data. For a primary, any offset does: a failover has given up its last writes. */
 const requiredPosition = (role: string, { replicationId, offset }: Position): Position => ({
   replicationId,
   offset: role === 'primary' ? 0 : offset,
 });
 
-/** What the pod had when it was last seen, by this controller or an earlier one. */
+/** Returns the pod's replication position when it was last seen, by this controller or an earlier one. */
 function lastPositionOf(
   { name, memory }: NodeFacts,
   { internal, nodes, primaryLastSeen }: Status,
@@ -63,7 +63,7 @@ function lastPositionOf(
   return wasCurrent && primaryLastSeen !== undefined ? requiredPosition(role, primaryLastSeen) : undefined;
 }
 
-/** Records what each absent pod had. That changes only together with the pod's `reachable`, so it costs no write. */
+/** Records each absent pod's position in status. It changes only together with `reachable`, so it costs no extra write. */
 export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: Status): Status {
   const absentPods = nodes.flatMap((node) => {
     const held = node.memory.podAbsence && lastPositionOf(node, before);

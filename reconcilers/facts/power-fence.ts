@@ -9,7 +9,7 @@ import type { Situation } from './situation.ts';
 
 type Known = Pick<Situation, 'spec' | 'status' | 'memory'>;
 
-/** The states in which a failover cannot count on a fence, and the reason of each. */
+/** Maps each state in which a failover cannot rely on a power fence (STONITH) to the reason of its finding. */
 export const fenceFaults: Partial<Record<FenceState, Reason>> = {
   Failing: Reason.FenceFailing,
   Wrong: Reason.FenceWrong,
@@ -17,14 +17,14 @@ export const fenceFaults: Partial<Record<FenceState, Reason>> = {
   Identical: Reason.FencesIdentical,
 };
 
-/** What is known of a node's fence. undefined: it has none. */
+/** Returns the state of the node's power fence, checked against the other nodes' fences. undefined: it has none. */
 export function knownFence(name: string, group: Known): FenceMemory | undefined {
   const node = group.spec.nodes.find((one) => one.name === name);
   const own = node && ownRecord(node, group);
   if (own === undefined) return undefined;
   const isHitByMistake = group.spec.nodes.some((other) => ownRecord(other, group)?.hit?.node === name);
   if (nodesSharingFence(name, group.spec).length > 0) return { ...own, state: 'Identical' };
-  // After a swap, the fence of the node that was hit is as wrong as the one that hit it.
+  // `hit` names a node that a fence reached by mistake. The two fences may be swapped, so distrust both.
   if (isHitByMistake || own.hit !== undefined) return { ...own, state: 'Misdirected' };
   return own.state === 'Identical' || own.state === 'Misdirected' ? { ...own, state: 'Unchecked' } : own;
 }
@@ -39,14 +39,14 @@ function ownRecord({ name, fence }: NodeSpec, { status, memory }: Known): FenceM
   const { order, failure } = recorded ?? {};
   const known: FenceMemory =
     recorded?.id === id ? recorded : { node: name, id, state: 'Unchecked', order, failure };
-  // The outcome of that earlier power-off command will never be reported.
+  // The outcome of a power-off command (`order`) that only status knows will never be reported.
   return order === undefined ? known : { ...known, isInDoubt: true };
 }
 
 const sorted = (record: object = {}): readonly (readonly [string, unknown])[] =>
   Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1));
 
-/** What a fence switches off, and what it asks about. Credentials and timeouts are no part of that. */
+/** Identifies the machine that a fence powers off and queries. Credentials and timeouts are left out. */
 function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string[] {
   if (agent !== undefined) {
     const sources = sorted(agent.parametersFrom).filter(([name]) => !/pass|secret|token|key/.test(name));
@@ -68,11 +68,10 @@ export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpe
 
 const dependable: readonly (FenceState | undefined)[] = ['Working', 'Unchecked'];
 
-/** Whether a failover can count on the fence. */
 export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): boolean =>
   dependable.includes(fence?.state);
 
-/** Whether the fence gets commands, and is trusted. A failing one may work again when it is needed. */
+/** True if the controller uses and believes the fence. That includes a failing one, which may work again when needed. */
 export const isFenceInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
   isDependable(powerFence) || powerFence?.state === 'Failing';
 

@@ -7,7 +7,7 @@ import { isUnitDown } from './observation.ts';
  */
 export type ProcessEvidence = 'crashed' | 'stoppedCleanly' | 'stopping' | 'processThere' | 'none';
 
-/** undefined: the host is unreachable. */
+/** Infers from systemd's unit state whether Redis runs, has crashed or was stopped. undefined: the host is unreachable. */
 export function processEvidence(host: HostView): ProcessEvidence | undefined {
   if (host.state === 'none') return 'none';
   if (host.state !== 'answers') return undefined;
@@ -54,13 +54,13 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   return unit.restarts > 0 ? 'crashed' : 'processThere';
 }
 
-/** Redis's unit, if that is down and the port is closed. */
+/** Returns Redis's unit if it is down and the port is closed. */
 export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
 }
 
-/** The host's report on the Redis of its node, and since when it has been the same. */
+/** What the controller remembers of a host's reports on its Redis process. */
 export interface WitnessMemory {
   /** When the last probe that the host answered began (ms). */
   readonly hostHeardAt?: number | undefined;
@@ -89,7 +89,7 @@ interface CpuMeasure {
   readonly worksSince?: number | undefined;
 }
 
-/** How busy a Redis is cannot be measured in less time than this (ms): the kernel counts in steps of 10. */
+/** CPU usage cannot be measured over a shorter time, because the kernel counts in steps of 10 ms. */
 const shortestMeasureMs = 300;
 /** The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses none. */
 const minBusyShare = 0.1;
@@ -107,6 +107,7 @@ export function processNow(
   return { says, since: isSameStop ? before.since : begunAt };
 }
 
+/** Samples Redis's CPU time, to tell one that is busy with a long command (`works`) from one that hangs. */
 export function cpuNow(
   before: CpuMeasure | undefined,
   { host, redis }: { readonly host: HostView; readonly redis: RedisView },
@@ -121,7 +122,7 @@ export function cpuNow(
   if (elapsedMs < shortestMeasureMs) return before;
   // safeguard: busy-not-hung
   const works = (seconds - before.seconds) * 1000 >= minBusyShare * elapsedMs;
-  // It may have served its clients until this probe.
+  // At the first timeout, count idle time from now: Redis may have served its clients until this probe.
   const isFirstTimeout = before.answered === true && redis.state === 'silent';
   const { idleSince = isFirstTimeout ? now : before.at, worksSince } = before;
   const measured = { seconds, at: now, works, worksSince };

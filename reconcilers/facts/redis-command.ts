@@ -5,14 +5,14 @@ import { runOn, say } from './advice.ts';
 import type { NodeFacts } from './group-facts.ts';
 import { commandLine } from './shell-word.ts';
 
-/** The group's own ACL user may lack the right to these (docs/redis-acl.md): the default user runs them. */
+/** Commands to run as the default user, because the group's ACL user may not be allowed to (docs/redis-acl.md). */
 const adminCommands: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
 
 type Place = Pick<NodeFacts, 'spec' | 'data'>;
 
 /**
- * A command for the operator to run on the node's machine. redis-cli asks for the password where Redis has one. All of its
- * options are those of Redis 6.2 to 8 and of Valkey.
+ * Builds a redis-cli command for the operator to run on the node. It prompts for the password if Redis has one, and uses
+ * only options that Redis 6.2 to 8 and Valkey all support.
  */
 export function redisCommand(
   { redis: { auth, tls } }: Pick<FailoverGroupSpec, 'redis'>,
@@ -25,7 +25,7 @@ export function redisCommand(
     spec?.name ?? 'that node',
     data?.version?.startsWith('Valkey ') === true ? 'valkey-cli' : 'redis-cli',
     ...(port === 6379 ? [] : ['-p', String(port)]),
-    // The connection does not leave the machine, and the certificate's authority may not be known there.
+    // Skip verification: the connection does not leave the machine, and the CA may not be known there.
     ...(tls === undefined ? [] : ['--tls', '--insecure']),
     ...(user === undefined ? [] : ['--user', user]),
     ...(auth === undefined ? [] : ['--askpass']),
@@ -37,7 +37,7 @@ export const keepInConfig = 'To keep that after a restart, put it into redis.con
 export const keepInAcl =
   'To keep the change after a restart, make it in redis.conf too, or run ACL SAVE if Redis has an aclfile.';
 
-/** Advice to change a setting for good. It has CONFIG REWRITE only where that is safe, and the controller runs it anyway. */
+/** Advises a permanent change of a setting. Adds CONFIG REWRITE only where it is safe and the controller runs it anyway. */
 export function lastingRedisCommand(
   spec: Pick<FailoverGroupSpec, 'redis'>,
   node: Place & Partial<Pick<NodeFacts, 'memory' | 'host'>>,

@@ -5,7 +5,7 @@ import { backoffEnd } from '../backoff.ts';
 import type { GroupFacts } from './group-facts.ts';
 import { instantOf, pastInstantOf, stamp } from './time/wall-clock.ts';
 
-/** One thing that the controller fixes in place. A repair that moves the primary is a change of primary instead. */
+/** An automatic fix that does not move the primary, such as restarting a crashed Redis. `status.repairs` counts attempts. */
 export interface Repair {
   readonly kind: RepairKind;
   readonly node: string;
@@ -29,7 +29,6 @@ export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: 
 const recentRecords = (known: Known): RepairRecord[] =>
   (known.status.repairs ?? []).filter(({ time }) => known.now - pastInstantOf(known, time) < episodeMs);
 
-/** The record of the last attempt, if that was made a short while ago. */
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
   recentRecords(known).find((one) => isSameRepair(one, repair));
 
@@ -45,9 +44,9 @@ export function failedRepairs(known: Known, repair: Repair): number {
 }
 
 /**
- * Whether the spec allows this repair, and the backoff after the last attempt is over. A repair waits for the end of a
- * change of primary, which its record would delay. Only paused writes do not, because clients are blocked meanwhile.
- * `heldAt`: when (ms) the last attempt was last seen to hold. The backoff begins then.
+ * True if `spec.repair` allows this repair, and the backoff after the last attempt is over. Repairs wait during a change of
+ * primary, which their status write would delay. Only `pausedWrites` does not wait, because clients are blocked meanwhile.
+ * `lastHealthyAt`: when (ms) the previous repair was last seen to be effective. The backoff begins then.
  */
 export function mayRepair(
   group: Known & Pick<GroupFacts, 'spec' | 'wall'>,
@@ -75,6 +74,6 @@ export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): 
   return { repairs: [...attempted, ...others] };
 }
 
-/** The repairs that began between two records of status. */
+/** Returns the repairs that are new in the second status. */
 export const freshRepairs = ({ repairs: known = [] }: Status, { repairs = [] }: Status): RepairRecord[] =>
   repairs.filter((one) => !known.some((old) => isSameRepair(old, one) && old.since === one.since));

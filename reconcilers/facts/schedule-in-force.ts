@@ -8,7 +8,7 @@ interface Recorded {
   readonly since?: string | undefined;
 }
 
-/** Records when a schedule took effect. Runs that were due before then are not caught up. */
+/** Records a drill or backup schedule, and when it took effect (`since`). Runs that were due earlier are not made up for. */
 export function scheduleInForce<T extends Recorded>(
   spec: { readonly schedule?: string | undefined; readonly timeZone: string } | undefined,
   before: T | undefined,
@@ -21,7 +21,7 @@ export function scheduleInForce<T extends Recorded>(
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
-/** The status with the outcome of a schedule or request. An undefined outcome removes the field. */
+/** Returns status with the field `name` set to `outcome`, or removed if that is undefined. */
 export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'restores'>(
   status: Status,
   name: K,
@@ -37,8 +37,8 @@ export type LastDue = Pick<Due, 'at' | 'before'>;
 const aheadMs = 600_000;
 
 /**
- * When (ms of the wall clock) a recorded run was made. undefined: it is recorded far in the future. A small step back
- * would otherwise repeat a run that has just been made.
+ * Parses the time of a recorded run into wall-clock ms, or returns undefined if it is far in the future. The near future is
+ * accepted, because setting the clock back a little would otherwise repeat a run that has just been made.
  */
 export function recordedRun(
   { now, wall }: Clocks,
@@ -48,7 +48,7 @@ export function recordedRun(
   return isDatedAhead(time, onWall(wall, now), Math.min(aheadMs, at - before)) ? undefined : Date.parse(time);
 }
 
-/** The same if a step of the clock gives two readings: the later one, so that no step makes a run look missed. */
+/** Returns a run's time as written or as corrected for clock steps, whichever is later, so that it never looks missed. */
 export const latestRun = (clocks: Clocks, time: string, due: LastDue): number =>
   Math.max(recordedRun(clocks, time, due) ?? 0, onWall(clocks.wall, instantOf(clocks.wall, time)));
 

@@ -10,13 +10,13 @@ import type { Memory } from './memory.ts';
 import type { Observation } from './observation.ts';
 import type { Wall } from './time/wall-clock.ts';
 
-/** What an operator overrules by annotations, already parsed. */
+/** An operator's requests, parsed from the group's annotations. CLI commands write most of them. */
 export interface Overrides {
   readonly failbackEpoch?: number;
-  /** These two statements about a node count only for the epoch that they name. */
+  /** From `confirm-off` (this node is off) and `accept-data-of` (keep its data). Each counts only for the epoch it names. */
   readonly confirmedFenced?: NodeAtEpoch;
   readonly acceptDataOf?: NodeAtEpoch;
-  /** The ID of a mark that the group is to take as its own. */
+  /** A group ID that the servers already carry in `masterauth`, and that the group is to adopt. */
   readonly acceptedMark?: string;
   /** When (ms) single keys were last restored. */
   readonly keysRestoredAt?: number;
@@ -28,11 +28,11 @@ export interface Overrides {
   readonly newPassword?: PasswordRequest;
   readonly restore?: RestoreRequest;
   readonly rollout?: TimedRequest;
-  /** Nodes that an operator wants to switch off, and until when (ms). */
+  /** The nodes that an operator has drained for maintenance, and until when (ms). */
   readonly drains?: readonly { readonly node: string; readonly until?: number }[];
 }
 
-/** Everything that one pass decides on. `now` is in ms, on a clock that never steps; nothing else is read. */
+/** The whole input of `reconcile` for one pass. `now` is in ms on a monotonic clock; `wall` relates it to the wall clock. */
 export interface Situation {
   readonly spec: FailoverGroupSpec;
   readonly generation: number;
@@ -42,9 +42,9 @@ export interface Situation {
   readonly memory: Memory;
   readonly now: number;
   readonly wall: Wall;
-  /** Why a newer document is not used and this older one still is. */
+  /** Why the latest edit of the group was rejected, so that `spec` is an older version. */
   readonly problem?: Finding;
-  /** How a command names this group: `--file /etc/group.yaml`. Absent: it finds the group by itself. */
+  /** The CLI options that select this group in suggested commands: `--file /etc/group.yaml`. Absent: none are needed. */
   readonly commandOptions?: readonly string[];
   /** A CLI command probes while no controller is running, so messages must not promise any action. */
   readonly isUnattended?: boolean;
@@ -52,17 +52,21 @@ export interface Situation {
   readonly isElected?: boolean;
 }
 
+/** Returns the group's epoch: a counter that rises with each change of primary, and so invalidates older commands. */
 export function epochOf(status: Status): number {
   return status.epoch ?? 0;
 }
 
-/** Whether an override still counts: it names the present epoch, or one since the open change of primary began. */
+/** True if an override is still valid: it names the current epoch, or one since the ongoing change of primary began. */
 export function isCurrentOverride(status: Status, epoch: number): boolean {
   const present = epochOf(status);
   return epoch <= present && epoch >= (status.transition?.fromEpoch ?? present);
 }
 
-/** The present epoch, or the one before it if only a question about snapshots beside `primary` has begun it. */
+/**
+ * Returns the current epoch, or the earlier one if it was raised only for a `snapshotQuestion`: a wait for the operator to
+ * choose between the data of `primary` and preserved snapshots.
+ */
 export function epochBeforeQuestion(status: Status, primary: string): number {
   const question = status.internal?.snapshotQuestion;
   return question?.primary === primary && question.epoch === epochOf(status)
@@ -70,14 +74,14 @@ export function epochBeforeQuestion(status: Status, primary: string): number {
     : epochOf(status);
 }
 
-/** Whether an operator has accepted the data of this node, and that still counts. */
+/** True if an operator has run `accept-data-of` for this node, and its epoch is still valid. */
 export function isDataAccepted(
   { overrides, status }: Pick<Situation, 'overrides' | 'status'>,
   node: string,
 ): boolean {
   if (overrides.acceptDataOf?.node !== node) return false;
   const { epoch } = overrides.acceptDataOf;
-  // A later question does not take back the choice of this node.
+  // The choice stays valid if the epoch has since been raised only for a `snapshotQuestion`.
   const isBeforeQuestion = epoch >= epochBeforeQuestion(status, node) && epoch < epochOf(status);
   return isBeforeQuestion || isCurrentOverride(status, epoch);
 }

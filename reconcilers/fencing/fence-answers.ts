@@ -1,4 +1,8 @@
-/** What a fence says is checked against every probe. Only then does its "off" become a proof. */
+/**
+ * Checks the replies of a power fence (STONITH) against each probe. Only an undisputed "off" proves that a node is off.
+ * In `FenceMemory`, `order` is a pending power-off command, `claim` an "off" that is not verified yet, `beliedAt` when the
+ * node was seen alive despite an "off", and `hit` another node that the fence has reached by mistake.
+ */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -11,7 +15,6 @@ import { withSpeed } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
 
-/** What is known of the node's fence after this probe. */
 export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | undefined {
   const steps: readonly Step[] = [
     withLiveness,
@@ -25,7 +28,7 @@ export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | unde
   return node.powerFence && steps.reduce((fence, step) => step(fence, node, group), node.powerFence);
 }
 
-/** The meaning of an outcome of `FencePort.isOff`. */
+/** Translates the outcome of a power status query (`FencePort.isOff`). `none`: the query failed. */
 export function powerOf(outcome: FenceAnswer['outcome']): NonNullable<FenceMemory['answer']> {
   if (outcome.kind === 'done') return 'off';
   return outcome.kind === 'refused' && outcome.reason === 'FenceNotConfirmed' ? 'on' : 'none';
@@ -44,7 +47,7 @@ function aliveAt(group: GroupFacts, node: NodeFacts): number {
   return group.begunAt - Math.min(...heard) - lastIoSlackMs;
 }
 
-/** Without a host, a new Redis process stands for a boot, unless the fence has reported the machine on throughout. */
+/** True if the boot ID has changed. Without host access a new `run_id` counts, unless the fence reported "on" throughout. */
 function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall }: GroupFacts): boolean {
   if (host.state !== 'none')
     return host.state === 'answers' && host.bootId !== (memory.bootId ?? host.bootId);
@@ -96,7 +99,7 @@ const withPowerState: Step = (fence, node, { reports }) => {
   if (given === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
   const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && given.askedAt >= unreachableSince };
   if (order !== undefined) return withPowerSeen(noted, node);
-  // It has been powered on since. If it goes off again, that is no longer our doing.
+  // The machine has been powered on since our command. If it goes off again, the controller did not cause that.
   if (answer === 'on' && given.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
   const isOff = answer === 'off' && node.off !== undefined && isFenceInUse(node);
   return isOff ? { ...noted, offByOrder: fence.offByOrder ?? false } : noted;
@@ -104,7 +107,7 @@ const withPowerState: Step = (fence, node, { reports }) => {
 
 const asWorking = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
 
-/** A machine may boot right after a true "off". So the fence is wrong only if the node is alive between two such answers. */
+/** Applies an "off". A machine may boot right after one, so the fence is wrong only if the node is alive between two. */
 function withOffAnswer(
   fence: FenceMemory,
   { askedAt, answeredAt }: FenceAnswer,
@@ -178,7 +181,7 @@ const withVictim: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/** Turns an undisputed "off" into a proof. After our power-off, any state counts: a drill retries a misdirected fence. */
+/** Turns an undisputed "off" into a proof. After our power-off even a misdirected fence counts, since a drill retests it. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;

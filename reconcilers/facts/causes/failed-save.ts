@@ -4,11 +4,11 @@ import { say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import { redisCommand } from '../redis-command.ts';
 
-/** INFO says that a snapshot failed, but not why. */
+/** The possible causes of a failed snapshot. INFO reports only that it failed. */
 export const snapshotCauses =
   'A fork may have failed (memory, or a limit on tasks), or the data directory is full or not writable. The Redis log has the cause.';
 
-/** Why a Redis with `diskFailing` cannot save, if known, and the fix. It may end with a command, so append nothing. */
+/** Explains why a Redis cannot write its snapshot or AOF, and the fix. It may end with a command, so append nothing. */
 export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
   const { name, host, data } = node;
   const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;

@@ -6,7 +6,7 @@ import { unitLog } from '../programs/unit-failures.ts';
 
 export const logSettings: readonly string[] = ['logfile', 'dir'];
 
-/** The file that its Redis logs to, also while that is down. */
+/** Returns the path of the node's Redis log file, if there is one. While Redis is down, the path comes from status. */
 export function redisLogFile({ data, recorded }: NodeFacts): string | undefined {
   const { logfile, dir } = data?.config ?? {};
   if (logfile === undefined) return recorded?.logFile;

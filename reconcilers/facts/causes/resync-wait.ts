@@ -1,4 +1,4 @@
-/** A replica shows its link as down until its full resync begins. Only the primary's INFO shows that it has logged in. */
+/** Explains a replica link that is down because a full resync is pending. Only the primary's INFO shows that wait. */
 import type { Advice } from '../../reasons.ts';
 import { say } from '../advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
@@ -6,13 +6,13 @@ import type { AttachedReplica, ServerView } from '../observation.ts';
 import { redisCommand } from '../redis-command.ts';
 import { redisLog } from './redis-log.ts';
 
-/** A wait for a child process that is older than this (s) is unusual. */
+/** A fork that has run for longer than this is unusual, so the message mentions its age. */
 const longForkSeconds = 60;
 
 const hasAddressOf = ({ host, port }: AttachedReplica, { spec, data }: NodeFacts): boolean =>
   port === spec?.redis.port && (host === spec.redis.host || host === data?.ip);
 
-/** Its replicas that are in a full resync, or wait for one. */
+/** Returns the node's replicas that are in a full resync, or wait for one. */
 export const syncingFrom = ({ primary, replica }: NodeFacts): AttachedReplica[] =>
   (primary?.replicas ?? replica?.chained ?? []).filter(({ state }) => state === 'syncing');
 
@@ -20,7 +20,7 @@ export const syncingFrom = ({ primary, replica }: NodeFacts): AttachedReplica[] 
 export function awaitsResync({ nodes }: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   const { replica, follows } = node;
   if (replica?.link !== 'down' || follows !== source.name) return false;
-  // Behind NAT it is listed under another address. A backup announces no port.
+  // Behind NAT, INFO lists the replica under another address. An entry with port 0 is a backup.
   const mayBeNode = (one: AttachedReplica): boolean =>
     replica.isInHandshake === true &&
     one.port !== 0 &&
@@ -30,12 +30,12 @@ export function awaitsResync({ nodes }: GroupFacts, node: NodeFacts, source: Nod
 
 function runningFork({ isSaving, isModuleForking, isAofRewriting }: ServerView): string | undefined {
   if (isSaving === true) return 'a snapshot';
-  // A rewrite that is only scheduled waits for the module too.
+  // Check the module first: `isAofRewriting` also covers a scheduled rewrite, which waits for the module's fork.
   if (isModuleForking === true) return "a module's fork";
   return isAofRewriting === true ? 'an AOF rewrite' : undefined;
 }
 
-/** Why the link of a replica is down although it has logged in. undefined: nothing shows that it has. */
+/** Explains a down link by a pending or aborted full resync. Returns undefined if there is evidence of neither. */
 export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFacts): Advice | undefined {
   const { data, name } = source;
   if (data === undefined || !awaitsResync(group, node, source))

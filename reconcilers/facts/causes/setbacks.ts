@@ -15,6 +15,7 @@ const syncedMs = 60_000;
 export const isRepeated = (episode: Episode | undefined): episode is Episode =>
   episode !== undefined && episode.count >= reportThreshold;
 
+/** Updates the node's episodes with this probe. An episode counts crashes, or full resyncs, until the node stays well. */
 export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
   const { host, data, replica, memory } = node;
   const before = memory.setbacks;
@@ -31,7 +32,7 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
 
 type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
 
-/** A new controller continues the episode that status records. */
+/** Reads an episode back from status, so that a new controller continues it. */
 function recordedEpisode(
   { status, now, wall }: GroupFacts,
   node: string,
@@ -55,7 +56,7 @@ function advanceEpisode<T extends Episode>(
 function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes | undefined {
   const { name, primary, inSyncWith, memory } = node;
   const before = memory.setbacks;
-  // As for a repair, a start has lasted if the node then takes over.
+  // A node that is being promoted counts as recovered, as in `failedRepairs`, unless it is already in a crash loop.
   const hasLasted = group.status.transition?.to === name && !isRepeated(before?.crashes);
   if (hasLasted || node.isDrained) return undefined;
   const known: Crashes = (before
@@ -96,11 +97,11 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   const restore = group.status.restores?.open;
   if (restore?.step === 'Load' && restore.to === name) return undefined;
   const known = before ? before.resyncs : recordedEpisode(group, name, Reason.ResyncFailing);
-  // A replica that drops writes again is not in sync, although its resync has succeeded.
+  // Reset the count after a completed resync, even if the replica is out of sync because it drops writes again.
   const hasSucceeded = before !== undefined && node.integrity?.resyncs !== memory.integrity?.resyncs;
   const { count = 0, until } = hasRestarted(node) || hasSucceeded ? {} : (known ?? {});
   const hasBegun = probed.isSyncing && before?.isSyncing !== true;
-  // A replica may begin anew between two probes.
+  // A replica may restart its resync between two probes. Only the primary's `sync_full` shows that.
   const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
   const episode = { count: count + (hasBegun ? 1 : Math.max(0, unseen)), until };
   return advanceEpisode(episode, inSyncWith !== undefined, group.now, syncedMs);

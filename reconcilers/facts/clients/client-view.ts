@@ -1,4 +1,4 @@
-/** The rules of a user, or of one of its selectors, as ACL LIST spells them. */
+/** The permissions of a Redis ACL user, or of one of its selectors, as ACL LIST prints them. */
 export interface Rights {
   /** Such as `-@all` and `+get`. A later rule overrides an earlier one. */
   readonly commands: readonly string[];
@@ -27,7 +27,7 @@ export type Categories = Readonly<Record<string, readonly string[]>>;
 
 /** What a probe knows about a server's clients and their users. */
 export interface ClientView {
-  /** Its ACL users, without those of the resync guard; undefined where the server does not say. */
+  /** The server's ACL users, except the `understudy-replica-*` users. undefined if the server does not list them. */
   readonly users?: AclUsers;
   /** The users of its connected clients. Read only before a planned move, and only if another node would lock some out. */
   readonly connectedUsers?: readonly string[];

@@ -3,21 +3,20 @@ import { isSame } from '../is-same.ts';
 import type { AclUser, ClientView } from './client-view.ts';
 import { type CommandComparison, missingRights } from './user-rights.ts';
 
-/** A server's ACL users, and its version, such as 'Redis 7.0.15'. */
 export interface UsersOfServer extends Pick<ClientView, 'users' | 'categories'> {
   readonly version?: string | undefined;
 }
 
-/** Something that a user's clients have on one server, and would lack on another. */
+/** A login or permission that an ACL user has on one server, and lacks on another. */
 export interface UserGap {
   readonly user: string;
-  /** Completes "the user …" up to the node's name. It shows no password or hash. */
+  /** A phrase for messages, such as 'is disabled' or 'lacks +get'. It contains no password or hash. */
   readonly lack: string;
 }
 
 const maxNamedRules = 4;
 
-/** The users of `from` whose clients could not log in on `to`, or could do less there. Empty unless both list users. */
+/** Returns the ACL users of `from` that could not log in on `to`, or could do less there. Empty unless both list users. */
 export function userGaps(
   from: UsersOfServer,
   to: UsersOfServer,
@@ -33,11 +32,11 @@ export function userGaps(
   });
 }
 
-/** Whether the categories could change the result of `userGaps`. */
+/** True if reading the servers' command categories (ACL CAT) could change the result of `userGaps`. */
 export const needsCategories = (from: UsersOfServer, to: UsersOfServer): boolean =>
   !isSame(userGaps(from, to, 'byText'), userGaps(from, to, 'unknown'));
 
-/** Up to 7.0, Redis rewrites a user's command rules in its own way, so their text compares only within a release. */
+/** Chooses how to compare command rules. Redis up to 7.0 rewrites them, so their text compares only within a release. */
 function comparisonOf(from: UsersOfServer, to: UsersOfServer): CommandComparison {
   if (from.categories !== undefined && to.categories !== undefined) return [from.categories, to.categories];
   const releaseOf = ({ version = '' }: UsersOfServer): string => version.replace(/\.\d+$/, '');

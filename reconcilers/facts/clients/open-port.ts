@@ -1,6 +1,6 @@
 /**
- * A port that is open although no Redis replies. A tunnel looks like that when its Redis has exited, and so does a Redis
- * with TLS at maxclients. Only the host or a replica can tell the two apart (docs/design/failover.md).
+ * Interprets a port that accepts connections and drops them without a reply. A tunnel does that when its Redis has exited,
+ * and so does a Redis with TLS at maxclients. Only the host or a replica can tell the two apart (docs/design/failover.md).
  */
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
 import { longestUnseenMs, type PortMemory } from '../memory.ts';
@@ -10,7 +10,7 @@ import { hasUnitEnded } from '../process-evidence.ts';
 export const dropsConnections = (redis: RedisView | undefined): boolean =>
   redis?.state === 'unusable' && redis.connection === 'dropped';
 
-/** The port counts as closed while Redis's unit has ended or has yet to listen. A reply by a Redis outweighs the unit. */
+/** Treats such a port as closed (`refused`) if Redis's unit has stopped or is starting. A reply by Redis overrules that. */
 export function withPortOfUnit(node: NodeFacts): NodeFacts {
   const { redis, host } = node;
   if (redis.state !== 'unusable' || redis.connection === undefined || host.state !== 'answers') return node;

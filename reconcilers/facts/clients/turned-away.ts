@@ -6,7 +6,7 @@ import type { NodeMemory } from '../memory.ts';
 import type { RedisView, ServerView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
 
-/** With TLS, a Redis at maxclients gives no reason, so every unusable reply of the node's own server counts. */
+/** True if Redis rejects the controller. With TLS, maxclients gives no reason, so any unusable reply from it counts. */
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
 
@@ -15,7 +15,10 @@ export function isAtMaxClients(view: ServerView): boolean {
   return (view.clients ?? 0) + replicas >= Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
 }
 
-/** Redis runs, but neither a probe nor the watchdog's waker can confirm its write fence. A restart wakes the fence. */
+/**
+ * True if Redis runs, but its write fence (`min-replicas-to-write`) can be confirmed neither by a probe nor by the waker:
+ * the connection over which the node's watchdog activates a dormant fence. A restart of Redis activates the fence too.
+ */
 export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
   if (turnsControllerAway(redis)) return true;
   if (redis.state !== 'silent' || memory.needsWaker !== true || host.state !== 'answers') return false;
@@ -25,7 +28,7 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
-/** Whether Redis rejects connections (`hasRejected`: it lately did), and the watchdog can stop it. Ignores timeouts. */
+/** Tracks if Redis rejects connections (`hasRejected`: it did lately), and if the watchdog can stop it. Ignores timeouts. */
 export function watchdogAccessNow(
   node: NodeFacts,
   nodes: readonly NodeFacts[],
@@ -43,7 +46,7 @@ export function watchdogAccessNow(
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };
 }
 
-/** How the watchdog fences a Redis that may reject its connection. undefined: there is no sign of rejections. */
+/** Returns how the watchdog can fence a Redis that may reject its connection. undefined: no rejections are known. */
 export function closingOf(
   { recorded, memory }: Pick<NodeFacts, 'recorded' | 'memory'>,
   access: WatchdogAccess = memory,

@@ -5,15 +5,15 @@ export type CommandComparison = readonly [Categories, Categories] | 'byText' | '
 
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
 
-/** The rules of `wanted` that `offered` does not grant. */
+/** Compares two sets of Redis ACL permissions, and returns the rules of `wanted` that `offered` does not grant. */
 export function missingRights(wanted: Rights, offered: Rights, comparison: CommandComparison): string[] {
   const { databases: allowed } = offered;
-  // Redis 6.2 gives every user all channels, also one that cannot use them.
+  // Ignore the channels of a user without Pub/Sub commands, because Redis 6.2 gives every user all channels.
   const channels = wanted.commands.some((rule) => usesChannels.test(rule)) ? wanted.channels : [];
   return [
     ...missingCommands(wanted.commands, offered.commands, comparison),
     ...wanted.keys.filter((rule) => !grantsKeys(offered.keys, rule)),
-    // PSUBSCRIBE needs its very pattern, so a wider one is not enough.
+    // PSUBSCRIBE needs an exact match of its pattern, so a wider pattern is not enough.
     ...channels.filter((rule) => !offered.channels.some((one) => covers(one, rule, 'channel'))),
     ...(allowed === undefined ? [] : missingDatabases(wanted.databases, allowed)),
   ];
@@ -30,7 +30,7 @@ function grantsKeys(offered: readonly string[], rule: string): boolean {
   );
 }
 
-/** Whether the glob `wide` matches all that `narrow` does. Both begin with their sign. It errs towards false. */
+/** True if the glob `wide` matches everything that `narrow` does. Both begin with `~` or `&`. Returns false if in doubt. */
 function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean {
   if (wide === narrow || wide.slice(1) === '*') return true;
   if (kind === 'channel' && /[*?[]/.test(narrow)) return false;
@@ -63,7 +63,7 @@ function missingCommands(
   const named = [...wanted, ...offered].map((rule) => rule.slice(1)).filter((name) => !name.startsWith('@'));
   const all = [...new Set([...before.keys(), ...after.keys(), ...named])];
   const containers = new Set([...before.keys(), ...after.keys()].map(parentOf));
-  // A command that one server lacks, or that a release has moved to another category, is no matter of rights.
+  // Ignore a command that one server lacks, or that a release has moved to another category: the ACL is not at fault.
   const isLost = (name: string): boolean =>
     [before, after].every((commands) => mayRun(wanted, name, commands) === true) &&
     mayRun(offered, name, after) === false;
@@ -93,7 +93,7 @@ function grantsByText(wanted: readonly string[], offered: readonly string[]): bo
 
 type Commands = ReadonlyMap<string, readonly string[]>;
 
-/** The categories of each command, as rules name them. */
+/** Maps each command to its categories, spelled as in ACL rules (`@read`). */
 function commandsOf(categories: Categories): Commands {
   const commands = new Map<string, string[]>();
   for (const [category, names] of Object.entries(categories))
@@ -101,7 +101,7 @@ function commandsOf(categories: Categories): Commands {
   return commands;
 }
 
-/** undefined: the server has no such command. Redis 6.2 lists no subcommands, and gives them their command's categories. */
+/** True if `rules` allow the command, undefined if it is unknown. Redis 6.2 lists no subcommands: use the parent's entry. */
 function mayRun(rules: readonly string[], name: string, commands: Commands): boolean | undefined {
   const parent = parentOf(name);
   const inherits =

@@ -8,7 +8,7 @@ import { isCrashLoop, recoveryMs, type UnitRun } from './unit-run.ts';
 /** A warm program that fails to load this often in a row is reported. */
 const reportThreshold = 2;
 
-/** How often in a row each warm program has exited before its gate. `runs` already includes this probe. */
+/** Counts each warm (preloaded) program's consecutive exits before it finished loading. `runs` includes this probe. */
 export function failedLoadsAfter(
   group: Pick<GroupFacts, 'spec' | 'held' | 'drained' | 'now'>,
   node: NodeFacts,
@@ -16,14 +16,14 @@ export function failedLoadsAfter(
 ): NodeMemory['failedLoads'] {
   const countOf = (name: string): number => {
     if (isHeld(group, name) || node.isDrained) return 0;
-    // Status stands in for the memory of a new controller.
+    // A new controller has no count in memory, so it starts from status.
     const recorded = node.recorded?.failedLoads?.includes(name) === true ? reportThreshold : 0;
     const before = node.memory.failedLoads?.[name] ?? recorded;
     const unit = unitsOn(node.host).find((one) => one.name === name);
     const run = runs?.[name];
     if (unit === undefined || run === undefined) return before;
     if (unit.gate === 'waiting') return 0;
-    // The controller's next start ends a crash loop, and proves nothing.
+    // Remember a crash loop here: the controller's next start resets it in `run`, without proving that the program loads.
     if (isCrashLoop(run)) return Math.max(before, reportThreshold);
     const hasStayedUp = unit.gate === 'open' && group.now - run.upSince > recoveryMs;
     return hasStayedUp ? 0 : before + exitsWhileLoading(node.memory, withoutLeftovers(unit), run);

@@ -2,14 +2,14 @@ import type { HeartbeatSpec } from '../../../crd/failover-group.ts';
 import type { HeartbeatView } from '../observation.ts';
 import { shortHash } from '../short-hash.ts';
 
-/** What is known of one program's heartbeats. All times are of our own clock (ms). */
+/** Tracks a program's heartbeat, to detect a hang. The source is a query, key, file or URL. Times are ms on our clock. */
 export interface HeartbeatMemory {
   /** A hash of the heartbeat source. When the spec names another source, all of this is dropped. */
   readonly source: string;
   /** When the source was last read, and when it was last read successfully. */
   readonly readAt: number;
   readonly goodAt: number;
-  /** That answer may have lacked what was written in this time (ms). */
+  /** The source's replication lag: the last reading may have missed writes of this period. */
   readonly lagMs?: number | undefined;
   /** The time of the last heartbeat according to the source, and the uncertainty of that time. */
   readonly beatAt?: number | undefined;
@@ -52,7 +52,7 @@ export const sourceOf = ({ postgres, redis, file, http }: HeartbeatSpec): string
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
-/** The time (ms) at or after which the last heartbeat was written. `view`: the latest reading. */
+/** Returns the earliest time (ms) at which the last heartbeat can have been written. `view`: the latest reading. */
 export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefined): number | undefined {
   const { beatAt, movedAt, writtenAfter } = known;
   if (beatAt === undefined) return undefined;
@@ -65,7 +65,6 @@ export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefin
 
 interface Context {
   readonly spec: HeartbeatSpec;
-  /** Where the program should run. */
   readonly primary: string | undefined;
   readonly nodes: readonly string[];
 }
@@ -84,7 +83,7 @@ export function heartbeatAfter(
   const { readAt, beatAt, tookMs = 0, lagMs, node } = view;
   if (before?.readAt === readAt) return before;
   const toleranceMs = jitterMs + tookMs + (before?.tookMs ?? 0);
-  // Backwards, too: the clock of the source may have been set back.
+  // A change backwards counts too, because the source's clock may have been set back.
   const hasMoved =
     beatAt !== undefined && (before?.beatAt === undefined || Math.abs(beatAt - before.beatAt) > toleranceMs);
   const problem = view.problem ?? (hasMoved ? undefined : view.hindrance);
@@ -104,7 +103,7 @@ export function heartbeatAfter(
     hasMoved && (before?.wasRead === true || Math.abs(readAt - beatAt) <= spec.staleAfterSeconds * 1000);
   const isElsewhere =
     sawChange && !resetsAge && node !== undefined && node !== primary && nodes.includes(node);
-  // An older one may be a leftover on a new primary.
+  // Only a later timestamp proves a new write. An earlier one may be a leftover on a new primary.
   const isNewer = hasMoved && before?.wasRead === true && beatAt > (before.beatAt ?? 0);
   const pauseMs = sawChange && !resetsAge ? readAt - before.movedAt : 0;
   return {

@@ -4,7 +4,7 @@ import { type InForce, inForce } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
 import { programsOf } from './rolling-out.ts';
 
-/** The group's units that an operator keeps stopped now. */
+/** Returns the units that an operator keeps stopped ("held"), with `hold: true` in the spec or with a CLI command. */
 export const heldUnits = ({
   spec,
   overrides: { holds = [] },
@@ -24,10 +24,9 @@ interface Held {
 
 export const isHeld = ({ held }: Held, unit: string): boolean => held.some(({ name }) => name === unit);
 
-/** The group's units that should run beside the primary. */
 export const unitsToRun = (group: Held & Pick<Situation, 'spec'>): string[] =>
   group.spec.units.map(({ name }) => name).filter((name) => !isHeld(group, name));
 
-/** The same without timers and the virtual IP. */
+/** Returns the units that are not held, without timers and the virtual IP. */
 export const wantedPrograms = (group: Held & Pick<Situation, 'spec'>): UnitSpec[] =>
   programsOf(group.spec).filter(({ name }) => !isHeld(group, name));

@@ -1,3 +1,4 @@
+/** Tracks which version of its files each warm program (preloaded on a standby) has loaded, to detect outdated code. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
@@ -13,7 +14,7 @@ const anyProcess = 'any';
 export const hasTrackedCode = ({ standby, sameFiles = [] }: UnitSpec): boolean =>
   standby === 'Warm' && sameFiles.length > 0;
 
-/** The version of a program's files on a node; undefined until all are hashed. */
+/** Returns the version of a program's `sameFiles` on a node: their joined hashes. undefined until all are hashed. */
 export function versionOf(
   { sameFiles = [] }: UnitSpec,
   known: RehearsalMemory | undefined,
@@ -22,7 +23,7 @@ export function versionOf(
   return digests.includes(undefined) ? undefined : digests.map((one) => one?.slice(0, 8) ?? '-').join('.');
 }
 
-/** What the node's warm programs have loaded after this probe. `rehearsal` already includes it. */
+/** Returns the loaded version of each warm program on the node. `rehearsal` has the file hashes, including this probe's. */
 export function loadedCodeAfter(
   group: Pick<GroupFacts, 'spec' | 'status' | 'rehearsals' | 'now' | 'wall'>,
   { name: node, host, memory }: NodeFacts,
@@ -34,7 +35,7 @@ export function loadedCodeAfter(
   const loaded = group.spec.units.filter(hasTrackedCode).flatMap((spec): [string, LoadedCode][] => {
     const { name } = spec;
     const unit = unitsOn(host).find((one) => one.name === name);
-    // Past its gate it is no waiting copy, and is about to be stopped.
+    // Skip a program that is working on a standby instead of waiting at its gate: it is about to be stopped.
     if (unit !== undefined && unit.state === 'running' && !isBehindGate(unit)) return [];
     const instance = host.state === 'answers' ? processOf(host.bootId, unit) : undefined;
     const before = memory.loadedCode?.[name] ?? recorded(group, { node, name });
@@ -49,7 +50,7 @@ export function loadedCodeAfter(
 const processOf = (boot: string, unit: UnitView | undefined): string | undefined =>
   unit !== undefined && isBehindGate(unit) ? `${boot}/${unit.mainPid ?? unit.restarts}` : undefined;
 
-/** A new controller assumes that the recorded process still waits. At worst, that costs one needless restart. */
+/** Reads the version from status, and assumes that the same process still waits. At worst, that costs a needless restart. */
 function recorded(
   { status: { loadedCode = [] }, wall }: Pick<GroupFacts, 'status' | 'wall'>,
   { node, name }: Readonly<Record<'node' | 'name', string>>,
@@ -66,6 +67,7 @@ interface Probe {
   readonly now: number;
 }
 
+/** Assumes that a new process has loaded the current files, until the next hashing confirms that they did not change. */
 function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, now }: Probe): LoadedCode {
   const since = before?.files === files ? before.since : now;
   if (instance === undefined) return { files, since };
@@ -75,7 +77,7 @@ function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, 
   return { files: before.files === files ? files : eitherVersion, since, instance };
 }
 
-/** Status keeps the versions, so that a new controller notices a deployment that it did not see. */
+/** Returns `status.loadedCode`, by which a new controller notices a deployment that it did not see. */
 export function loadedCodeOnRecord({
   nodes,
   wall,

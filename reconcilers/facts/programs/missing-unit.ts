@@ -3,7 +3,7 @@ import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 
-/** The first of these units that the node's host cannot load. */
+/** Returns a finding for the first of these units that is missing, masked or invalid on the node. */
 export function missingUnit(units: readonly string[], { name: node, host }: NodeFacts): Finding | undefined {
   if (host.state !== 'answers') return undefined;
   for (const unit of units) {

@@ -4,10 +4,8 @@ import type { CheckView, RehearsalView } from '../observation.ts';
 /** Tolerance (ms) for a host's times, since its clock is read over the network. */
 export const clockErrorMs = 5_000;
 
-/** How the last finished run of a check went. */
 interface CheckMemory {
   readonly state: Exclude<CheckView['state'], 'running'>;
-  /** When it ended (ms). */
   readonly endedAt?: number;
   /** When the first of the runs that have failed in a row ended (ms). */
   readonly failingSince?: number;
@@ -20,6 +18,7 @@ interface FileMemory {
   readonly since: number;
 }
 
+/** The results of a node's rehearsals, which test if programs could run there: `check` units and hashes of `sameFiles`. */
 export interface RehearsalMemory {
   readonly checks: Readonly<Record<string, CheckMemory>>;
   readonly files: Readonly<Record<string, FileMemory>>;
@@ -42,7 +41,7 @@ export interface LoadedCode {
 
 const noRehearsals: RehearsalMemory = { checks: {}, files: {} };
 
-/** Takes one answer of a host into account. While a check runs, the result before it stands. */
+/** Merges a host's report into memory. While a check is running, its previous result is kept. */
 export function rehearsalAfter(
   before: RehearsalMemory | undefined,
   view: RehearsalView | undefined,

@@ -9,7 +9,7 @@ import { type CheckView, type UnitView, unitsOn } from '../observation.ts';
 import { instantOf } from '../time/wall-clock.ts';
 import { clockErrorMs } from './rehearsal.ts';
 
-/** The open rollout, if it is at this step on this node. */
+/** Returns the rollout (a deployment of new program code) in progress, if it is at this step on this node. */
 export function rolloutAt(
   { rollouts }: Status,
   step: RolloutStep['step'],
@@ -23,7 +23,7 @@ export function rolloutAt(
 export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
   units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
 
-/** The programs that the node's host does not show in the wanted state: all of them while it is unreachable. */
+/** Returns the names of the programs on the node that fail `isWanted`: all of them while its host is unreachable. */
 export function programsExcept(
   { spec }: Pick<GroupFacts, 'spec'>,
   { host }: NodeFacts,
@@ -51,7 +51,7 @@ export function hasAbortedRollout(
   return instantOf(wall, lastTransition?.startTime ?? last.startTime) <= instantOf(wall, last.completionTime);
 }
 
-/** An answer that arrives this soon after the checks were started may have been requested before, in ms. */
+/** A host's report that arrives this soon after the checks were started may have been requested before their start. */
 const inFlightMs = 3_000;
 
 /** due: the checks have to be started. pending: no result of that run is known yet. */

@@ -1,9 +1,9 @@
 import { isUnitDown, type UnitView } from '../observation.ts';
 
-/** clean: it did its work and exited. quick: it exited without an error, but at once. */
+/** How a program exited. clean: without an error, after doing its work. quick: without an error, but at once. */
 export type Exit = 'clean' | 'quick' | 'crash';
 
-/** What earlier probes have shown of the run that is ending. */
+/** What earlier probes have shown of a program's run, as needed to classify its exit. */
 export interface EndingRun {
   /** The last probe found it running, or already down. */
   readonly seen?: 'running' | 'down';
@@ -11,7 +11,7 @@ export interface EndingRun {
   readonly upSince: number;
   /** When its present process began (ms), if that was later. */
   readonly startedAt?: number;
-  /** It is behind its gate. Opening that starts no process, so the supervisor keeps its count of restarts. */
+  /** Its gate keeps it from working yet. Opening the gate starts no process, so systemd keeps its count of restarts. */
   readonly isGated?: boolean;
   /** This process has waited at its gate. `leftAt`: when (ms) it stopped waiting, although the gate was still shut. */
   readonly gate?: { readonly leftAt?: number };
@@ -19,12 +19,11 @@ export interface EndingRun {
 
 /** A run shorter than this (ms) counts as an immediate exit. */
 const quickExitMs = 900;
-/** The usual time between two probes (ms). */
 const probeMs = 1_000;
 
 export const processSince = ({ startedAt, upSince }: EndingRun): number => startedAt ?? upSince;
 
-/** Its supervisor waits to start it again (RestartSec=). */
+/** True if the unit has exited, and systemd is waiting to restart it (RestartSec=). */
 export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolean =>
   state === 'starting' && (result !== 'success' || endedSeconds !== undefined);
 
@@ -45,7 +44,7 @@ export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   return result === 'timeout' ? run.seen === 'running' : result === 'success' && unit.state !== 'failed';
 }
 
-/** How a program exited. `count` runs have ended since the last probe. */
+/** Classifies a program's last exit. `count`: how many runs have ended since the last probe. */
 export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';

@@ -22,7 +22,7 @@ const failedWarmUps = 5;
 /** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;
 
-/** The failures on a node after this probe. `runs` already includes it. */
+/** Tracks which programs cannot run on the node, and since when. `runs` already includes this probe. */
 export function failuresAfter(
   group: Pick<GroupFacts, 'spec' | 'held' | 'now'>,
   node: NodeFacts,
@@ -42,7 +42,7 @@ export function failuresAfter(
   return failures.length === 0 ? undefined : Object.fromEntries(failures);
 }
 
-/** The unit is missing, its start is refused, or it keeps exiting. One that is not set up yet is still being installed. */
+/** True if the unit is missing, cannot be started or keeps exiting. False before `node install` has set it up. */
 function cannotRun(
   { memory: { unitStarts: starts, warmUps } }: NodeFacts,
   { unit, run }: { readonly unit: UnitView; readonly run: UnitRun | undefined },

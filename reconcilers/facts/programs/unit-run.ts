@@ -9,7 +9,7 @@ import {
   resultOfExit,
 } from './unit-exit.ts';
 
-/** The starts, exits and crashes of one unit on one node, as its host's supervisor shows them. */
+/** Counts one unit's exits and crashes on one node, to detect crash loops. Its supervisor is normally systemd. */
 export interface UnitRun extends EndingRun {
   /** How often it has exited by itself since somebody started it. */
   readonly ends: number;
@@ -25,7 +25,6 @@ export interface UnitRun extends EndingRun {
   readonly recycles?: boolean;
   /** Since when (ms) it has been waiting for its next start after such a run. */
   readonly restingSince?: number;
-  /** Since when it has been stopping (ms). */
   readonly stoppingSince?: number;
   /** Identifies its current main process, if the host reports that. */
   readonly mainPid?: number;
@@ -41,13 +40,12 @@ export interface UnitFailure {
   readonly at: number;
 }
 
-/** This many crashes in a row are a crash loop. */
 const loopCount = 3;
 /** A program that has stayed up for less than this (ms) has not recovered from a crash. */
 export const recoveryMs = 20_000;
 /** A crash after a longer run than this (ms) does not count towards a crash loop. */
 const longestLoopMs = 3_600_000;
-/** A trial is extended to this at most, however late the last crash came. */
+/** Upper limit for extending the time that a program must stay up after a crash: see `provedAt`. */
 const longestTrialMs = 120_000;
 /** The controller starts a program sooner than this (ms) after a clean exit, unless something prevents it. */
 const restartedWithinMs = 5_000;
@@ -144,7 +142,7 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   return { ends, crashes: earlier + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
-/** Whether the unit is between two runs, of which the first ended as it should. */
+/** True if the unit has exited cleanly and is waiting for its next start. */
 function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
@@ -164,11 +162,11 @@ function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit:
   return after.recycles === true || endsAtOnce(after);
 }
 
-/** Whether a program that does not run is only between two runs. That is no fault, and its next start is no retry. */
+/** True if the program is waiting for its next start after a clean exit. That is no fault, and the start is no retry. */
 export const isResting = ({ unitRuns }: Runs, unit: string): boolean =>
   unitRuns?.[unit]?.restingSince !== undefined;
 
-/** The record of a unit after we have started it. The length of its last run before a crash is kept. */
+/** Updates the record after the controller has started the unit. `lastedMs` is kept. */
 export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun {
   if (before?.isGated === true)
     return {
@@ -181,33 +179,32 @@ export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun
   return { ...newRun(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
 }
 
-/** The same if our last start did not last either: the crash loop goes on. */
+/** Like `runAfterStart`, for a retry after a start that did not last. The crash count is kept. */
 export function runRetried(before: UnitRun | undefined, now: number): UnitRun {
   if (before === undefined || before.isGated === true || before.restingSince !== undefined)
     return runAfterStart(before, now);
   return { ...carryOver(before, 0), upSince: now };
 }
 
-/** The record of a unit after we have asked it to stop. */
+/** Updates the record after the controller has asked the unit to stop. */
 export function runAfterStop(before: UnitRun | undefined, now: number): UnitRun {
   const { restingSince: _over, ...run } = before ?? runAfterStart(undefined, now);
   return { ...run, isAsked: true };
 }
 
-/** The record of a unit that is kept stopped on purpose. No exit counts as a crash then. */
+/** Like `runAfter`, for a unit that an operator keeps stopped. No exit counts as a crash then. */
 export function runWhileHeld(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
   const { exitedWith: _expected, restingSince: _held, ...run } = runAfter(before, unit, now);
   return { ...run, crashes: 0, quickExits: 0, upSince: now };
 }
 
-/** A unit that waits for its restart (RestartSec=) has exited once more than its supervisor has restarted it. */
+/** Counts the unit's exits: NRestarts, plus one if it has failed or waits for its restart (RestartSec=). */
 const exitCount = (unit: UnitView): number =>
   unit.restarts + (unit.state === 'failed' || awaitsRestart(unit) ? 1 : 0);
 
 const isUp = (unit: UnitView): boolean =>
   unit.state === 'running' || (unit.state === 'starting' && !isBetweenRuns(unit));
 
-/** Its last run ended at once, though without an error. */
 export const endsAtOnce = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;
 
 /** Whether the unit is in a crash loop, however long it runs between two crashes. */

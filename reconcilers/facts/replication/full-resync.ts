@@ -1,4 +1,4 @@
-/** When a full resync is the remedy for a replica that lacks data, or may. */
+/** Decides whether to force a full resync of a replica that has dropped writes or keys, or may have. */
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
 import { isRepairOn } from '../repairs.ts';
 import { lacksCommands, mayNotLoad, mayRunCommands } from './server-abilities.ts';
@@ -16,7 +16,7 @@ export const maxResyncs = 3;
  */
 export type ResyncObstacle = 'cannotLoad' | 'causeRemains' | 'primaryDisk' | 'notAllowed';
 
-/** Why the controller does not force a full resync of `node`, which has a fault. */
+/** Returns what forbids a full resync of a faulty replica (second argument) from its primary (third), if anything. */
 export function resyncObstacle(
   { spec }: Group,
   { data, integrity }: NodeFacts,
@@ -35,7 +35,7 @@ export function resyncObstacle(
   return spec.paused || !isRepairOn(spec, 'incompleteData') || !mayChangeRole ? 'notAllowed' : undefined;
 }
 
-/** The replicas that are about to be resynced. Their link shows that they are admitted, with the same replication ID. */
+/** Returns the faulty replicas that are about to be resynced. A live link shows that the primary lets them replicate. */
 export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>
   group.nodes.filter(
     (node) =>

@@ -1,3 +1,4 @@
+/** Chooses the group's ID, or "mark". Each Redis carries it in `masterauth`, to be told from servers of other groups. */
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 
@@ -6,7 +7,7 @@ const canCarryMark = ({ data, host, spec }: NodeFacts): boolean =>
   data?.guard?.canCarryMark === true &&
   (spec?.ssh === undefined || (host.state === 'answers' && host.keepsMark === true));
 
-/** The ID that all nodes carry, if the group has none on record and some are foreign by their addresses alone. */
+/** Returns the ID that all nodes carry, if status has none and some count as foreign only because their address changed. */
 export function markOfMovedNodes({
   status,
   nodes,
@@ -16,16 +17,16 @@ export function markOfMovedNodes({
   return new Set(ids).size === 1 ? ids[0] : undefined;
 }
 
-/** The ID that marks the group's servers: the one on record, the one that they carry, or a new one. */
+/** Returns the `status.groupId` to record, if there is none yet: the ID that the servers carry, or else a new one. */
 export function groupIdOnRecord({ status, nodes, overrides }: GroupFacts): Pick<Status, 'groupId'> {
   const moved = markOfMovedNodes({ status, nodes });
-  // One node at its old address shows whose they are. Clones of a whole group look like a group that has moved.
+  // Require an operator's consent or one node at its old address, because clones of a group look like a moved group.
   if (moved !== undefined && (overrides.acceptedMark === moved || nodes.some(({ data }) => data)))
     return { groupId: moved };
   const primary = nodes.find(({ name }) => name === status.currentPrimary);
   if (status.groupId !== undefined || primary === undefined) return {};
   const [carried] = [primary, ...nodes].flatMap(({ data }) => data?.guard?.groupId ?? []);
-  // A run ID is random, and two controllers that start together read the same one.
+  // Derive a new ID from `run_id`: it is random, yet two controllers that start together read the same one.
   const groupId = carried ?? (nodes.every(canCarryMark) ? primary.data?.runId.slice(0, 16) : undefined);
   return groupId === undefined ? {} : { groupId };
 }

@@ -1,3 +1,4 @@
+/** Detects a replica that lacks data although its offset is current: it has rejected replicated writes, or lost keys. */
 import type { Integrity, ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { NodeStatus } from '../../../crd/status.ts';
 import type { PrimaryView, ReplicaView, ServerView } from '../observation.ts';
@@ -9,7 +10,6 @@ import { mayDropWrites, serverOf } from './server-abilities.ts';
  */
 type Evictions = Pick<Integrity, 'evictedKeys' | 'evictedAs'> & { readonly evictsAsReplica?: boolean };
 
-/** Whether the replica has evicted keys since `before`. */
 function hasEvicted(before: Integrity | undefined, replica: ServerView): boolean {
   const { runId, evictedKeys = 0, evictsAsReplica } = replica;
   const known = before?.runId === runId ? before : undefined;
@@ -26,8 +26,8 @@ function evictionsOf({ role, evictedKeys, evictsAsReplica }: ServerView): Evicti
 }
 
 /**
- * What a new controller needs for `hasEvicted`. The counter of a primary or of a faulty replica may grow all the time, so
- * status does not follow it.
+ * Returns what status stores for a new controller's `hasEvicted`. The counter of a primary or of a faulty replica is left
+ * out, because it may grow all the time.
  */
 function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'> {
   const { evictedKeys = 0, evictedAs, evictsAsReplica } = known;
@@ -56,7 +56,7 @@ interface Probe {
 }
 
 /**
- * Whether a replica holds the data that its offset claims; undefined while there is nothing to remember. A fault
+ * Updates a node's fault and counters with one probe. Returns undefined while there is nothing to remember. A fault
  * outlasts a restart: that resets the counters, but a partial resync does not bring the dropped writes back.
  */
 export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe): KnownIntegrity | undefined {
@@ -91,7 +91,7 @@ function faultAfter(
   const evictions = evictionsOf(data);
   const isTracked = before !== undefined || evictions.evictedKeys !== undefined;
   if (data.role === 'primary') {
-    // The recorded primary defines the data. Its counter also grows by errors that it sends to replicas.
+    // The recorded primary is the reference, so it has no fault. Its counter also grows by errors sent to replicas.
     if (isRecordedPrimary && (isTracked || errorReplies > 0)) return { runId, errorReplies, ...evictions };
     return before?.runId === runId && before.evictedAs !== 'replica' ? { ...before, ...evictions } : before;
   }
@@ -127,7 +127,7 @@ interface Comparison {
   readonly source: PrimaryView | undefined;
 }
 
-/** Equal key counts do not clear an eviction: a later write may have created the key again, with part of its value. */
+/** Sets or clears `MissingKeys`. Equal key counts do not clear an eviction: a write may have recreated part of a key. */
 function missingKeys(
   known: Integrity['fault'],
   { isEvicted, replica, source }: Comparison,
@@ -162,8 +162,8 @@ function awaitedHistory(replica: ReplicaView, source: PrimaryView | undefined): 
 }
 
 /**
- * Redis counts full resyncs on the primary only, for all replicas and backups together. So the replica's own process must
- * show one: it was seen on the way, or it has a new backlog. The start of a full backlog moves with every write.
+ * True if the replica has completed a full resync. The primary's `sync_full` also counts other replicas and backups, so the
+ * replica must have been seen resyncing, or have a new backlog. A full backlog proves nothing: its start always moves.
  */
 function wasResynced(
   { link, backlogStart, resyncsTo }: KnownIntegrity,
@@ -198,6 +198,5 @@ export function integrityOnRecord(
   };
 }
 
-/** The integrity that a new controller reads back from status. */
 export const integrityFromRecord = ({ integrity, server }: Recorded = {}): KnownIntegrity | undefined =>
   server === undefined ? integrity : { runId: server.runId, errorReplies: 0, ...integrity, server };

@@ -1,3 +1,4 @@
+/** Lists preserved snapshots ("copies"): RDB files of diverged data, saved before a full resync would overwrite it. */
 import type { PreservedSnapshot } from '../../../crd/status.ts';
 import { withFields } from '../../fields.ts';
 import { hasReached, type Position } from '../../lineage/compare.ts';
@@ -8,7 +9,6 @@ import { epochOf } from '../situation.ts';
 import { offWall, type Wall } from '../time/wall-clock.ts';
 import type { ClosedData } from './preserving.ts';
 
-/** A preserved snapshot of diverged data, and the node on whose host it is. */
 interface KeptCopy extends HostCopy {
   readonly node: string;
   /** When it was made (ms). */
@@ -21,7 +21,7 @@ const clockSlackMs = 60_000;
 const madeAt = ({ time }: HostCopy, wall: Wall): number =>
   time === undefined ? 0 : offWall(wall, Date.parse(time)) - clockSlackMs;
 
-/** A node's preserved snapshots, newest first, from the index on its disk. Without one: the last that its host reported. */
+/** Returns the snapshots in the host's index, newest first. Without an index: the last one that the host reported. */
 function copiesAt(
   { name, memory: { preserved: own }, host }: NodeFacts,
   epoch: number,
@@ -62,10 +62,10 @@ export function hasNoDataBeyond(
 const isReplicaWithin = (view: ServerView, position: Position): boolean =>
   view.role === 'replica' && hasReached(position, view);
 
-/** A primary may first be seen closed to writes up to this long (ms) after its data was saved. */
+/** A probe may first see a primary refuse writes up to this long (ms) after its data was saved. */
 const closingMs = 5_000;
 
-/** This server's data under all its replication IDs, if the primary of its current ID refuses writes. */
+/** If the primary with this server's replication ID refuses writes, returns its offset and its IDs since it began to. */
 export function closedData(
   nodes: readonly NodeFacts[],
   { replicationId }: ServerView,
@@ -73,7 +73,7 @@ export function closedData(
   return nodes.find(({ primary }) => primary?.replicationId === replicationId)?.memory.closed;
 }
 
-/** The preserved snapshot, on whatever node, that has everything that this server holds. */
+/** Returns a preserved snapshot, on any node, that contains all of this server's data. */
 export function copyHolding(
   group: Group & Pick<GroupFacts, 'status'>,
   view: ServerView,
@@ -98,10 +98,10 @@ type Place = Pick<PreservedSnapshot, 'node' | 'path'>;
 export const keptId = ({ node, path }: Place): string =>
   `${node}/${path.slice(path.lastIndexOf('/') + 1).replace(/\.rdb$/, '')}`;
 
-/** A folder of files that a pod's Redis could not load, and no snapshot. The chart's damaged.sh names it. */
+/** True if the entry is no snapshot, but a folder of files that a pod's Redis could not load (the chart's damaged.sh). */
 export const isDamagedFiles = ({ path }: Pick<Place, 'path'>): boolean => /^volume:.*-damaged$/.test(path);
 
-/** What holds a snapshot, for messages. The path of one in a store begins with the kind of that store. */
+/** Names where a snapshot is stored, for messages. A prefix of the path, such as `backups:`, gives the kind of store. */
 export function placeOf({
   node,
   path,
@@ -136,10 +136,11 @@ export function preservedCopies({
 interface Folder extends Pick<PreservedSnapshot, 'onController'> {
   readonly node: NodeFacts;
   readonly found: readonly HostCopy[];
-  /** undefined: it cannot be seen. */
+  /** undefined: the disk could not be probed. */
   readonly disk: SnapshotDisk | undefined;
 }
 
+/** Updates the recorded list with one folder's contents: adds new snapshots, and drops those that were deleted. */
 function withFolder(known: readonly PreservedSnapshot[], folder: Folder): PreservedSnapshot[] {
   const { node, found, disk, onController } = folder;
   const place = { node: node.name, ...(onController && { onController }) };
@@ -162,13 +163,13 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
   });
 }
 
-/** Whether a copy that was planned for this folder may still finish. */
+/** True if a copy that was planned for this folder may still finish, and then delete the snapshots marked `pruning`. */
 function mayPrune({ disk, node }: Folder): boolean {
   if (disk?.copies === undefined) return true;
   return disk.copying === undefined ? node.memory.preserving !== undefined : disk.copying.state === 'running';
 }
 
-/** A snapshot that status lacks goes behind the next newer one of its host, or first if there is none. */
+/** Inserts each snapshot that status lacks after the next newer one of its host, or first if there is none. */
 function merged(
   known: readonly PreservedSnapshot[],
   found: readonly PreservedSnapshot[],

@@ -4,7 +4,7 @@ import type { NodeStatus, Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { admittedBy } from './resync-guard.ts';
 
-/** A replica that was away may still have one of this many earlier addresses of its primary. */
+/** How many IP addresses status keeps per node. A replica that was away may still use an earlier one of its primary. */
 const keptIps = 8;
 /** How long (ms) a pinned address may fail before the replica gets the name again. */
 const pinTimeoutMs = 5_000;
@@ -12,7 +12,7 @@ const pinTimeoutMs = 5_000;
 /** A loopback or link-local address, which leads somewhere else from each machine. */
 const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
 
-/** The controller's address for a primary, if the replicas have been seen to resolve names as it does. */
+/** Returns the primary's IP to pin a replica to, if replicas have been seen to resolve names as the controller does. */
 export function sharedIp(
   { nodes = [] }: Status,
   { primary, replica = '' }: Readonly<Record<'primary' | 'replica', string | undefined>>,
@@ -29,7 +29,7 @@ const sourceOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | un
 export const needsName = ({ spec }: GroupFacts, { replica }: NodeFacts, { data }: NodeFacts): boolean =>
   spec.redis.tls !== undefined && (data?.isBehindProxy === true || replica?.linkIp !== data?.ip);
 
-/** Since when an admitted replica has failed to connect to its live primary at the pinned address. */
+/** Tracks since when a replica has failed to connect at the pinned IP, although its primary is up and allows its login. */
 export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['memory']['failingPin'] {
   const { name, replica, memory } = node;
   if (replica?.isPinned !== true || replica.link !== 'down') return undefined;
@@ -48,6 +48,7 @@ export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   return ip !== recorded?.addresses?.linkIp || ip !== sourceOf(group, node)?.data?.ip;
 }
 
+/** Returns what status records of a node's addresses: its recent IPs, and the IP at which it reaches its primary. */
 export function addressesOnRecord(group: GroupFacts, node: NodeFacts): Pick<NodeStatus, 'addresses'> {
   const { name, spec, data, recorded } = node;
   const host = spec?.redis.host ?? '';

@@ -1,3 +1,4 @@
+/** Reads a node's journal: the log that its host keeps of Redis's starts, stops and promotions. */
 import { type Journal, loadedBy, promotedFrom, startOf } from '../../lineage/journal.ts';
 import { hasTooFewReplicas, isClosedSinceStart } from '../closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
@@ -8,12 +9,12 @@ import { observedMs } from '../time/observed-time.ts';
 export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
 
-/** The probe, with what the node's closed start and journal say about its Redis. */
+/** Adds to a probe which data Redis loaded at its start (`loaded`), and any promotion without the controller (`tookOver`). */
 export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
   const { redis, host } = probe;
   if (redis.state !== 'answers') return probe;
   const journal = journalOf(host) ?? [];
-  // Its demotion has reset the fence, after checking that it had accepted no write.
+  // Keep `loaded` after a demotion: that resets the write fence, but has first checked that no write was accepted.
   const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
   const kept = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
   const loaded = kept ?? loadedBy(redis, isClosedSinceStart(redis), journal);
@@ -23,12 +24,12 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
   return { ...probe, redis: { ...redis, loaded, tookOver } };
 }
 
-/** How long (ms) after the first answer of a process its host may still be journaling the start. */
+/** How long after Redis's first reply its host may still be writing the start to the journal. */
 const journalWaitMs = 2_000;
-/** The same on a busy host. A standby gets that long only while its primary accepts writes without it. */
+/** A longer wait, for a busy host. A cleanly stopped standby gets it only while its primary accepts writes without it. */
 const longJournalWaitMs = 15_000;
 
-/** Whether the journal is about to show what the node's Redis has loaded. */
+/** True if the journal does not show the start of the running Redis yet, and that entry is still worth waiting for. */
 export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const { host, data, follows, memory } = node;
   const journal = journalOf(host);
@@ -41,10 +42,9 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   return memory.run !== undefined && observedMs(group, memory.run.since) < waitMs;
 }
 
-/** Whether the node's journal ends with a promotion. */
 export const showsPromotion = (host: HostView): boolean => promotedFrom(journalOf(host) ?? []) !== undefined;
 
-/** The start of that process, if the journal has it. */
+/** Returns the journal's entry for the start of this Redis process, if there is one. */
 export const journaledStart = (
   host: HostView,
   server: Parameters<typeof startOf>[1],

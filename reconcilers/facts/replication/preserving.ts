@@ -4,7 +4,7 @@ import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { HostView, NodeObservation, RedisView } from '../observation.ts';
 
-/** The progress of preserving a snapshot of diverged data. If the controller exits, the work begins again. */
+/** The progress of saving a node's diverged data before a resync overwrites it. A new controller starts over. */
 export interface Preserving {
   /**
    * held: the node refuses writes, and another save has to end first. saving: Redis writes its snapshot. copying: the host
@@ -20,7 +20,6 @@ export interface Preserving {
   /** Its writes are paused until then (ms). */
   readonly heldUntil: number;
   readonly failures: number;
-  /** The message of the last failure. */
   readonly message?: string;
 }
 
@@ -39,11 +38,11 @@ export function failed(before: Preserving, message: string, now: number): Preser
   return { ...before, step: 'failed', at: now, failures: before.failures + 1, message: sentence };
 }
 
-/** The data of a primary that refuses writes, and the replication ids that it has had since it does. */
+/** The data of a "closed" primary (one that refuses all writes), and the replication IDs that it has had while closed. */
 export interface ClosedData {
   readonly runId: string;
   readonly ids: readonly string[];
-  /** Where it was first seen closed, and when (ms). */
+  /** Its offset when it was first seen closed, and the time (ms) of that probe. */
   readonly offset: number;
   readonly at: number;
 }
@@ -70,14 +69,14 @@ export function closedNow(
     : { runId, ids: [replicationId], offset, at: now };
 }
 
-/** The progress after a probe. The host copies in the background, so only a probe shows that a copy failed. */
+/** Marks the copy as failed if this probe shows that. The host copies in the background, so no action reports it. */
 export function preservingAfterProbe(
   before: Preserving | undefined,
   { host, pulled }: Pick<NodeObservation, 'host' | 'pulled'>,
   now: number,
 ): Preserving | undefined {
   if (before?.step !== 'copying') return before;
-  // A pull may change the node's replication ID, so its snapshot is not looked for here.
+  // Fetching the data over the Redis port may change the node's replication ID, so do not match that snapshot by ID.
   if (host.state === 'none' && pulled?.copying?.state === 'failed')
     return failed(before, pulled.copying.message ?? 'The snapshot was not pulled.', now);
   if (host.state !== 'answers') return before;

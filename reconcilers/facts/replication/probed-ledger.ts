@@ -12,7 +12,7 @@ import { instantOf } from '../time/wall-clock.ts';
 import { copyHolding } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
-/** The facts, with what this probe adds to the ledger. */
+/** Updates the ledger with this probe. The ledger records each replication ID, and how it descends from earlier ones. */
 export function withProbedLedger(group: GroupFacts): GroupFacts {
   const before = ledgerOf(group);
   const nodes = group.nodes.map((node) => {
@@ -36,6 +36,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
 /** For how long (ms) the file sizes in status are compared with those after a restart. */
 const recentMs = 600_000;
 
+/** Estimates from status which data the node last had, for a controller that has not probed its Redis before. */
 function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRestart | undefined {
   const { primaryLastSeen: seen, currentPrimary } = status;
   if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
@@ -49,11 +50,11 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
   const isOld = now - instantOf(wall, seen.time) > recentMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
-  // Nothing says how much of this replication stream the node had.
+  // Give up if status does not show how much of this replication stream the replica had.
   if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
     return undefined;
   const offset = file?.offset ?? replicatedOffset(seen);
-  // The key count is the primary's.
+  // The key count is the primary's, so it is unreliable (`isOld`) for a replica that lacked the last write.
   return {
     ...shared,
     offset,
@@ -65,10 +66,11 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
 const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boolean =>
   syncedOffset > 0 || nodes.some(({ inSync }) => inSync === true);
 
-/** How much of a primary's data other nodes can have: nothing of its current replication ID if no replica was in sync. */
+/** Returns the primary's last offset that replicas can have. If none was in sync, that is the end of its previous ID. */
 export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 
+/** Returns the furthest position among the node's replicas whose data is in no snapshot, and may be missing on the node. */
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
   const held = group.nodes.flatMap(({ replica, follows, memory }) => {
     if (replica === undefined || follows !== name || replica.keys === 0) return [];

@@ -1,3 +1,4 @@
+/** Judges a replication link from INFO: whether it is alive, idle, stalled or in sync. */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { isShortOf } from '../../lineage/compare.ts';
 import { pingBytes } from '../../lineage/history.ts';
@@ -6,7 +7,6 @@ import { acknowledging, type PrimaryView, type ReplicaView } from '../observatio
 
 type Policy = FailoverGroupSpec['failover'];
 
-/** After so many idle seconds, a replica no longer counts as hearing its primary. */
 export const unheardAfterSeconds = ({ unreachableAfterSeconds }: Policy): number =>
   Math.max(unreachableAfterSeconds, 2);
 

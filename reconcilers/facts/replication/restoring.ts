@@ -1,3 +1,4 @@
+/** Reads from status how far a full restore has come. A restore loads a backup on one node, and makes that the primary. */
 import type { OnlyCopy, Restore, RestoreJob, UpTo } from '../../../crd/requests/restore-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import { Reason } from '../../reasons.ts';
@@ -12,26 +13,26 @@ export const jobKey = ({ request, step, stepTime }: Restore): string => `${reque
 export const isCommitted = ({ history = [] }: Status, { startTime }: Restore): boolean =>
   history.some((record) => record.cause === Reason.Restored && record.startTime === startTime);
 
-/** Whether the standby loads the backup while the primary serves. Once data is saved, a load happens in a closed group. */
+/** True if the standby loads the backup while the primary serves. Once the old data is saved (`before`), writes are off. */
 export const isLoadingAhead = (restore: Restore | undefined): boolean =>
   restore?.step === 'Load' && restore.before === undefined;
 
-/** The restore that has taken over the group: there is no failover, and no program starts. */
+/** Returns the restore in progress, during the steps in which it suspends failovers and program starts. */
 export function activeRestore(status: Status): Restore | undefined {
   const open = status.restores?.open;
   if (open === undefined || open.step === 'Prepare' || isLoadingAhead(open)) return undefined;
   return isCommitted(status, open) ? undefined : open;
 }
 
-/** Whether the only copy is the primary from before the restore. Otherwise it has the restored data. */
+/** True if the one node that holds the data (`OnlyCopy`) has that from before the restore, rather than the restored data. */
 export const isOriginal = (copy: OnlyCopy | undefined): copy is OnlyCopy & { readonly upTo: UpTo } =>
   copy?.upTo !== undefined;
 
-/** Whether the restore replaces the lost only copy of an earlier one. It then takes no backup. */
+/** True if an earlier restore left the data on one node, which has lost it. This restore then takes no backup first. */
 export const isSecondAttempt = ({ internal }: Status, { ahead, original }: Restore): boolean =>
   ahead === undefined && original.runId === internal?.onlyCopy?.runId;
 
-/** Whether a restore has left other data than the group's on the node. It neither takes over nor serves readers. */
+/** True if a restore has left the node with data that is not the group's. It is neither promoted nor given readers. */
 export const isSidelined = ({ internal }: Status, name: string): boolean =>
   internal?.sidelined?.some(({ node }) => node === name) === true;
 

@@ -4,21 +4,19 @@
  * has restarted admits no replica.
  */
 export interface GuardView {
-  /** The node replicates as its guard user, so it connects only where it is admitted. */
+  /** The node replicates as its guard user, so it can connect only to servers that have enabled ("admitted") that user. */
   readonly isOn: boolean;
   /** The nodes that may replicate from this server. Absent: the controller is not allowed to manage ACL users here. */
   readonly admitted?: readonly string[];
-  /** The controller would put the group's ID into its replication login. */
+  /** Whether the controller would put the group's ID into this server's `masterauth`, and the ID that is there now. */
   readonly canCarryMark?: boolean;
-  /** The ID that is there. */
   readonly groupId?: string;
   /** A guard user is missing, or its passwords or permissions differ from what the controller sets. */
   readonly isOutdated?: boolean;
   /** The replication login is incomplete, or a file that the controller may overwrite may admit replicas after a restart. */
   readonly needsSave?: boolean;
-  /** The path of its `aclfile`. */
   readonly aclFile?: string;
-  /** That file may admit replicas, and Redis could not overwrite it. */
+  /** Its `aclfile` may have a guard user enabled, and ACL SAVE could not overwrite it. */
   readonly hasAclSaveFailed?: boolean;
   /** Redis 6.2 does not count CONFIG REWRITE, ACL SAVE or ACL LOAD, so only its files can show what they did. */
   readonly hidesSaves?: boolean;
@@ -36,6 +34,6 @@ export const isGuarded = ({ data }: Guarded): boolean => data?.guard?.isOn === t
 
 export const admittedBy = ({ data }: Guarded): readonly string[] => data?.guard?.admitted ?? [];
 
-/** The node is reachable, and could not admit a replica. */
+/** True if the node is reachable, but the controller may not manage its ACL users, and so cannot admit a replica. */
 export const cannotAdmit = ({ data }: Guarded): boolean =>
   data !== undefined && data.guard?.admitted === undefined;

@@ -1,4 +1,4 @@
-/** Which servers can apply every write of which others. */
+/** Compares versions, modules and commands, to decide whether a replica can apply everything that its primary sends. */
 import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { ServerView } from '../observation.ts';
 
@@ -16,7 +16,7 @@ export function serverOf(data: ServerView): ServerRecord | undefined {
   };
 }
 
-/** 'Redis 7.2.4' is release 7.002 of Redis. A patch adds no command and no format. */
+/** Parses 'Redis 7.2.4' as release 7.002 of Redis. The patch level is ignored, since it adds no command and no format. */
 export function releaseOf(version = ''): { readonly server: string; readonly release: number } | undefined {
   const [, server, major, minor] = /^(\w+) (\d+)\.(\d+)/.exec(version) ?? [];
   return server === undefined ? undefined : { server, release: Number(major) + Number(minor) / 1000 };

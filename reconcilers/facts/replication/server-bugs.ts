@@ -1,4 +1,4 @@
-/** Bugs of the servers that look like other faults (docs/troubleshooting.md#bugs-of-the-servers). */
+/** Recognizes Redis and Valkey bugs that look like other faults (docs/troubleshooting.md#bugs-of-the-servers). */
 import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { ServerView } from '../observation.ts';
 
@@ -18,7 +18,7 @@ export const hasDualChannelBug = (
   (primary.expiringHashes ?? 0) > 0 &&
   /^Valkey 9\.(0\.\d+|1\.0)$/.test(replica.version ?? '');
 
-/** VADD with CAS finishes in a callback that CLIENT PAUSE does not hold back. No probe shows whether clients use it. */
+/** True if a VADD with CAS could crash the server: its callback ignores CLIENT PAUSE. No probe shows if clients use it. */
 export const mayCrashInPause = (server: ServerRecord | undefined): boolean =>
   server?.modules?.includes('vectorset') === true && server.version.startsWith('Redis 8.');
 

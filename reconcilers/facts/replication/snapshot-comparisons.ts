@@ -1,3 +1,4 @@
+/** Decides whether a preserved snapshot (diverged data, saved before a resync) has data that the primary lacks. */
 import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
 import { outweighsPrimary, type SnapshotContent } from '../../lineage/content.ts';
@@ -18,7 +19,7 @@ const longestPendingMs = 300_000;
 /** A snapshot is reported without a comparison after this many have failed. */
 const maxFailures = 3;
 
-/** The preserved snapshots, each with the result of its comparison, or the time until which that is awaited. */
+/** Returns `status.preserved`: each snapshot with the result of its comparison, or the deadline for one (`pendingUntil`). */
 export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   const { status, now, wall } = group;
   const reports = group.reports.snapshotReports;
@@ -49,8 +50,8 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
 }
 
 /**
- * Whether it is the result of a copy that was under way. Any other snapshot that status lacks may have been reported as
- * staying, in a status that was lost together with the record of its lost writes.
+ * True if the snapshot comes from a copy that has just finished. Any other snapshot that status lacks must not count as new:
+ * a status that was since lost may have reported it as kept, and recorded its lost writes.
  */
 function isJustPreserved(
   group: GroupFacts,
@@ -69,7 +70,7 @@ function isJustPreserved(
   return wasCopying && newest?.path === snapshot.path;
 }
 
-/** When (ms) a restore has last changed the primary's data, or 0. The clock of a command may be ahead. */
+/** Returns when (ms) a restore last changed the primary's data, or 0. Ignores future times: the CLI's clock may be ahead. */
 export function lastRestoreAt({
   status,
   overrides,
@@ -85,7 +86,7 @@ export function lastRestoreAt({
   return Math.max(0, ...times.filter((time) => time <= now));
 }
 
-/** It has no lasting result yet, or a restore has since added keys to the primary, or removed some. */
+/** True if the snapshot has no final result yet, or a restore has changed the primary's keys since the comparison. */
 export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
   !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
@@ -93,14 +94,14 @@ export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number,
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
-/** It has not been reported yet. Only such a snapshot is ever deleted as redundant. */
+/** True if the snapshot has not been reported to the operator yet. Only such a snapshot is ever deleted as redundant. */
 export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
 
-/** The comparison has shown that the primary has every key and function library of the snapshot. */
+/** True if the comparison has shown that the primary has every key and function library of the snapshot. */
 export const hasNothingToRestore = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.result === 'PrimaryHasMore' || comparison?.result === 'Redundant';
 
-/** The snapshots that were pending in one record of status, and stay in the next. */
+/** Returns the snapshots that are pending in the first status, and still listed but no longer pending in the second. */
 export const settledSnapshots = (
   { preserved: known = [] }: Status,
   { preserved = [] }: Status,
@@ -109,7 +110,7 @@ export const settledSnapshots = (
     (one) => !isPending(one) && known.some((old) => isPending(old) && isSameSnapshot(old, one)),
   );
 
-/** A change of primary as it can be announced: its snapshot may yet be deleted. */
+/** Removes a pending snapshot from the record of a change of primary before it is announced: it may yet be deleted. */
 export function withoutPendingSnapshot(
   record: TransitionRecord,
   { preserved = [] }: Status,
@@ -143,7 +144,7 @@ function resultOf(
   if (content.isIncomplete) return 'Incomplete';
   if (content.missingKeys + content.changedKeys > 0) return 'KeysDiffer';
   if (content.hasOtherFunctions) return 'FunctionsDiffer';
-  // Status has said that it stays until it is dismissed.
+  // Never call a reported snapshot redundant: status has promised that it stays until it is dismissed.
   if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
   // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
@@ -156,8 +157,8 @@ function resultOf(
 }
 
 /**
- * The primary has started from a file that names no replication ID. Its further keys are known to be new only if it was then
- * seen with as many keys as the snapshot has.
+ * True if the primary may have loaded older data than the snapshot's, from a file without a replication ID. Its extra keys
+ * are known to be new only if it had as many keys as the snapshot after that start.
  */
 function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boolean {
   const primary = primaryOf(group);
@@ -172,7 +173,7 @@ function indexEntryOf(group: GroupFacts, { node, path }: PreservedSnapshot): Hos
   return copies.find((copy) => copy.path === path);
 }
 
-/** Whether it holds just the files of a standby that was replicating from the present primary when it crashed. */
+/** True if the snapshot has only the files of a standby that was replicating from the current primary when it crashed. */
 function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
@@ -183,10 +184,10 @@ function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boo
   return entryOf(ledgerOf(group), replicationId)?.restart?.replicationId === primary.replicationId;
 }
 
-/** A probe interval and a replica's lag (s). */
+/** Allows for one probe interval plus a replica's normal lag. */
 const keptUpSeconds = 2;
 
-/** Whether it is of an old primary whose standby kept up to the end. Its keys then differ by later writes of clients. */
+/** True for a snapshot of an old primary whose standby kept up to the end. Keys then differ by later writes of clients. */
 function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedSnapshot): boolean {
   const record = history.find(({ preserved }) => preserved === `${node}:${path}`);
   if (record?.lostBytes !== 0) return false;
@@ -196,15 +197,15 @@ function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedS
   );
 }
 
-/** The primary lacks most of its keys, as after a start without data. */
+/** True if the primary lacks most of the snapshot's keys, as after a start without data. */
 export const isLargerDataSet = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.primaryKeys !== undefined;
 
-/** Whether it may be the only copy of some writes. That alone decides its severity. */
+/** True if the snapshot may be the only copy of some writes. That alone decides the severity of its finding. */
 export const holdsLostWrites = (snapshot: PreservedSnapshot): boolean =>
   isLargerDataSet(snapshot) || !(snapshot.precaution === true || hasNothingToRestore(snapshot));
 
-/** Whether its replication history proves that it has writes which the primary never got. */
+/** True if the snapshot's replication ID and offset prove that it has writes which the primary never received. */
 function isAhead(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId, offset = 0 } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
@@ -229,7 +230,6 @@ function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: Preser
   });
 }
 
-/** What the comparison has found, as a sentence. */
 export function comparisonText({ result, missingKeys, changedKeys }: SnapshotComparison): string {
   const counts = `${missingKeys} missing on the primary, ${changedKeys} with another value or TTL`;
   const texts: Record<SnapshotComparison['result'], string> = {

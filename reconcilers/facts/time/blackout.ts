@@ -1,13 +1,13 @@
-/** A blackout, in which no Redis was reachable, is no evidence against any one node: the network may have been down. */
+/** Tracks blackouts, in which no Redis is reachable. They count against no single node: the network may have been down. */
 
 import type { GroupFacts } from '../group-facts.ts';
 import type { Blackout } from '../memory.ts';
 import { observedMs } from './observed-time.ts';
 
-/** The ports of a switch come back one after the other, and a connection attempt is repeated only after a second. */
+/** Time for nodes to return after a blackout: switch ports come up one by one, and a connect is retried only after 1 s. */
 const longestGraceMs = 3_000;
 
-/** The latest blackout, for as long as some node has not returned. */
+/** Updates the latest blackout with this probe. It is forgotten once every node is reachable again. */
 export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): Blackout | undefined {
   const unreachable = nodes.filter(({ redis }) => redis.state === 'silent').length;
   if (unreachable === 0) return undefined;
@@ -16,7 +16,7 @@ export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): B
   return isOpen ? { ...blackout, to: now } : blackout;
 }
 
-/** How long (ms) timeouts have counted against a node. The grace is at most the blackout, so a lost probe costs little. */
+/** Returns the time since the blackout, less a grace period. That is at most its length, so a lost probe delays little. */
 export function pastBlackoutMs(group: Pick<GroupFacts, 'memory' | 'now' | 'absences'>): number {
   if (group.memory.blackout === undefined) return Number.POSITIVE_INFINITY;
   const { from, to = group.now } = group.memory.blackout;

@@ -18,8 +18,8 @@ export function absentMs(absences: Observer['absences'], from: number, to: numbe
 }
 
 /**
- * How long (ms) the controller has been running since then. Every wait that ends by blaming a node or a program counts this,
- * because they may have been paused along with the controller. A lease does not: it expires in real time.
+ * Returns how long (ms) the controller has run since `since`. Timeouts that blame a node or a program use this, because
+ * those may have been paused along with the controller. A lease does not: it expires in real time.
  */
 export function observedMs({ now, absences }: Observer, since: number): number {
   return now - since - absentMs(absences, since, now);

@@ -1,9 +1,9 @@
 import { type Clocks, instantOf, type Pin, roundingMs, type Wall } from './wall-clock.ts';
 
-/** The names of the fields that hold a recorded time, and of those among them that lie ahead by design. */
+/** Match the names of timestamp fields, and of those among them that are deadlines, and so may lie in the future. */
 export const timeFields = /(?:time|since|until|^lastStep)$/i;
 const deadlineFields = /(?:until|^retryTime)$/i;
-/** A longer gap (ms) between two events in the future may be a step of the clock. */
+/** Gaps between future-dated events are capped at this, because a longer one may be a step of the clock. */
 const longestGapMs = 3_600_000;
 
 interface Recorded {
@@ -19,8 +19,8 @@ function timesIn(value: unknown, field = ''): Recorded[] {
 }
 
 /**
- * The wall clock after a new reading of it. Every time in `records` keeps its instant, so no wait changes and no record has
- * to be rewritten.
+ * Updates `Wall` with a new reading of the wall clock. If that clock has stepped, each timestamp in `records` is pinned to
+ * its instant on the monotonic clock, so that no timeout changes and no record has to be rewritten.
  */
 export function wallAfter(
   before: Wall,
@@ -39,8 +39,8 @@ export function wallAfter(
 }
 
 /**
- * Events in the future move back, so that the latest is now and their order stays. A deadline after such an event may come
- * from the same wrong clock, so it counts as if that event had just set it.
+ * Pins future-dated events to the past, in order, with the latest at `now`. A deadline after such an event may come from the
+ * same wrong clock, so it counts as if that event had just set it.
  */
 function pinFutureTimes(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
