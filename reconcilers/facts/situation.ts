@@ -65,7 +65,7 @@ export function isCurrentOverride(status: Status, epoch: number): boolean {
 
 /**
  * Returns the current epoch, or the earlier one if it was raised only for a `snapshotQuestion`: a wait for the operator to
- * choose between the data of `primary` and preserved snapshots.
+ * keep the data of `primary`, and give up data on other nodes of which no snapshot can be preserved.
  */
 export function epochBeforeQuestion(status: Status, primary: string): number {
   const question = status.internal?.snapshotQuestion;

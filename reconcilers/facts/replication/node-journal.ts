@@ -9,7 +9,7 @@ import { observedMs } from '../time/observed-time.ts';
 export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
 
-/** Adds to a probe which data Redis loaded at its start (`loaded`), and any promotion without the controller (`tookOver`). */
+/** Adds to a probe which data Redis started with (`loaded`), and any promotion without the controller (`tookOver`). */
 export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
   const { redis, host } = probe;
   if (redis.state !== 'answers') return probe;
