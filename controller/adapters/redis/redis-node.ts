@@ -35,9 +35,9 @@ import { type Connection, foreignView, garbledView } from './transport/connectio
 import { HeldConnection } from './transport/held-connection.ts';
 
 /**
- * A Redis server (6.2 or later) over one lasting connection. No call rejects. A call that changes something takes at most
- * `commandTimeoutMs` plus `allowanceMs()`, including a new connection and a repeated claim if needed. Its command is never
- * sent twice. Outcomes give a reason of RedisReason; `refused` with NotConnected or NotClaimed means that nothing was sent.
+ * The client for one Redis server (6.2 or later), over one persistent connection. No call rejects. A change needs a claim of
+ * the epoch, is never sent twice, and takes at most `commandTimeoutMs` plus `allowanceMs()`, even if it must reconnect and
+ * claim again. Outcomes give a `RedisReason`; `refused` with NotConnected or NotClaimed means that nothing was sent.
  */
 export class RedisNode implements Required<RedisNodePort> {
   readonly #held: HeldConnection;
@@ -154,7 +154,7 @@ export class RedisNode implements Required<RedisNodePort> {
     if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
   }
 
-  /** Checks the membership again, since another group may have marked the server since the login. */
+  /** Disconnects if the server belongs to another group, which may have put its ID into masterauth since our login. */
   #closeIfForeign(connection: Connection, view: RedisView): RedisView {
     const standing = this.#options.membership?.standingOf(this.#options, this.#probe);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
@@ -162,7 +162,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return foreignView(this.#probe);
   }
 
-  /** The options for a further connection to the very server that was checked. Rejects if there is none. */
+  /** Returns options for another connection to the same IP, whose membership was checked. Rejects if it is unreachable. */
   async checkedOptions(): Promise<RedisNodeOptions> {
     const { host, tls } = this.#options;
     const opened = await this.#held.get(this.#deadline(checkTimeoutMs).ignoreStalls());
@@ -171,7 +171,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }
 
-  /** Why a new connection would fail, if it would. The lasting one stays as it is. */
+  /** Tests a login over a new connection, and returns why it failed, if it did. The persistent one is untouched. */
   tryLogin(): Promise<NoAnswer | undefined> {
     return this.#held.tryLogin();
   }
@@ -180,7 +180,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
-  /** The controllers' connections, ours included. Only a controller that `hasArrived` waits for a scan. */
+  /** Lists all controllers' connections, ours included. Waits for a scan of the clients only if `hasArrived`. */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;
@@ -217,7 +217,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return replyOf(await opened.connection.run(commands, deadline.left));
   }
 
-  /** A long reply gets a connection of its own, so that no probe waits behind it. */
+  /** Runs commands that list clients. With many clients it uses a separate connection, so that no probe has to wait. */
   async #list(commands: readonly Command[], timeoutMs: number): Promise<readonly Answer[] | undefined> {
     const reply =
       this.#clients <= fewClients
@@ -227,7 +227,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   surveyClients(): Promise<void> {
-    // The programs are down meanwhile.
+    // Use a short timeout, because the programs are down meanwhile.
     return this.#demotion.survey(this.#commandTimeoutMs / 2);
   }
 
@@ -419,6 +419,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
+  /** Sends a change under the claimed epoch. 'onlyAsProbed' refuses it if the connection is newer than the last probe. */
   async #send(
     commands: readonly Command[],
     how?: 'countsAsProbe' | 'onlyAsProbed',
@@ -441,7 +442,6 @@ const checkTimeoutMs = 10_000;
 
 const noPassword = refused(RedisReason.InvalidSetting, 'spec.redis.auth gives no password to set.');
 
-/** An error reply counts as an answer. */
 function replyOf(reply: Answers): Reply<readonly Answer[]> {
   if (reply.kind === 'answered') return { kind: 'done', value: reply.answers };
   return failureOf(reply) ?? unknown('No answer came.');

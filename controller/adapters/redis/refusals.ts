@@ -4,7 +4,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 export const RedisReason = {
   /** A controller with a higher epoch has announced itself at the node. */
   EpochTooOld: Reason.EpochTooOld,
-  /** A mutating call came before any claim. Nothing was sent. */
+  /** A change was requested before this controller claimed an epoch on the server. Nothing was sent. */
   NotClaimed: 'NotClaimed',
   /** There was no connection: the command was not sent. */
   NotConnected: 'NotConnected',

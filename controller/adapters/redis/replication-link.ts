@@ -2,14 +2,14 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { type Answer, type Command, list, type Send, textOf } from './answers.ts';
 
-/** Which step of connecting to its primary a replica is at. The answer: slave, host, port, state, offset. */
+/** ROLE shows how far a replica is in connecting to its primary. The reply: slave, host, port, state, offset. */
 export const linkQuestion: Command = ['role'];
 
 export const isInHandshake = (answer: Answer | undefined): boolean => list(answer)[3] === 'handshake';
 
 /**
- * Makes a replica that is connecting begin again, with its present login. It keeps its data and its position. The handshake
- * includes the wait for a full resync, and only REPLICAOF to another address ends it.
+ * Returns the commands that make a connecting replica start over with its current credentials. It keeps its data and offset.
+ * The handshake includes the wait for a full resync, and only REPLICAOF to another address aborts it.
  */
 export function restartHandshake(answer: Answer | undefined): Command[] {
   const [, host = '', port = '', step] = list(answer);
@@ -31,12 +31,12 @@ export async function dropLink(send: Send): Promise<Outcome> {
   return address === undefined ? { kind: 'done' } : { kind: 'done', detail: { address } };
 }
 
-/** Outlasts the commands that follow it in the same write (ms). */
+/** The length (ms) of the CLIENT PAUSE in `forceResync`. It must outlast the rest of that pipeline. */
 const resyncPauseMs = 5_000;
 
 /**
- * Forces a full resync by a brief promotion, which changes the replication ID. The pause keeps clients from writing in
- * between, as MULTI would, which the controller's user may not run.
+ * Forces a full resync by a brief promotion, which changes the replication ID. CLIENT PAUSE keeps clients from writing in
+ * between. MULTI would do too, but the controller's ACL user may not run it.
  */
 export async function forceResync(send: Send, { host, port }: Endpoint): Promise<Outcome> {
   const reply = await send([

@@ -10,9 +10,8 @@ export function pauseCommands(milliseconds: number | undefined): Command[] {
 }
 
 /**
- * Remembers the connection of a server's last probe. A decision holds only for the server process that answered that
- * probe, and a connection ends with its process. Behind a new connection there may be a server that restarted without its
- * data.
+ * Refuses a role change if the server may have restarted, perhaps without its data, since the probe that the decision rests
+ * on. A connection ends with its process, so it is enough to remember the connection of the last probe.
  */
 export class LastProbe {
   #connection: Wire | undefined;

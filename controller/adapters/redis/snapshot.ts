@@ -10,13 +10,14 @@ const busy = refused(
   'Redis is still writing another snapshot or its append-only file (INFO persistence shows which).',
 );
 
-/** BGSAVE. A snapshot that is already being written does not count, since it began before this call. */
+/** Starts a BGSAVE. Refuses if one is already running, since that snapshot began before this call. */
 export async function startSave(send: Send): Promise<Outcome> {
   const begun = await send([['bgsave']]);
   if (begun.kind === 'refused' && /in progress|child process/.test(begun.message)) return busy;
   return begun.kind === 'done' ? { kind: 'done' } : begun;
 }
 
+/** Returns the path of the RDB file. Refuses while BGSAVE runs, or if it has failed. */
 export async function savedFile(send: Send): Promise<Reply<string>> {
   const reply = await send([
     ['info', 'persistence'],

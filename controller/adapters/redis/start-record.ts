@@ -1,4 +1,4 @@
-/** Builds the start record of a running server (docs/design/start-hook.md). */
+/** Builds the start record: the role, settings and users that Redis gets at its next start (docs/design/start-hook.md). */
 
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { configuredReplicas } from '../../../reconcilers/facts/closed-to-writes.ts';
@@ -41,7 +41,7 @@ async function directivesOf(
   const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.inventory] : [])]);
   if (reply.kind !== 'done') return reply;
   const users = list(reply.value[0]);
-  // With the guard off, a replica that was away still logs in as its guard user.
+  // With the resync guard off, a replica that was down still logs in as the guard's ACL user, so keep those users.
   const admitted = users.filter((line) => {
     const [, name, state] = line.split(' ');
     return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';

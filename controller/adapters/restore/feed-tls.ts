@@ -1,4 +1,4 @@
-/** The certificate with which a backup is served to a standby that replicates over TLS (docs/design/restore.md#tls). */
+/** Chooses the TLS certificate of the feed, the server from which a standby loads a backup (docs/design/restore.md#tls). */
 import { once } from 'node:events';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
@@ -30,7 +30,7 @@ const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.
 const membersOf = ({ nodes, restore }: Options): GroupNode[] =>
   nodes.filter(({ name }) => restore.members.includes(name));
 
-/** Checks TLS for every member, since a rollback may load into any. Throws UnderstudyError if other rights may help. */
+/** Returns why TLS bars a load into any member, as a rollback may need. Throws UnderstudyError if other rights may help. */
 export async function whyNoFeed(options: Options): Promise<RestoreFailure | undefined> {
   try {
     for (const node of membersOf(options))
@@ -82,7 +82,7 @@ async function identityOf(options: Options): Promise<SecureContextOptions> {
   });
 }
 
-/** The certificate of a node on this machine. A key is never fetched from another one. */
+/** Borrows the certificate and key of a node on this machine. A key is never fetched from another machine. */
 async function localIdentity(
   options: Options,
   ca: SecureContextOptions['ca'],
@@ -100,7 +100,7 @@ async function localIdentity(
       fault = `cannot use that of ${node.name} (${codeOf(cause)})`;
     }
   }
-  // The command tries again with its own rights after SecretUnavailable.
+  // After SecretUnavailable, the CLI command tries again with its own permissions.
   throw new UnderstudyError(
     fault === undefined ? 'NotSupported' : 'SecretUnavailable',
     `The standby loads the backup over TLS, so the ${serverOf(options)} needs a certificate, and ${fault ?? 'has none'}. ${remedy}`,
@@ -113,7 +113,7 @@ async function pemIn(file: string): Promise<Buffer> {
   return found.isFile() && found.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);
 }
 
-/** Rejects unless a handshake in memory passes a replica's checks: the key, the chain, the dates and the purpose, but no name. */
+/** Rejects unless an in-memory handshake passes a replica's checks: key, chain, dates and purpose, but not the name. */
 async function verifyIdentity(identity: SecureContextOptions): Promise<SecureContextOptions> {
   const [near, far] = duplexPair();
   const server = new TLSSocket(far, { isServer: true, secureContext: createSecureContext(identity) });

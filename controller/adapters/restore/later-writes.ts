@@ -1,13 +1,13 @@
 import { type Grammar, Scanner, Token } from '../backup/rdb/scanner.ts';
 
-/** These change no key. A replayed message would reach its subscribers twice. */
+/** Commands that change no key, and are dropped. A replayed PUBLISH would reach its subscribers twice. */
 const withoutEffect = /^(PING|REPLCONF|S?PUBLISH)$/i;
 const [zero, carriageReturn] = [48, 13];
 const sliceBytes = 65_536;
 
 /**
- * The commands of a replication stream that change data, in the form of an AOF. Throws unless it ends with a whole command or
- * transaction. If `wasCut` says so at its end, an incomplete one is left out instead.
+ * Filters a replication stream down to the commands that change data, in AOF format. Throws if the stream ends within a
+ * command or transaction, unless `wasTruncated` returns true: then the incomplete part is dropped.
  */
 export async function* onlyWrites(
   stream: AsyncIterable<Buffer>,

@@ -15,7 +15,6 @@ const maxConnections = 16;
 
 export interface FeedOptions {
   readonly listen: { readonly host?: string; readonly port: number };
-  /** Absent: without TLS. */
   readonly tls?: SecureContextOptions | undefined;
   /** Any of these is accepted. Empty: the group has no password. */
   readonly passwords: readonly Secret[];
@@ -32,8 +31,8 @@ export interface FeedOptions {
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 /**
- * Acts as a primary for one full resync, and resolves to its port. A replica flushes its data before it parses an RDB and
- * retries for ever, so a second request is refused.
+ * Serves a backup to a replica by acting as its primary for one full resync. Resolves to the listening port. A second PSYNC
+ * is refused, because a replica flushes its data before it parses an RDB, and would retry for ever.
  */
 export async function serveRdb(options: FeedOptions): Promise<number> {
   const { listen, tls, passwords, replicationId, signal, onFailure } = options;
@@ -95,7 +94,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** Yields the reply to PSYNC and the RDB. Damaged data never gets the closing mark, so the replica rejects it. */
+/** Yields the reply to PSYNC and the RDB. Damaged data never gets the EOF marker, so the replica rejects it. */
 async function* fullResync({
   replicationId,
   offset,
@@ -121,7 +120,7 @@ interface FeedAddress {
   readonly host: string;
 }
 
-/** UNDERSTUDY_RESTORE_ADDRESS, for a controller behind NAT or a firewall. Otherwise any port of the address that faces the node. */
+/** Chooses where to listen: UNDERSTUDY_RESTORE_ADDRESS (for NAT or a firewall), or else the address that faces the node. */
 export async function feedAddress(node: Endpoint): Promise<FeedAddress> {
   const fixed = process.env.UNDERSTUDY_RESTORE_ADDRESS;
   if (fixed) {

@@ -26,10 +26,10 @@ interface Job extends RestoreContext {
   readonly loads: SerialQueue;
 }
 
-/** The second part of each running restore's backup for --undo, which is stored across its steps. */
+/** For each running restore, the tail of its backup for --undo: the writes since the snapshot. It spans several steps. */
 const tails = new WeakMap<AbortSignal, { readonly tail: Tail; readonly stored: Promise<boolean> }>();
 
-/** Does the slow part of the recorded step. Needs no redis-server and no temporary file. */
+/** Does the slow work of a restore's current step, as status records it. Needs no redis-server and no temporary file. */
 export async function runRestoreJob(context: Job): Promise<void> {
   const { step, members } = context.restore;
   const nodes = context.nodes.map((node) =>
@@ -76,6 +76,7 @@ async function prepare(job: Job): Promise<void> {
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes }, ahead });
 }
 
+/** Starts the backup for --undo while the primary still accepts writes. `before`: the ID of the backup to restore. */
 async function backUpAhead(job: Job, before: string): Promise<string> {
   const { lifetime } = job;
   const options = undoOptions(job);
@@ -127,7 +128,7 @@ async function serveBackup(job: Job): Promise<void> {
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
   const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
   const { laterWrites } = copy;
-  // Deterministic, so that a new controller recognises a finished load. A two-part load gets a random ID, and starts over.
+  // A fixed seed lets a new controller recognise a finished load. A backup with later writes is loaded again instead.
   const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
   const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
   // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.

@@ -21,5 +21,5 @@ export interface RestoreContext {
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }
 
-/** The slow part of a step. It changes no node, and may be repeated. */
+/** Does the slow work of one restore step, such as reading the backup. It changes no node, and may be repeated. */
 export type RestoreWork = (context: RestoreContext) => Promise<void>;

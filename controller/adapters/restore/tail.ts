@@ -16,8 +16,8 @@ const batchBytes = 262_144;
 const maxChecks = 4;
 
 /**
- * The primary's writes since the first part of a backup. They are stored as they accumulate, so the backlog does not
- * overflow during a long load, and little is left when the primary closes.
+ * Copies the writes that follow a backup's snapshot (`first`) from the primary's backlog to the backup store. It reads them
+ * as they come, so the backlog does not overflow during a long load, and few are left once the primary refuses writes.
  */
 export class Tail {
   readonly first: Backup;
@@ -38,8 +38,8 @@ export class Tail {
   }
 
   /**
-   * Resolves once the file is read back, after `end` or when no more writes can be read. Returns whether it has them all.
-   * A process that gives up an open restore stores nothing, since its successor may store them all.
+   * Stores the writes until `end` is called or no more can be read, and reads the file back. Returns true if it has them
+   * all. A process that abandons an unfinished restore stores nothing, since its successor may store them all.
    */
   async storeIn(store: BackupStore): Promise<boolean> {
     await store.write(partNames(this.first.id).writes, this.#gzippedWrites(store));
@@ -52,7 +52,7 @@ export class Tail {
     if (!this.#isTruncated) return;
     const { manifest, writes } = partNames(this.first.id);
     const names = await store.names();
-    // S3 overwrites silently.
+    // Do not replace another process's file with a truncated one: S3 would overwrite it silently.
     if (names.includes(writes) || !names.includes(manifest))
       throw new UnderstudyError('BackupFailed', `Another process has completed ${this.first.id}.`);
   }

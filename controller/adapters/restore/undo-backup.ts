@@ -1,4 +1,4 @@
-/** The backup of the data that a restore replaces (docs/design/restore.md#saving-ahead). */
+/** Backs up the data that a restore will replace, for `restore --undo` (docs/design/restore.md#saving-ahead). */
 
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -22,7 +22,7 @@ async function backUp({ primary, ...options }: Options, isFirstPart = false): Pr
   throw new UnderstudyError('BackupFailed', `Today's data could not be backed up: ${backup.problem}`);
 }
 
-/** Whether the later writes can be added to it, and joined with it afterwards. */
+/** True if this backup is a usable first part: a snapshot to which the later writes (the tail) can be added. */
 export const canAddTail = (first: Backup): boolean =>
   hasTwoParts(first) && isGood(first) && first.notLoaded === undefined;
 
@@ -39,8 +39,8 @@ export async function saveAhead(options: Options): Promise<Backup> {
 }
 
 /**
- * Call it once the primary refuses writes. It completes the first part, if the backlog still has all later writes, or else
- * takes a whole backup. `ahead` is unknown in a restore that 0.4.0 began. Throws UnderstudyError.
+ * Finishes the backup once the primary refuses writes. Adds the later writes to the snapshot with the ID `ahead`, if the
+ * backlog still has them, or else takes a full backup. A restore begun by 0.4.0 has no `ahead`. Throws UnderstudyError.
  */
 export async function saveCurrent(options: Options, ahead: string | undefined): Promise<Backup> {
   const { store, before, primary, signal } = options;

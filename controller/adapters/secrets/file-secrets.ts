@@ -17,13 +17,12 @@ const pollMs = 900;
 /** New content counts once it has not changed for this long (ms): before that, it may be half written. */
 const settleMs = 250;
 
-/** One file that some group names. */
 interface Watched {
   readonly secret: WatchedSecret;
   readonly stop: () => void;
 }
 
-/** Secrets in files, which are watched, and in environment variables, which cannot change. */
+/** Reads secrets from files and environment variables, and watches the files for changes. */
 export class FileSecrets implements SecretsPort {
   readonly loginBackoffs: Map<string, object>;
   readonly #surroundings: SecretSurroundings;
@@ -120,7 +119,6 @@ export class FileSecrets implements SecretsPort {
   }
 }
 
-/** undefined when the file cannot be read. It may be back soon. */
 function textIn(file: string): string | undefined {
   return attempt(() => withoutNewline(decodeSecret(readFileSync(file))));
 }

@@ -9,7 +9,7 @@ import { writeDurably } from '../files/durable-write.ts';
 
 /** The current password and four previous ones: the controller can log in to a node that missed that many changes. */
 const maxPasswords = 5;
-/** How long (ms) a file of 0.3.0 stays after its first use, for the other groups that name the same source. */
+/** How long (ms) a file written by 0.3.0 stays after its import, for other groups that use the same password file. */
 const legacyTtlMs = 60_000;
 
 export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
@@ -33,7 +33,7 @@ function ownerOf({ metadata: { uid }, spec }: FailoverGroup): string[] {
   return uid === undefined ? spec.nodes.map(({ redis }) => `${redis.host}:${redis.port}`) : [uid];
 }
 
-/** The recent Redis passwords of each group, whichever sources its spec has named. */
+/** Remembers each group's recent Redis passwords, so that the controller can log in to a node that missed a change. */
 export class GroupPasswords {
   readonly #folder: string | undefined;
   readonly #entries = new Map<string, Entry>();
@@ -43,7 +43,7 @@ export class GroupPasswords {
     this.#folder = folder;
   }
 
-  /** The newest first. `sourceFile`: the file that the password comes from now. */
+  /** Returns the group's passwords, newest first. `sourceFile`: the file that the current one comes from. */
   recall(group: FailoverGroup, sourceFile?: string): readonly string[] {
     const name = nameOf(group);
     const entry = this.#entries.get(name) ?? parseFile(this.#path('passwords', name), entrySchema);
@@ -75,7 +75,7 @@ export class GroupPasswords {
     const path = this.#path('password', sourceFile);
     const kept = parseFile(path, legacySchema);
     if (path === undefined || kept === undefined) return [];
-    // It does not say whose passwords it holds, so it must be gone before another group can name that source.
+    // The legacy file names no group, so delete it before an unrelated group can use the same password file.
     setTimeout(() => void rm(path, { force: true }).catch(() => undefined), legacyTtlMs).unref();
     return [kept.value ?? [], kept.former ?? [], kept.earlier ?? []].flat();
   }

@@ -19,7 +19,7 @@ const prose: ReadonlySet<string> = new Set([
   'andThen',
 ]);
 
-/** Masks the status that a pass records, with its notifications. Drops a write whose only change is a masked secret. */
+/** Masks secrets in the status that a pass is about to record. Drops the write if nothing else has changed. */
 export function withoutSecrets(
   decision: Decision,
   { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,

@@ -5,7 +5,6 @@ import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.
 
 const field = 'spec.redis.auth.passwordFrom';
 
-/** The credentials for a group's Redis connections. */
 interface RedisSecrets {
   readonly password?: Secret;
   /** All that is known about `password`. */
@@ -15,7 +14,7 @@ interface RedisSecrets {
   readonly authority?: Secret;
 }
 
-/** Reads the present secrets. If one has changed, `SecretsPort.version` changes too. Throws UnderstudyError. */
+/** Reads a group's Redis passwords and CA. If one has changed, `SecretsPort.version` does too. Throws UnderstudyError. */
 export async function readRedisSecrets(
   group: FailoverGroup,
   secrets: Pick<SecretsPort, 'read'>,
@@ -50,7 +49,7 @@ export function connectionSecrets({ redis, ssh }: FailoverGroupSpec): SecretSour
   ].filter((source) => source !== undefined);
 }
 
-/** Warns of an edit of the password that was not taken as a new one. */
+/** Warns if an edit of the password was ignored, because it changed only the surrounding white space. */
 export function passwordFindings(
   { spec, metadata }: FailoverGroup,
   secrets: Pick<SecretsPort, 'differsInWhitespace'>,

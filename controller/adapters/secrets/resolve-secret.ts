@@ -22,7 +22,7 @@ export interface SecretSurroundings {
   readonly masker?: Masker | undefined;
 }
 
-/** Reads a secret; the empty lines around a file's text are cut off. Throws UnderstudyError. */
+/** Reads a secret from its file or environment variable. Strips a file's outer blank lines. Throws UnderstudyError. */
 export async function resolveSecret(
   source: SecretSource,
   place: SecretPlace,
@@ -82,7 +82,7 @@ function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundin
   throw new UnderstudyError('SecretUnavailable', message);
 }
 
-/** The text, if it can be the secret. Otherwise throws UnderstudyError, and open connections keep the previous secret. */
+/** Returns the text if it is a usable secret. Otherwise throws UnderstudyError; connections keep the previous secret. */
 export function validated(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
   const why = whyNoSecret(withoutBom(text), isPassword);
   if (why === undefined) return text;

@@ -6,13 +6,13 @@ import { promisify } from 'node:util';
 const secretsFolder = '/etc/understudy/';
 const credentialsFolder = '/run/credentials/understudy.service/';
 
-/** The file that root edits. A credential that systemd does not provide is an alias of /etc/understudy/NAME. */
+/** Maps a systemd credential of understudy.service that does not exist to /etc/understudy/NAME. Other paths stay. */
 export function secretOrigin(file: string): string {
   const isAlias = file.startsWith(credentialsFolder) && !existsSync(file);
   return isAlias ? join(secretsFolder, file.slice(credentialsFolder.length)) : file;
 }
 
-/** Where this process can read a secret file: the service reads /etc/understudy through its mirror. */
+/** Returns the path from which to read a secret. The sandboxed service reads a copy (mirror) of /etc/understudy. */
 export function readablePath(file: string, env: NodeJS.ProcessEnv = process.env): string {
   const origin = secretOrigin(resolve(file));
   const mirror = env.UNDERSTUDY_SECRETS_MIRROR;
@@ -23,7 +23,6 @@ export function readablePath(file: string, env: NodeJS.ProcessEnv = process.env)
 /** Gives the unit file of a service with its drop-ins, as `systemctl cat` does. Rejects where there is none. */
 export type UnitText = (service: string) => Promise<string>;
 
-/** Asks this machine's systemd. */
 export const unitText: UnitText = async (service) =>
   (await promisify(execFile)('systemctl', ['cat', '--', service], { timeout: 5_000 })).stdout;
 
@@ -32,7 +31,7 @@ const credentialPath = /^\/run\/credentials\/([^/]+)\/([^/]+)$/;
 /** The service whose credentials folder (LoadCredential=) contains this file, if any. */
 export const serviceOf = (file: string): string | undefined => credentialPath.exec(file)?.[1];
 
-/** The file that systemd copies the secret from, if a unit names one. Root can read it also while the service is stopped. */
+/** Returns a credential's source file, as LoadCredential= names it. Root can read that while the service is stopped. */
 export async function originOf(file: string, textOf: UnitText): Promise<string | undefined> {
   const [, service, name] = credentialPath.exec(file) ?? [];
   if (service === undefined || name === undefined) return undefined;

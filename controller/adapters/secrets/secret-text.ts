@@ -21,7 +21,7 @@ export const notUtf8 = 'must be saved as UTF-8, and seems to be Latin-1';
 export const isBadUtf8 = (text: string, isPassword: boolean): boolean =>
   text.includes('\ufffd') && (isPassword || !/\s|^postg/.test(text.trim()));
 
-/** Why a text cannot be the secret; undefined when it can. */
+/** Returns why a text is not a usable secret (empty, a placeholder, badly encoded), or undefined if it is one. */
 export function whyNoSecret(text: string, isPassword: boolean): string | undefined {
   if (text.trim() === '') return 'is empty';
   const known = placeholders.find(([pattern]) => pattern.test(text));

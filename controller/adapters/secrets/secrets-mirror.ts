@@ -104,7 +104,7 @@ function becomeWatcher(source: string, target: string): void {
   process.execve?.(perl, [perl, script, ...calls, source, target, ...pass], { ...process.env, LC_ALL: 'C' });
 }
 
-/** Runs until it is killed, or for one pass with --once. --report is one pass that prints its problems. Returns the exit code. */
+/** Runs `mirror-secrets` until killed, and returns the exit code. --once syncs once; --report also prints the problems. */
 export async function mirrorSecrets([source, mode]: readonly string[]): Promise<number> {
   const { RUNTIME_DIRECTORY: folder } = process.env;
   if (source === undefined || folder === undefined) {

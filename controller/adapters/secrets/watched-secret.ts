@@ -2,7 +2,7 @@ import { Secret } from '../../ports/secret.ts';
 import type { SecretValue } from '../../ports/secrets.ts';
 import { whyNoSecret, withoutBom } from './secret-text.ts';
 
-/** The value of one source of a secret. A text that cannot be the secret, such as a template, never replaces it. */
+/** Tracks the value of one secret as its source changes. An unusable text, such as a template, never replaces the value. */
 export class WatchedSecret {
   readonly isPassword: boolean;
   #value: string | undefined;
@@ -10,7 +10,6 @@ export class WatchedSecret {
   #text: string | undefined;
   /** The present text is missing or cannot be the secret. */
   #isUnusable = false;
-  /** How many changes were noticed. */
   changes = 0;
   /** The value that was last read. Callers may still use it, even if the source has changed since. */
   lastRead = '';
@@ -27,7 +26,7 @@ export class WatchedSecret {
     return this.#text !== undefined && this.#text !== withoutBom(this.#value ?? '');
   }
 
-  /** The value to use for a secret that was just read. */
+  /** Returns the value to use for a secret just read. `respell` records which white-space variant the servers accept. */
   valueFor(read: Secret): SecretValue {
     this.lastRead = read.reveal();
     const isRespelled = this.#isSame(read.reveal()) && read.reveal() !== this.#value;

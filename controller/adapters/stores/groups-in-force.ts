@@ -2,7 +2,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 
-/** `groupInForce` for a store. It remembers each group's last spec, since status lacks a removed node's fence over SSH. */
+/** Returns a function that re-adds removed nodes which are still members. Keeps each last spec: status omits SSH fences. */
 export function groupsInForce(store: Pick<StorePort, 'keys'>): (written: StoredGroup) => StoredGroup {
   let specs = new Map<string, FailoverGroupSpec | undefined>();
   return (written) => {

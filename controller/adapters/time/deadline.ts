@@ -1,4 +1,4 @@
-/** A stall-tolerant deadline reads the clock this often (ms). The part of a gap beyond `longestGapMs` counts as a stall. */
+/** With `ignoreStalls`, the clock is read this often (ms). The part of a gap beyond `maxGapMs` counts as a stall. */
 const stepMs = 100;
 const longestGapMs = 120;
 
@@ -15,7 +15,7 @@ export class Deadline {
     this.#extraMs = extraMs;
   }
 
-  /** Excludes stalls of this process while it waits in `race` or `onExpiry`. It then cannot bound when a call acts. */
+  /** Stops counting stalls of this process during `race` or `onExpiry`. The deadline then cannot bound when a call acts. */
   ignoreStalls(): this {
     this.#ignoresStalls = true;
     return this;
@@ -29,7 +29,7 @@ export class Deadline {
     return Math.max(0, this.#at + (this.#extraMs?.() ?? 0) - now);
   }
 
-  /** Returns a cancel function. `readsFirst`: read the sockets before `call`, since Node runs overdue timers before I/O. */
+  /** Runs `call` at expiry, unless cancelled. `readsFirst`: after pending I/O, which Node runs after overdue timers. */
   onExpiry(call: () => void, readsFirst = true): () => void {
     let afterReading: NodeJS.Immediate | undefined;
     const arm = () => setTimeout(check, this.#ignoresStalls ? Math.min(stepMs, this.left) : this.left);

@@ -6,7 +6,7 @@ import { onBeat } from './shared-beat.ts';
 /** A smaller difference (ms) between the two clocks is ignored, so that the times in messages stay the same. */
 const minStepMs = 500;
 
-/** Starts with the wall clock's time and then follows the monotonic clock. */
+/** Creates a clock that starts at the wall time and never jumps. It also reports clock steps and stalls (absences). */
 export function monotonicClock(): Clock {
   const offset = Date.now() - performance.now();
   let log: AbsenceLog | undefined;
@@ -32,7 +32,7 @@ export function monotonicClock(): Clock {
   };
 }
 
-/** A clock has no `close`, so the timer ends once its log has been collected. */
+/** Starts recording stalls. A clock has no `close`, so the timer stops once its log has been garbage-collected. */
 function startAbsenceLog(offset: number): AbsenceLog {
   const log = new WeakRef(new AbsenceLog(offset + performance.now()));
   const stop = onBeat(tickMs, () => {

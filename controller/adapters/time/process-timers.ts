@@ -1,6 +1,5 @@
 import type { Timers } from '../../ports/clock.ts';
 
-/** The timers of this process. */
 export const processTimers: Timers = {
   now: () => performance.now(),
   after: (milliseconds, call) => {

@@ -1,4 +1,4 @@
-/** Timers that fire together, at multiples of their periods: waking the process costs more than a routine check does. */
+/** Aligns periodic timers to multiples of their period (beats), since waking the process costs more than a routine check. */
 
 /** Node's timers may fire this much (ms) early. */
 const earlyMs = 2;

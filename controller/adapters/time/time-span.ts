@@ -21,7 +21,7 @@ const unitSeconds: Readonly<Record<string, number>> = {
   days: 86_400,
 };
 
-/** The longest time span (s) of a unit. `infinity` means the same here. */
+/** The cap (s) for a time span in a systemd unit file. `infinity` is read as this value too. */
 const longestSeconds = 3600;
 
 /** Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid. */

@@ -16,7 +16,7 @@ interface Liveness {
   readonly connections: readonly ControllerConnection[];
 }
 
-/** Detects a frozen controller by its inactivity, since it keeps its lock, its connections and, for a while, its lease. */
+/** Returns advice if the controller is frozen. Only inactivity shows that: its lock, connections and lease may remain. */
 export function adviceIfStuck(
   { start, restart }: ControllerAdvice,
   { isRunning, isUnresponsive, connections }: Liveness,
@@ -47,7 +47,7 @@ export function withFreezeCheck<T extends Document>(document: T): T {
     },
     isControllerRunning: async () => {
       const isRunning = await document.isControllerRunning();
-      // A lease expires while its holder is frozen, a lock does not.
+      // Skip the check if a file store's lock is free. A frozen controller keeps a lock, whereas its lease expires.
       if (!isRunning && document.isUnresponsive !== undefined) stuck = undefined;
       else if (performance.now() - checkedAt > cacheMs) {
         const isUnresponsive = (await document.isUnresponsive?.()) ?? false;

@@ -14,7 +14,7 @@ import { withFreezeCheck } from './frozen-controller.ts';
 export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
   openAdapter(choice).then(withFreezeCheck);
 
-/** Only this file chooses an adapter. */
+/** Opens the adapter for the chosen store. No other file makes that choice. */
 async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {
   const { namespace } = choice;
   const databaseFrom = databaseOf(choice);
@@ -26,7 +26,6 @@ async function openAdapter(choice: GroupChoice): Promise<GroupAccess> {
   return openClusterGroup({ ...choice, namespace });
 }
 
-/** Opens a group for the duration of `use`. */
 export async function withGroup<T>(
   choice: GroupChoice,
   use: (access: GroupAccess) => Promise<T>,

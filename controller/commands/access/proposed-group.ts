@@ -16,7 +16,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { lastApplied } from './cluster/gitops-tools.ts';
 import { databaseOf } from './database/choose-database.ts';
 
-/** A group that is not in force. It may be unreviewed, so its hosts and secrets must not be used. */
+/** A group file that was given to `preview`. It may be unreviewed, so its hosts and secrets must not be used. */
 export interface ProposedGroup {
   readonly file: string;
   readonly group: FailoverGroup;
@@ -26,7 +26,7 @@ export interface ProposedGroup {
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
-/** The groups of a file or folder. Throws UnderstudyError. */
+/** Reads the proposed groups in a file or folder. Throws UnderstudyError. */
 export async function readProposed(
   named: string,
   choice: GroupChoice,
@@ -45,7 +45,7 @@ export async function readProposed(
   return { isFolder: files !== undefined, groups };
 }
 
-/** A folder for a cluster also holds Services, Secrets and the like. */
+/** True for a manifest of another kind: a folder for a cluster also holds Services, Secrets and the like. */
 const isOtherManifest = async (file: string): Promise<boolean> =>
   !(await isLink(file)) &&
   readGroupText(file).then(
@@ -77,7 +77,7 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
     (await import('./database/document-checks.ts')).checkPortable(group, file);
 }
 
-/** The proposed group as it would be stored, with the requests and edits that outlive it. Throws UnderstudyError. */
+/** Returns the proposed group as it would be stored, with commands' surviving requests and edits. Throws UnderstudyError. */
 export async function asIfStored(
   choice: GroupChoice,
   access: GroupAccess,

@@ -53,7 +53,7 @@ export async function applyDocuments(
   );
 }
 
-/** The stored YAML. With a `problem`, it is this machine's copy. Throws UnderstudyError. */
+/** Returns a group's YAML from the database or, with a `problem`, from this machine's copy. Throws UnderstudyError. */
 export async function storedDocument(
   choice: GroupChoice,
 ): Promise<{ group: string; yaml: string; problem: string | undefined }> {

@@ -3,7 +3,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { whileOpen } from '../../ports/while-open.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Whether the person at the terminal types yes. `action` completes "Type yes to". */
+/** Prints `what`, asks "Type yes to `action`", and returns true if the user types yes. */
 export async function confirmed(terminal: Terminal, what: string, action: string): Promise<boolean> {
   terminal.err(`${what}\n`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });

@@ -43,6 +43,7 @@ export async function loadedConfig(
   return { kind: 'done', value };
 }
 
+/** Returns the users in ACL LIST that the operator has declared: neither ours nor an unchanged default user. */
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
   const implied = hasRequirepass ? / #\w+/g : ' nopass';
   return acl

@@ -17,9 +17,9 @@ import { UserList } from './user-list.ts';
 
 /** Sentinels that monitor a Redis subscribe to this channel on it (sentinel.c, SENTINEL_HELLO_CHANNEL). */
 const sentinelChannel = '__sentinel__:hello';
-/** A hook subscribes to this one before it lets Redis stop (docs/statefulset.md). */
+/** A pod's stop hook subscribes to this channel before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
-/** A pod that no controller has set up subscribes to this one on another pod. */
+/** A pod that no controller has set up yet subscribes to this channel on another pod. */
 const unlistedChannel = '__understudy__:unlisted';
 
 /** The sections of INFO that `viewOfInfo` reads from. */
@@ -58,12 +58,11 @@ const optionals: ReadonlySet<Command> = new Set([
 
 const briefOnly: readonly Command[] = [BriefProbe.question];
 
-/** What `view` needs besides the answers of the probe. */
 interface ProbeOptions {
   readonly passwordAsked: boolean;
   readonly certificate?: RedisData['certificate'];
   readonly password: RedisData['password'];
-  /** `changes` when the server was asked. */
+  /** The value of `ServerProbe.changes` when the probe was sent. */
   readonly changes?: number;
 }
 
@@ -74,7 +73,7 @@ interface ShownSettings {
   readonly config: Readonly<Record<string, string>>;
 }
 
-/** The commands of one probe, sent in one round trip, and the view that the answers give. */
+/** Builds the commands of one probe (INFO, CONFIG GET and others), and turns their replies into a `RedisView`. */
 export class ServerProbe {
   readonly #settings: readonly string[];
   readonly #managed: ReadonlySet<string>;
@@ -92,7 +91,7 @@ export class ServerProbe {
   /** The connection whose server is known to accept several names in one command. */
   #combinesOn: object | undefined;
   #isLinkDown = false;
-  /** Asked only while a replica's link is down. */
+  /** The reply to ROLE, which is sent only while a replica's link is down. */
   #linkStep: Answer | undefined;
   #shown: ShownSettings | undefined;
 
@@ -109,8 +108,8 @@ export class ServerProbe {
   }
 
   /**
-   * The next probe's commands. The first probe on a connection finds out whether INFO and CONFIG GET accept several
-   * names, as since 7.0. `mayRecall`: values that rarely change may be reused from a recent probe.
+   * Returns the next probe's commands. `mayRecall` allows a brief probe, which reuses values that rarely change. The first
+   * probe on a connection finds out whether INFO and CONFIG GET accept several names, as since 7.0.
    */
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
@@ -132,7 +131,7 @@ export class ServerProbe {
     return view;
   }
 
-  /** How often we have changed something on the server. An answer that was requested before a change is not cached. */
+  /** Counts our changes to the server. A reply that was requested before a change is not cached. */
   get changes(): number {
     return this.#changes;
   }
@@ -149,7 +148,7 @@ export class ServerProbe {
     this.#brief.forget();
   }
 
-  /** Reads the answers to the optional questions, and gives the other answers, for `view`. */
+  /** Consumes the replies to the optional commands, and returns the other replies for `view`. */
   settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
     if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
@@ -213,7 +212,7 @@ export class ServerProbe {
       : view;
   }
 
-  /** Settings rarely change, and comparing them is cheaper than building their tables again. */
+  /** Parses the replies to CONFIG GET. Reuses the last result if they are unchanged, since comparing is cheaper. */
   #settingsIn(answers: readonly Answer[]): ShownSettings {
     const pairs = answers.flatMap(list);
     const known = this.#shown;

@@ -3,8 +3,8 @@ import { isRedis6, mayBeOverhead } from '../../../../reconcilers/lineage/history
 import type { InfoFields } from './info.ts';
 
 /**
- * Adds unappended writes to the AOF size of Redis 6.2, as later versions do, so that a restart from the old file shows as a
- * loss. While 6.2 writes its first AOF, as after a full resync, it silently appends nothing to the old one.
+ * Corrects the AOF size that Redis 6.2 reports. While it writes its first AOF, as after a full resync, it appends nothing to
+ * the old one. Counting those writes, as later versions do, makes a restart from the old file show as a loss.
  */
 export class UnappendedWrites {
   #before: ServerView | undefined;
@@ -22,7 +22,7 @@ export class UnappendedWrites {
   }
 }
 
-/** By how much more the replication stream has grown than the file. */
+/** Returns how many bytes of writes entered the replication stream between two probes, but not the AOF. */
 function unappended(before: ServerView, after: ServerView): number {
   if (before.aofBytes === undefined || after.aofBytes === undefined) return 0;
   const appended = after.aofBytes - before.aofBytes;

@@ -9,7 +9,7 @@ const probesBetween = 30;
 /** After a refusal the list is skipped for an hour of probes: each refusal adds an entry to the server's ACL LOG. */
 const probesAfterRefusal = 3600;
 
-/** The ACL users of a server. Some of the probes update the list. */
+/** Caches the ACL users of a server, and decides which probes refresh them with ACL LIST. */
 export class UserList {
   static readonly question: Command = ['acl', 'LIST'];
 
@@ -22,7 +22,7 @@ export class UserList {
     return this.#known;
   }
 
-  /** Call this exactly once for each probe, since it counts them. */
+  /** True if this probe should send ACL LIST. Call it exactly once per probe, since it counts them. */
   isDue(): boolean {
     this.#probesLeft -= 1;
     return this.#probesLeft < 0;

@@ -10,10 +10,9 @@ import { HeldWriters } from './held-writers.ts';
 /** Redis checks this like any write. It changes and replicates nothing, whatever the key holds. */
 export const emptyWrite = ['setrange', 'understudy:trial', 0, ''] as const;
 
-/** The time (ms) between two trials at rest, and while something is wrong. */
+/** The time (ms) between two trial writes: normally, and while the primary seems to block writes. */
 const intervalMs = 5_000;
 const suspectIntervalMs = 500;
-/** How long (ms) a trial waits for its answer. */
 const answerMs = 800;
 /** Each denied write adds to the server's ACL LOG, so the next one is sent only after this long (ms). */
 const deniedBackoffMs = 600_000;
@@ -25,16 +24,15 @@ const refusals: Readonly<Record<string, WriteBlock>> = {
 };
 
 /**
- * Finds out whether a primary accepts writes. INFO does not show a pause on most versions, and a paused write blocks its
- * connection. So trials run in the background over a second connection, and a probe reports the last result.
+ * Finds out whether a primary accepts writes, by sending a harmless one (a trial), since INFO rarely shows CLIENT PAUSE. A
+ * paused write blocks its connection, so trials run in the background over a second one. Probes report the last result.
  */
 export class WriteTrial {
   readonly #held: HeldConnection;
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
-  /** How many replicas the write fence required when `#block` was found. */
+  /** The min-replicas-to-write that applied when `#block` was found. */
   #fence: number | undefined;
-  /** Trials in a row without an answer. */
   #unanswered = 0;
   #last: Deadline | undefined;
   #denied: Deadline | undefined;
@@ -43,7 +41,7 @@ export class WriteTrial {
   #generation = 0;
 
   constructor(options: RedisNodeOptions) {
-    // Connections with the controller's own name count as controllers.
+    // Use another client name, or this connection would be counted as a controller.
     const connectionName = options.connectionName.replace(':', '-trial:');
     this.#held = new HeldConnection({ ...options, connectionName });
   }
@@ -85,7 +83,7 @@ export class WriteTrial {
     if (generation !== this.#generation) return;
     this.#fence = fence;
     this.#unanswered = result === 'late' ? this.#unanswered + 1 : 0;
-    // A timeout closes the connection, so the server answered a login before the second one: the network is not at fault.
+    // Two timeouts in a row mean CLIENT PAUSE. The server answered a new login between them, so the network is fine.
     if (result === 'late') this.#block = this.#unanswered > 1 ? 'pause' : undefined;
     else this.#block = result;
   }
@@ -101,7 +99,7 @@ export class WriteTrial {
     return this.#withoutWriting(connection);
   }
 
-  /** For a user who may not write: PING gets MISCONF too, and a pause shows in the clients that wait for its end. */
+  /** Checks for an ACL user who may not write: PING gets MISCONF too, and a pause shows as clients that wait to write. */
   async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
     const timeoutMs = answerMs + this.#held.roundTrip.allowanceMs(1);
     const reply = await connection.run([['ping'], ...HeldWriters.questions], timeoutMs);

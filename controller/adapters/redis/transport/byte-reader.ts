@@ -10,7 +10,7 @@ export class ByteReader {
     this.#source = source[Symbol.asyncIterator]();
   }
 
-  /** The next line, without its end. */
+  /** Returns the next line, without its CRLF. */
   async line(longest = longestLine): Promise<string> {
     for (;;) {
       const end = this.#unread.indexOf('\n');
@@ -35,7 +35,7 @@ export class ByteReader {
     }
   }
 
-  /** Everything before `mark`, which ends it. */
+  /** Yields everything before `delimiter`, and consumes that too. */
   async *until(mark: Buffer): AsyncGenerator<Buffer> {
     let pending = this.#unread;
     for (;;) {
@@ -45,7 +45,7 @@ export class ByteReader {
         if (end > 0) yield pending.subarray(0, end);
         return;
       }
-      // The mark may be torn between two chunks.
+      // The delimiter may be split between two chunks.
       const next = await this.#nextChunk();
       const seam = Buffer.concat([pending.subarray(-mark.length), next.subarray(0, mark.length)]);
       const mayBeTorn = next.length < mark.length || seam.includes(mark);

@@ -7,7 +7,6 @@ import { RedisReason } from '../refusals.ts';
 /** Every view of a Redis that gave no usable answer. */
 export type NoAnswer = Exclude<RedisView, { state: 'answers' }>;
 
-/** The code of a failed system call, such as ECONNREFUSED. */
 function codeOf(cause: unknown): string | undefined {
   const error = firstError(cause);
   if (!(error instanceof Error)) return undefined;
@@ -16,7 +15,7 @@ function codeOf(cause: unknown): string | undefined {
 
 const noAnswerCodes = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
 
-/** Why a TCP or TLS connection failed. The codes are those of errno(3) and of Node's `dns` and `tls`. */
+/** Translates a failed TCP or TLS connect into the node's state. The codes are from errno(3) and Node's `dns` and `tls`. */
 export function viewOfConnectError(error: unknown, chain: () => readonly Validity[] = () => []): NoAnswer {
   const code = codeOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
@@ -102,7 +101,7 @@ export function viewOfErrorReply(message: string): NoAnswer {
   return { state: 'unusable', detail: explainErrorReply(message) };
 }
 
-/** The error reply and the next step. NOPERM names the command that the user may not run. */
+/** Rewords an error reply with advice on how to fix it. NOPERM names the command that the user may not run. */
 export function explainErrorReply(message: string): string {
   const missing = /^ERR unknown command ['`]([^'`]*)['`]/.exec(message)?.[1];
   if (missing !== undefined)
@@ -130,7 +129,7 @@ export function reasonOfErrorReply(message: string): RedisReason {
   return RedisReason.CommandRefused;
 }
 
-/** The reply to CONFIG SET for a setting that cannot change while Redis runs. 6.2 says the same of an unknown one. */
+/** True if CONFIG SET replied that the setting cannot change at run time. 6.2 says the same of an unknown setting. */
 export const isStartOnlyReply = (reply: string): boolean =>
   /can't set (immutable|protected) config|Unsupported CONFIG parameter/.test(reply);
 

@@ -35,7 +35,7 @@ type Result = readonly [error: Error | null, value?: unknown];
 
 type Settled = 'connected' | 'failed' | 'plain' | 'late';
 
-/** A way to send commands: what a claim needs of a connection. */
+/** The part of `Connection` that is needed to send commands. */
 export interface Wire {
   readonly identity: ClientIdentity;
   isFormer: boolean;
@@ -51,11 +51,11 @@ export class Connection implements Wire {
   #identity: ClientIdentity = { id: 0, address: '' };
   /** The connection logged in with the previous password. */
   isFormer = false;
-  /** As of the login. */
+  /** Whether the server belongs to this group, as checked at the login. */
   standing: Standing | undefined;
   /** The server has another address than the one that was dialled. */
   isBehindProxy = false;
-  /** Sent once, right behind the next commands. Nobody waits for their answers. */
+  /** Commands to send once, right after the next request. Their replies are ignored. */
   trailing: readonly Command[] | undefined;
   #error: unknown;
   #onLost: (() => void) | undefined;
@@ -147,7 +147,7 @@ export class Connection implements Wire {
       if (reply.kind === 'answered') this.#options.roundTrip.noteReply(performance.now() - sentAt);
       resolve(reply);
     });
-    // The server's time begins with the write.
+    // Start the timeout only now, after the write.
     const cancel = new Deadline(timeoutMs).onExpiry(() => {
       this.close();
       resolve({ kind: 'late' });
@@ -185,7 +185,7 @@ export class Connection implements Wire {
     this.#tcp.reset();
   }
 
-  /** The TCP handshake has a short limit of its own, so that a host that returns is found without TCP's backoff. */
+  /** Opens TCP, then TLS. TCP has a short timeout of its own, so that a host that returns is found without TCP's backoff. */
   async #connect(deadline: Deadline): Promise<Settled> {
     const { roundTrip, secure, connectTimeoutMs = defaultTimeoutMs } = this.#options;
     const begunAt = performance.now();
@@ -205,7 +205,7 @@ export class Connection implements Wire {
     return outcome;
   }
 
-  /** `plain`: TLS was not established when it was `due`, and the server answers without TLS. */
+  /** Waits for the TLS handshake. Returns 'plain' if it is not done when `due`, and the server answers without TLS. */
   async #awaitTls(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
     const soon = await due.ignoreStalls().race(connected, 'late' as const);
     if (soon !== 'late') return soon;
@@ -244,7 +244,7 @@ export class Connection implements Wire {
     return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
   }
 
-  /** Records the identity, or disconnects from a foreign server. One check suffices: a connection ends with its process. */
+  /** Records our client ID, or disconnects if the server is not this group's. Once is enough: a restart disconnects. */
   #finishLogin(answers: readonly Answer[]): Opened {
     const { membership, port } = this.#options;
     const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
@@ -284,8 +284,8 @@ export class Connection implements Wire {
 }
 
 /**
- * A server that has accepted the connection gets the time of the longest round trip, since behind a proxy the TCP handshake
- * says nothing about the distance. A caller with less time leaves the login to go on, and a later call uses it.
+ * The deadline for connecting and logging in. It allows for the slowest supported round trip, since behind a proxy the TCP
+ * handshake says nothing about the distance. If a caller gives up sooner, the login goes on for a later call.
  */
 const loginDeadline = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): Deadline =>
   new Deadline(connectTimeoutMs + connectTrips * supportedRoundTripMs).ignoreStalls();
@@ -296,7 +296,7 @@ export const garbledView: NoAnswer = {
   connection: 'failed',
 };
 
-/** Another server has the node's address. The node counts as unreachable, since it may be anywhere, and in any state. */
+/** The view when a server outside this group has the node's address. The node may be anywhere, so it is unreachable. */
 export function foreignView({ masterauth }: Credentials): NoAnswer {
   const mark = markIn(masterauth);
   const view = { state: 'silent', detail: 'another server has its address', isForeign: true } as const;
@@ -331,7 +331,7 @@ function authentication({ username, password }: RedisNodeOptions): Command[] {
   return [['auth', ...(username === undefined ? [] : [username]), password.reveal()]];
 }
 
-/** CLIENT INFO, since 6.2: one line as CLIENT LIST has them. */
+/** Parses the reply to CLIENT INFO (Redis 6.2 or later). */
 function identityOf(answer: Answer | undefined): ClientIdentity {
   const line = textOf(answer);
   return {

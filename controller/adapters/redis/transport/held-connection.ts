@@ -15,10 +15,10 @@ import { tlsOptions } from './tls-options.ts';
 const maxAttempts = 3;
 /** The pauses (s) between new lookups of a name that may have been outdated. Together they outlast a usual DNS cache. */
 const recheckSeconds = [5, 10, 20, 40, 240];
-/** Nobody waits for the trial of a login, so it gets this long (ms). */
+/** The timeout (ms) of `tryLogin`. It is generous, since nothing waits for the result. */
 const trialMs = 5_000;
 
-/** The one lasting connection to a node. It is opened when needed, with one attempt at a time. */
+/** Keeps one persistent connection to a node. It connects on demand, with one attempt at a time. */
 export class HeldConnection {
   readonly roundTrip: RoundTrip = new RoundTrip();
   readonly #options: DialOptions;
@@ -55,11 +55,11 @@ export class HeldConnection {
     return Connection.once({ ...this.#options, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
   }
 
-  /** Logs in over a separate connection, which is closed again. undefined: that works. */
+  /** Tests a login over a separate connection. Returns why it failed, or undefined if it works. */
   async tryLogin(): Promise<NoAnswer | undefined> {
     const opened = await Connection.open({
       ...this.#options,
-      // Controllers know each other by the part before the colon.
+      // Change the part before the colon, or this connection would be counted as a controller.
       connectionName: this.#options.connectionName.replace(':', '-login:'),
       connectTimeoutMs: trialMs,
       // A slow trial must not lengthen the timeouts of the probes.
@@ -102,7 +102,7 @@ export class HeldConnection {
       this.#certificates = { presented };
   }
 
-  /** An address at which a foreign server answered stays foreign while it is unreachable or its name does not resolve. */
+  /** Keeps reporting an address as foreign (used by a server outside this group) while it is unreachable or unresolved. */
   #trackForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
     if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreign = undefined;
     else if (opened.view.isForeign === true) this.#foreign = opened;
@@ -142,7 +142,7 @@ export class HeldConnection {
     }
   }
 
-  /** With this group's mark, the server would be rejected as foreign by the group that it belongs to. */
+  /** Removes this group's ID (its mark) from masterauth. Otherwise the server's real group would reject it. */
   async #removeOwnMark(connection: Connection): Promise<void> {
     const { membership, triesWrites: isController } = this.#options;
     const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);

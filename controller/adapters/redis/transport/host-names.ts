@@ -14,11 +14,11 @@ const unreachableMs = 6_000;
 interface CacheEntry {
   last?: LookupAddress[];
   pending?: Promise<LookupAddress[]> | undefined;
-  /** When (ms) the first question went out that no name server has answered. */
+  /** When (ms) the oldest unanswered DNS query was sent. */
   unansweredSince?: number | undefined;
 }
 
-/** The `lookup` of `net.connect`. */
+/** Adapts `resolve` to the `lookup` option of `net.connect`. */
 export const lookupWith =
   (resolve: Resolve): LookupFunction =>
   (host, { all }, callback) => {
@@ -28,7 +28,7 @@ export const lookupWith =
     );
   };
 
-/** Looks host names up for each new connection, but does not depend on the name server once it has an address. */
+/** Resolves host names for each new connection, and falls back to the last known address if DNS is slow or down. */
 export class HostNames {
   readonly #resolve: Resolve;
   readonly #names = new Map<string, CacheEntry>();
@@ -44,7 +44,7 @@ export class HostNames {
     if (address !== undefined) this.#entryOf(host).last ??= [{ address, family: isIP(address) }];
   }
 
-  /** Rejects if the name does not exist, or if nothing is known of it. */
+  /** Resolves the host. Rejects if the name does not exist, or if DNS fails and no address is cached. */
   async addressesOf(host: string): Promise<LookupAddress[]> {
     const name = this.#entryOf(host);
     const [wasAnswering, { last }] = [name.unansweredSince === undefined, name];

@@ -14,7 +14,7 @@ export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
 
 const pings = 5;
 
-/** How long (ms) the fastest of a few PINGs takes; undefined if none is answered. A refusal is an answer too. */
+/** Returns the time (ms) of the fastest of a few PINGs, or undefined if none is answered. An error reply counts. */
 export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefined> {
   const { promise, resolve } = Promise.withResolvers<number | undefined>();
   const times: number[] = [];

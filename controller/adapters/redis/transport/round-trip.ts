@@ -1,14 +1,14 @@
 import { Deadline } from '../../time/deadline.ts';
 
-/** The longest round trip (ms) that time limits grow with (docs/requirements.md). So every limit has a fixed upper bound. */
+/** Timeouts grow with the round-trip time up to this value (ms), so each has an upper bound (docs/requirements.md). */
 export const supportedRoundTripMs = 300;
 
 /** The estimate uses this many replies, so that a few slow ones do not count. */
 const sampleCount = 5;
 
 /**
- * The round trip to one server, and the time limits that follow from it. A reply takes the round trip plus the server's own
- * time, so the fastest of the last replies is the estimate. It is 0 until something has answered.
+ * Estimates the round-trip time to one server, and extends timeouts by it. A reply takes the round trip plus the server's
+ * own time, so the estimate is the fastest of the recent replies. It is 0 before the first reply.
  */
 export class RoundTrip {
   #replies: readonly number[] = [];
@@ -22,7 +22,7 @@ export class RoundTrip {
     this.#replies = [Math.max(ms, this.allowanceMs(1))];
   }
 
-  /** What a time limit gets on top (ms) for this many round trips. */
+  /** Returns the time (ms) to add to a timeout for this many round trips. */
   allowanceMs(trips: number): number {
     return this.#replies.length === 0 ? 0 : trips * Math.min(supportedRoundTripMs, ...this.#replies);
   }

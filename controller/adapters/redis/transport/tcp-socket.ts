@@ -5,7 +5,6 @@ import { presentedOn } from '../../tls/certificate-chain.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
 interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> {
-  /** Absent: without TLS. */
   readonly secure?: ConnectionOptions;
 }
 

@@ -9,8 +9,8 @@ import { systemAuthorities } from '../../tls/certificate-chain.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
 /**
- * The authorities that a TLS connection trusts, and the name that the certificate must have. Create this once for each
- * node: reading the system's authorities takes 0.1 s or more. They are read here because Node's default is a built-in list.
+ * Builds the TLS options for a node: the trusted CAs, and the name that its certificate must have. Call it once per node,
+ * since reading the system's CAs takes 0.1 s or more. They are read because Node's default is a built-in list.
  */
 export function tlsOptions({ host, tls }: RedisNodeOptions): ConnectionOptions | undefined {
   if (tls === undefined) return undefined;

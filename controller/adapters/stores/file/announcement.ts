@@ -9,7 +9,7 @@ const replyMs = 1_000;
 /** The result of `ask` after a timeout. No path contains this character, so it cannot be a real reply. */
 const timedOut = '\0';
 
-/** The path with its folder's links resolved. Synchronous, like the check of the locks in that folder: it runs twice a second. */
+/** Resolves the links in the path's folder. Synchronous, like the check of the locks there: it runs twice a second. */
 function realPathOf(path: string): string {
   try {
     if (statSync(path).isDirectory()) return realpathSync.native(path);
@@ -26,7 +26,7 @@ function addressesOf(path: string, real: string = realPathOf(path)): string[] {
   );
 }
 
-/** Shows every local user that a controller runs, and where its state is. Not a lock: any user may listen there. */
+/** Announces a running controller and its state directory on a Unix socket. Not a lock: any user may listen there. */
 export class Announcement {
   readonly #servers = new Map<string, Server>();
   #known: { readonly path: string; readonly real: string; readonly addresses: readonly string[] } | undefined;
@@ -58,7 +58,7 @@ export class Announcement {
   }
 }
 
-/** What a controller sends first, or '\0' if the kernel has accepted the connection but the controller does not respond. */
+/** Connects to the controller of `path`. Returns its reply, `timedOut` if it hangs, or undefined if none listens. */
 async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promise<string | undefined> {
   for (const address of addressesOf(path)) {
     const socket = connect(address).setTimeout(ms);

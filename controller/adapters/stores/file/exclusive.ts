@@ -54,7 +54,7 @@ class Locks {
     return attempt(() => isAt(this.#held.get(path)) || [...this.#held.values()].some(isAt)) ?? false;
   }
 
-  /** False if another process holds it. */
+  /** Locks the file, and writes `claim` into the locks. Returns false if another process holds it. */
   async take(path: string, claim?: Claim): Promise<boolean> {
     if (this.holds(path)) return true;
     const lock = await LockFile.take(path);
@@ -76,13 +76,14 @@ class Locks {
 }
 
 /**
- * Gives a file or folder to this controller. It locks the state directory, which Git cannot touch, and if possible the
- * default one and the folder, where commands and other controllers look. Throws UnderstudyError.
+ * Makes this controller the only one that manages a file or folder. It locks the state directory, which Git cannot touch,
+ * and if possible the default one and the folder, where commands and other controllers look. Throws UnderstudyError.
  */
 export async function claimPath(path: string, stateDir?: string): Promise<ClaimedPath> {
   const isFolder = (await stat(path)).isDirectory();
   const folder = isFolder ? path : dirname(path);
   const name = isFolder ? folderLockName : lockNameOf(path);
+  // The lock on a folder conflicts with the locks on its files. Maps each conflicting lock name to what it locks.
   const overlapping = new Map<string, string>(
     isFolder
       ? (await groupFilesIn(path)).map((file) => [lockNameOf(file), file])

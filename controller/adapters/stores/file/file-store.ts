@@ -25,7 +25,7 @@ const fastPollMs = 10;
 const maxStartChecks = 100;
 /** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
 const groupsPerTurn = 20;
-/** The time between searches for ignored groups (ms). It grows with the cost of a search. */
+/** The time (ms) between searches for ignored group files: `perMsSpent` times the last search's duration, within limits. */
 const searchMs = { least: 5_000, most: 300_000, perMsSpent: 200 };
 
 /** A file whose document is not in force, and why. */
@@ -41,7 +41,7 @@ interface FileStoreOptions {
   readonly onSkipped?: (skipped: FileProblem) => void;
 }
 
-/** Groups in one YAML file, or in all YAML files of a folder. */
+/** The store for groups in one YAML file, or in all YAML files of a folder. It watches for edits and writes status. */
 export class FileStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #path: string;
@@ -82,7 +82,7 @@ export class FileStore implements StorePort {
     this.#schedule(this.#pollOnceMore ? fastPollMs : untilBeat(pollMs));
   }
 
-  /** The first poll may find a file that is still being written. */
+  /** Polls until no file is still being written ('moving'). */
   async #pollUntilSettled(): Promise<void> {
     for (let checks = 0; (await this.#poll()) === 'moving' && checks < maxStartChecks; checks += 1)
       await delay(fastPollMs);
@@ -125,12 +125,11 @@ export class FileStore implements StorePort {
     return { kind: 'done' };
   }
 
-  /** The file in use for a group. */
   fileOf(key: string): string | undefined {
     return this.#owners.get(key)?.source.file;
   }
 
-  /** The file's own problem, and the other files that define the same group: each of them reports it. */
+  /** Returns the problems of the file and of its state, and names any other file that defines the same group. */
   #problemOf(file: GroupFile): string | undefined {
     const name = file.group?.metadata.name;
     const owner = name === undefined ? undefined : this.#owners.get(name);
@@ -217,7 +216,7 @@ export class FileStore implements StorePort {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leaving.add(key);
-      // The loop may remove the watchdogs of a group that is gone, while its record stays.
+      // Forget a removed group's leases: its status file stays, but the loop may remove its watchdogs.
       if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
         await owner.record.forgetLeases();
       await owner.settled();

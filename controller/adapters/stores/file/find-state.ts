@@ -14,7 +14,7 @@ const claimSchema = z.object({ folder: z.string(), stateDir: z.string(), time: z
 /** What a controller writes into its lock files. It stays there after the controller has exited. */
 export type Claim = z.infer<typeof claimSchema>;
 
-/** The claims on a folder under these lock names, newest first. */
+/** Reads the claims in a folder's lock files with these names, newest first. */
 export async function claimsOn(folder: string, lockNames: readonly string[]): Promise<Claim[]> {
   const read = async (lock: string): Promise<Claim[]> => {
     const claim = claimSchema.parse(JSON.parse(await readFile(lock, 'utf8')));
@@ -28,7 +28,7 @@ export async function claimsOn(folder: string, lockNames: readonly string[]): Pr
   return claims.flat().sort((a, b) => b.time - a.time);
 }
 
-/** The state directory of the controller that manages this file, or last did. `given`: --state-dir. */
+/** Finds the state directory of the controller that manages this file, or last did. `given`: --state-dir. */
 export async function findStateDir(file: string, given?: string): Promise<string | undefined> {
   if (given !== undefined) return resolve(given);
   const folder = dirname(file);
@@ -36,7 +36,7 @@ export async function findStateDir(file: string, given?: string): Promise<string
   const [claim] = await claimsOn(folder, names);
   if (claim !== undefined) return claim.stateDir;
   const hasLock = (dir: string): boolean => names.some((name) => existsSync(join(dir, name)));
-  // Any user can forge an announcement, so it is the last resort, for a folder that the controller cannot write to.
+  // Ask the controller's socket only as a last resort, for a folder that it cannot write to: any user can forge the reply.
   const announced = hasLock(folder)
     ? undefined
     : ((await announcedStateDir(file)) ?? (await announcedStateDir(folder)));
@@ -58,7 +58,7 @@ export interface FoundRecord {
   readonly record: StatusRecord;
 }
 
-/** A record that is newer than the one in the status file, because a power loss has undone its rename. */
+/** Returns the record in the status file's temporary file if that is newer, as when a power loss has undone the rename. */
 export async function unrenamedRecord(path: string): Promise<StatusRecord | undefined> {
   const draft = await peekStatusFile(preparedDraftOf(path));
   const current = draft && (await peekStatusFile(path));
@@ -87,8 +87,8 @@ function isNewer(a: StatusRecord, b: StatusRecord): boolean {
 }
 
 /**
- * The group's newest record: the one beside its file, or one of `others`. The former wins a tie, because an edit by hand
- * or by an older release keeps the revision. A copy that a rollback brings back has a lower one.
+ * Returns the group's newest status record, from beside its file or from `others`. The former wins a tie, because an edit by
+ * hand or by an older release keeps the revision. A copy that a rollback brings back has a lower revision.
  */
 export async function newestRecord(
   file: string,

@@ -19,7 +19,7 @@ const maxProblems = 20;
 
 export type PollResult = 'changed' | 'same' | 'gone' | 'pollAgain';
 
-/** One YAML file: the last valid document, and the problem of a newer one. */
+/** Polls one YAML file. Keeps its last valid group in use, and reports the problem if a newer version is invalid. */
 export class GroupFile {
   readonly file: string;
   readonly kept: KeptText;
@@ -37,7 +37,6 @@ export class GroupFile {
     this.kept = new KeptText(file, dirs);
   }
 
-  /** The last valid document. */
   get group(): FailoverGroup | undefined {
     return this.#group;
   }
@@ -108,8 +107,7 @@ export class GroupFile {
   async #applyText(text: string, stamp: Stamp, now: number): Promise<PollResult> {
     if (this.#parsed?.text !== text) this.#parsed = { text, result: parseUnlessStray(text, this.file) };
     const parsed = this.#parsed.result;
-    // A file that is invalid, or does not end with a newline, may be half written. It counts once it has not changed
-    // for a while.
+    // A file that is invalid or lacks the final newline may be half written, so wait until it stops changing.
     if (!(parsed.ok && text.endsWith('\n')) && !this.#hasSettled(stamp, now)) return 'pollAgain';
     this.#stamp = stamp;
     this.#unsettled = undefined;
@@ -130,7 +128,7 @@ export class GroupFile {
 }
 
 /**
- * The last valid text of a group's file, kept beside its status. A controller that starts while the file is invalid uses
+ * Saves the last valid text of a group's file beside its status. A controller that starts while the file is invalid uses
  * this text. Otherwise there would be no failover until somebody fixes the file.
  */
 export class KeptText {
@@ -166,7 +164,6 @@ export class KeptText {
     this.#writing = this.#writing.then(() => this.#write(text)).catch(() => undefined);
   }
 
-  /** Resolves when nothing is being written any more. */
   async settled(): Promise<void> {
     await this.#writing;
   }

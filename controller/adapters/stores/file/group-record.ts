@@ -23,7 +23,7 @@ import {
   writeStatusFile,
 } from './status-file.ts';
 
-/** One group's status file in the state directory, and the copy beside the group's file. */
+/** Reads and writes one group's status file (its record) in the state directory, and a copy beside the group's file. */
 export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
@@ -72,7 +72,7 @@ export class GroupRecord {
     this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, own.record);
   }
 
-  /** Counts a new generation if the spec has changed. Hosts keep leases by group name, so a new name has none. */
+  /** Increments the generation if the spec has changed. A renamed group loses its leases, since hosts keep them by name. */
   accept(group: FailoverGroup): void {
     const specHash = hashOf(group.spec);
     const generation = this.#record.generation + (this.#record.specHash === specHash ? 0 : 1);
@@ -88,8 +88,8 @@ export class GroupRecord {
   }
 
   /**
-   * `done` means that the status is on the disk. Refused with Conflict when the file changed since `version`, and with
-   * StoreUnavailable when it cannot be written; the message says what to do.
+   * Writes the status. `done` means that it is on disk. Refused with Conflict if the file has changed since `version`, and
+   * with StoreUnavailable if it cannot be written; the message says what to do.
    */
   write(status: Status, version: string): Promise<Outcome> {
     return this.#writes.add(() => this.#write(status, version));

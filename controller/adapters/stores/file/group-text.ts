@@ -26,7 +26,7 @@ const resemblesGroup = (text: string): boolean =>
 /** Parsing blocks the event loop, so a longer text is parsed only if it looks like a group. */
 const maxStrayLength = 16_384;
 
-/** Parses one file of a folder. Another program's file gets advice on how to keep it, not on how to make it a group. */
+/** Parses one file of a folder. A stray file (another program's YAML) gets advice on excluding it, not schema errors. */
 export function parseUnlessStray(text: string, file: string): ParsedGroup {
   const isParsed = text.length <= maxStrayLength || text.includes('FailoverGroup');
   const parsed = isParsed ? parseFailoverGroup(text, file) : undefined;
@@ -45,7 +45,7 @@ export async function groupFilesIn(folder: string): Promise<string[]> {
     .map((name) => join(folder, name));
 }
 
-/** Rejects, without reading or blocking, if the file is too large, a pipe or a device. */
+/** Reads a group's file. Rejects, without reading or blocking, if it is too large, a pipe or a device. */
 export async function readGroupText(file: string): Promise<string> {
   const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK);
   try {

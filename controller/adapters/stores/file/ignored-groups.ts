@@ -1,4 +1,4 @@
-/* Finds groups where the controller reads none. They are named but never taken, since they may be drafts or another controller's. */
+/** Finds group files that the controller does not read, to warn of them. They may be drafts or another controller's. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { terminalText } from '../../../ports/terminal-text.ts';
@@ -9,7 +9,7 @@ export interface IgnoredGroup {
   readonly message: string;
 }
 
-/** In any letter case. */
+/** The file name endings that are searched, in any letter case. */
 export const searchedEndings: readonly string[] = ['.yaml', '.yml', '.json', '.yaml.txt', '.yml.txt'];
 
 /** Limits for the search, since the folder may be a whole home directory. */
@@ -44,7 +44,7 @@ export async function ignoredAmong(
   return found;
 }
 
-/** Searches the nearest folders first, and follows no link to a folder. Never rejects. */
+/** Searches `folder` for ignored groups, breadth first. Follows no link to a folder, and never rejects. */
 export async function ignoredIn(folder: string): Promise<IgnoredGroup[]> {
   const folders = [''];
   const paths: string[] = [];

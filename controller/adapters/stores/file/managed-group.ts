@@ -10,7 +10,7 @@ import { applyOverlay, mergeOverlays, type Overlay, rebase } from './request-ove
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
 
-/** A group in force: the file that defines it, its record and its requests. */
+/** Ties together a group's YAML file, its status file (`record`) and the requests that commands have stored for it. */
 export class ManagedGroup {
   readonly source: GroupFile;
   readonly record: GroupRecord;
@@ -25,7 +25,7 @@ export class ManagedGroup {
     this.#dirs = dirs;
   }
 
-  /** With its requests, and the generation that this store counts. */
+  /** The group with its requests applied, and with the generation from its status file. */
   get group(): FailoverGroup {
     const group = this.requests.applyTo(this.#document);
     return { ...group, metadata: { ...group.metadata, generation: this.record.value.generation } };
@@ -45,7 +45,7 @@ export class ManagedGroup {
     this.record.accept(group);
   }
 
-  /** Takes up the file's document and new requests. Returns whether the requests changed. */
+  /** Picks up edits of the file and new requests, and repairs the status file. Returns whether the requests changed. */
   async refresh(): Promise<boolean> {
     const { file, group = this.#document } = this.source;
     const isChanged = await this.requests.refresh({ file, group, stateDirs: [this.#dirs.current] });
@@ -61,7 +61,7 @@ export class ManagedGroup {
   }
 }
 
-/** Opens one of these files for each group that they define, by the group's name. */
+/** Opens the groups that these files define, one file per group, and returns them by name. */
 export async function openGroups(
   files: readonly GroupFile[],
   dirs: StateDirs,
@@ -83,7 +83,7 @@ export async function openGroups(
   return opened;
 }
 
-/** The controller's view of one group's requests. It rewrites a copy that is missing or outdated. */
+/** Tracks one group's stored requests, such as holds and drains. Rewrites a request file that is missing or outdated. */
 class GroupRequests {
   #overlay: Overlay = {};
   #damaged: string | undefined;

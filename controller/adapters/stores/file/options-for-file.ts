@@ -31,8 +31,8 @@ export function defaultPath(): string {
 }
 
 /**
- * The flags that select the group of a file, for an operator whose commands open `opened` by default. `inFolder`: the flags
- * that select the group within its folder. If absent, the file is named with --file.
+ * Returns the flags with which a printed command selects this file's group. `implicitPath`: what commands open without
+ * flags. `inFolder`: the flags that select the group within its folder. If absent, the file is named with --file.
  */
 export function optionsForFile(
   file: string,

@@ -16,7 +16,7 @@ import { promisify } from 'node:util';
 import { attempt } from '../../../ports/error-code.ts';
 import { flushPath } from '../../files/durable-write.ts';
 
-/** After a power loss, this file may hold a newer text than `file`, or a torn one. Otherwise it is empty or missing. */
+/** The draft (temporary file) of `file`. It is empty or missing, but after a power loss may hold a newer or torn text. */
 export const preparedDraftOf = (file: string): string => join(dirname(file), `.${basename(file)}.next`);
 
 const { O_RDONLY, O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
@@ -31,8 +31,8 @@ interface Draft {
 }
 
 /**
- * Replaces a file and its copy after waiting for the disk once. The name of an empty draft is made durable in advance, so a
- * text that is synced into it survives under that name or the file's, and nothing has to wait for the rename.
+ * Replaces a file and its copy durably, with only one wait for the disk. Empty temporary files (drafts) are created and
+ * synced in advance. Text synced into one survives under its name or the file's, so nothing waits for the rename.
  */
 export class PreparedDrafts {
   readonly #files: readonly string[];
@@ -99,7 +99,7 @@ async function createDraft(file: string): Promise<Draft> {
   return { file, path, inode: ino };
 }
 
-/** Throws unless it is still the empty draft: root must not write through a link in the service's directory. */
+/** Opens the empty draft, and throws if it was replaced: root must not write through a link in the service's directory. */
 function openDraft(path: string, inode: number): number {
   const descriptor = openSync(path, O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
   const { ino, size, nlink } = fstatSync(descriptor);

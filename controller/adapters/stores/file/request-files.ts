@@ -17,8 +17,8 @@ import { createDefaultStateDir, serversOf, sharesServer } from './state-dir.ts';
 const fileSchema = z.object({ servers: z.array(z.string()), requests: overlaySchema });
 
 /**
- * A group's requests are stored in the state directory, which survives Git, and beside its file, where a user without
- * access to that directory can submit them. Readers merge the copies.
+ * Says where a group's requests (holds, drains and the like) are stored: in the state directory, which survives Git, and
+ * beside its file, where a user without access to that directory can submit them. Readers merge the copies.
  */
 export interface RequestPlace {
   readonly file: string;
@@ -26,7 +26,7 @@ export interface RequestPlace {
   readonly stateDirs: readonly string[];
 }
 
-/** The copy beside the file comes first. */
+/** Returns the paths of all copies of the requests. The one beside the group's file comes first. */
 export function requestFilesOf({ file, group, stateDirs }: RequestPlace): string[] {
   const name = `.${group.metadata.name.slice(0, 200)}.requests.json`;
   return [...new Set([dirname(file), ...stateDirs])].map((dir) => join(dir, name));

@@ -13,7 +13,7 @@ const requestSchema = z.looseObject({
 
 export const overlaySchema = z.record(z.string(), requestSchema);
 
-/** What commands changed in a group's annotations, by annotation. */
+/** The requests of commands such as `hold` and `drain`, as changes to the annotations in the group's file, by name. */
 export type Overlay = Readonly<z.infer<typeof overlaySchema>>;
 
 const isList = (name: string): boolean => name === holdAnnotation || name === drainAnnotation;
@@ -30,7 +30,7 @@ const inFile = (group: FailoverGroup, name: string): string[] =>
 const without = (entries: readonly string[], others: readonly string[]): string[] =>
   entries.filter((entry) => !others.includes(entry));
 
-/** Follows an edit of the file: a removed entry counts again if it returns, and a new single value replaces the request. */
+/** Adapts the overlay to an edited file: it stops hiding removed entries, and a new single value replaces the request. */
 export function rebase(overlay: Overlay, group: FailoverGroup): Overlay {
   const entries = Object.entries(overlay).map(([name, request]) => {
     const present = inFile(group, name);
@@ -52,7 +52,7 @@ export function applyOverlay(overlay: Overlay, group: FailoverGroup): FailoverGr
   return { ...group, metadata: { ...group.metadata, annotations } };
 }
 
-/** The overlay under which the annotation has this value. */
+/** Returns the overlay, changed so that the annotation `name` has this value once it is applied. */
 export function withValue(
   overlay: Overlay,
   group: FailoverGroup,

@@ -29,7 +29,7 @@ export function userRoot(): string {
 
 const rootIn = (serviceDir: string): string => join(serviceDir, '.state');
 
-/** Links in `folder` stay unresolved, so the name is the same after one is swapped. */
+/** Names the state directory of `folder`. Links stay unresolved, so the name is the same after one is swapped. */
 function nameFor(folder: string): string {
   return `${basename(folder).slice(0, 40)}-${createHash('sha256').update(folder).digest('hex').slice(0, 16)}`;
 }
@@ -41,7 +41,6 @@ function defaultStateDir(folder: string): string {
   return join(dir === undefined ? userRoot() : rootIn(dir), nameFor(folder));
 }
 
-/** Undefined if it cannot be created. */
 export async function createDefaultStateDir(folder: string): Promise<string | undefined> {
   const dir = defaultStateDir(folder);
   try {
@@ -53,7 +52,7 @@ export async function createDefaultStateDir(folder: string): Promise<string | un
   }
 }
 
-/** The default directories of this user, the service and the folder's owner. */
+/** Returns the folder's default state directories that exist: this user's, the service's and the folder owner's. */
 export async function knownStateDirs(folder: string): Promise<string[]> {
   const names = [folder, await realpath(folder).catch(() => folder)].map(nameFor);
   const roots = [userRoot(), ...serviceDirs.map(rootIn), ...(await ownerRoot(folder).catch(() => []))];
@@ -85,7 +84,7 @@ export function serversOf({ spec }: FailoverGroup): string[] {
   return spec.nodes.map(({ redis }) => `${redis.host}:${redis.port}`);
 }
 
-/** State outlives its file. A later group with the same path and name inherits it only if they share a server. */
+/** True if stored state has a server in common with the group. Only then may a later group of the same name inherit it. */
 export function sharesServer(group: FailoverGroup, servers: readonly string[] | undefined): boolean {
   return servers === undefined || serversOf(group).some((server) => servers.includes(server));
 }

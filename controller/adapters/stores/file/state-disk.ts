@@ -28,10 +28,10 @@ const levels = [
   },
 ] as const;
 
-/** The disk of the state directory is full, or nearly. The `lastReason` reason clears at twice its limit, so it does not flap. */
+/** Returns a finding if the state directory's disk is (nearly) full. `lastReason` clears at twice its limit: no flapping. */
 function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
   const disk = attempt(() => statfsSync(dir));
-  // A failed write reports what is wrong with the directory.
+  // Report nothing here: the next failed write says what is wrong with the directory.
   if (disk === undefined) return undefined;
   const level = levels.find(({ reason, bytes, share, inodes }) => {
     const margin = reason === lastReason ? 2 : 1;

@@ -105,8 +105,8 @@ export async function writeStatusFile(
 }
 
 /**
- * Status is saved before any action, so a full disk would prevent a failover. A spare file reserves space for it. The file
- * holds random bytes, since some file systems allocate no space for compressible data.
+ * The size of a spare file that reserves disk space. Status is saved before any action, so a full disk would prevent a
+ * failover. The file holds random bytes, since some file systems allocate no space for compressible data.
  */
 const spareBytes = 262_144;
 const spareOf = (file: string): string => join(dirname(file), `.${basename(file)}.spare`);

@@ -18,7 +18,7 @@ export type ApiFaultCode =
   /** The request was sent and may or may not have taken effect: a timeout, a lost connection, an error inside the server. */
   | 'Unknown';
 
-/** A request that failed. The message is for a person. It holds no secret, since it never quotes a request's body. */
+/** A failed request to the Kubernetes API. The message holds no secret, since it never quotes a request's body. */
 export class ApiFault extends Error {
   readonly code: ApiFaultCode;
 
@@ -38,13 +38,13 @@ const codes: Readonly<Record<number, ApiFaultCode>> = {
   429: 'Unavailable',
 };
 
-/** An answer other than 2xx; `body` is the server's text, usually a Status object (Kubernetes API conventions). */
+/** Converts a response other than 2xx. `body` is usually a Status object (Kubernetes API conventions). */
 export function faultOfAnswer(status: number, body: string, what: string): ApiFault {
   const code = codes[status] ?? (status < 500 ? 'Invalid' : 'Unknown');
   return new ApiFault(code, `${what}: ${messageIn(body) ?? `HTTP ${status}`}`);
 }
 
-/** A Status object as a watch delivers it in an ERROR event. */
+/** Converts the Status object in a watch's ERROR event. */
 export function faultOfStatus(status: unknown, what: string): ApiFault {
   const { code, message } = (status ?? {}) as { code?: unknown; message?: unknown };
   const number = typeof code === 'number' ? code : 500;
@@ -77,7 +77,6 @@ const neverSentCodes = new Set([
   'ERR_TLS_CERT_ALTNAME_INVALID',
 ]);
 
-/** The fault for a request that got no response. */
 export function faultOfNoAnswer(cause: unknown, what: string): ApiFault {
   if (cause instanceof ApiFault) return cause;
   const code = codeIn(cause);
@@ -113,7 +112,7 @@ export async function retryOnConflict<T>(attempts: number, readAndWrite: () => P
   }
 }
 
-/** Commands wrap the fault in an error of their own. */
+/** Also checks the cause, since commands wrap the fault in an error of their own. */
 const isConflict = (error: unknown): boolean =>
   error instanceof ApiFault ? error.code === 'Conflict' : error instanceof Error && isConflict(error.cause);
 

@@ -17,15 +17,14 @@ export const finalizer = `${apiGroup}/leases`;
 export const groupsPath = (namespace: string | undefined): string =>
   `/apis/${apiGroup}/v1alpha1${namespace === undefined ? '' : `/namespaces/${namespace}`}/failovergroups`;
 
-/** A FailoverGroup as read from the API. */
 export interface GroupObject {
   readonly uid: string;
   readonly generation: number;
   readonly version: string;
   readonly status: Status;
-  /** JSON, from status. */
+  /** `status.lastValidSpec`, as JSON. */
   readonly lastValidSpec: string | undefined;
-  /** From status (ms). */
+  /** `status.lastCheckTime`, in ms. */
   readonly lastCheck: number | undefined;
   readonly finalizers: readonly string[];
   readonly deleting: boolean;
@@ -40,7 +39,7 @@ export interface GroupObject {
 /** The metadata that belongs to the group. The rest is the server's, and changes with its version. */
 const metadataKept = ['name', 'namespace', 'labels', 'annotations', 'generation', 'uid'] as const;
 
-/** Reads an object as the API server delivers it. Never throws. */
+/** Parses and validates a FailoverGroup object from the API server. Never throws. */
 export function readGroupObject(object: KubeObject): GroupObject {
   const { metadata, apiVersion, kind, spec } = object;
   const { status, lastValidSpec, lastCheck } = fromStored(object.status);
@@ -96,7 +95,7 @@ function failedRequest({ conditions = [], transition }: Status): Condition | und
   return hasMoved(requested.reason) || requested.reason.endsWith('InProgress') ? undefined : requested;
 }
 
-/** Status as the API server stores it, with the parts that the reconciler never sees. */
+/** Converts status for the API server. Adds what the reconciler never sees: Stalled, `lastValidSpec` and `lastCheckTime`. */
 export function toStored(status: Status, lastValidSpec: string | undefined): object {
   // A CRD that drops primaryLastSeen also rejects new condition types.
   const failed = status.primaryLastSeen === undefined ? undefined : failedRequest(status);
@@ -110,7 +109,6 @@ export function toStored(status: Status, lastValidSpec: string | undefined): obj
   };
 }
 
-/** A copy of the object with a new `status.lastCheckTime`. */
 export const withCheckTime = (object: KubeObject, time: number): KubeObject => ({
   ...object,
   status: { ...(object.status as object), lastCheckTime: isoTime(time) },
@@ -130,7 +128,7 @@ function fromStored(stored: unknown): { status: unknown } & Pick<GroupObject, 'l
   if (typeof stored !== 'object' || stored === null || Array.isArray(stored))
     return { status: stored, lastValidSpec: undefined, lastCheck: undefined };
   const { lastValidSpec, lastCheckTime, ...status } = stored as Record<string, unknown>;
-  // The CRD's default.
+  // 0 is only the CRD's default.
   if (status.observedGeneration === 0) delete status.observedGeneration;
   if (Array.isArray(status.conditions))
     status.conditions = status.conditions.filter((condition) => condition?.type !== stalledType);

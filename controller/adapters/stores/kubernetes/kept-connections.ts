@@ -8,8 +8,8 @@ const graceMs = 10_000;
 const leaseUrl = /\/coordination\.k8s\.io\/v1\/namespaces\/[^/]+\/leases\//;
 
 /**
- * The connections to the API server. The library would open new ones for every call; here they are reused. The Lease has
- * its own: a renewal that finds all others busy would need a TLS handshake, which takes seconds in an overloaded process.
+ * Pools the connections to the API server, which the library would open anew for every call. The Lease has its own pool: a
+ * renewal that finds all connections busy would need a TLS handshake, which takes seconds in an overloaded process.
  */
 export class KeptConnections {
   #pools: { lease?: Dispatcher | undefined; shared?: Dispatcher | undefined } = {};
@@ -50,9 +50,8 @@ export class KeptConnections {
 }
 
 /**
- * Node's HTTP/2 (24.21, nghttp2_session_mem_send) can loop forever when requests are aborted under load: the process
- * hangs and its memory grows by 100 MB a second. Seen with a thousand groups and an API server that was too slow for
- * them.
+ * Forces HTTP/1.1. Node's HTTP/2 (24.21, nghttp2_session_mem_send) can loop forever when requests are aborted under load, as
+ * with a thousand groups and a slow API server. The process then hangs, and grows by 100 MB a second.
  */
 function disableHttp2(config: KubeConfig): void {
   const optionsOf = config.createDispatcherOptions.bind(config);

@@ -7,11 +7,11 @@ import { belongsTo, epochOn, isOrphan, type OwnedObject } from './endpoints/endp
 import { type ApiCall, type KubeAccess, type KubeObject, PatchType } from './kube-access.ts';
 import { patchFor } from './object-patch.ts';
 
-/** The object that the group with that uid wants; undefined when there must be none of that name. */
+/** The desired state of one object of the group with this `uid`. An undefined `object` must not exist. */
 export interface Desired {
   readonly uid: string;
   readonly object: OwnedObject | undefined;
-  /** A group without Services adopts nothing: somebody may have taken them over. */
+  /** True: do not delete an object without an owner. A group's Services are off, so somebody may have taken them over. */
   readonly sparesOrphan?: boolean;
 }
 
@@ -23,6 +23,7 @@ export type KeptEvent =
   | { readonly kind: 'newer'; readonly epoch: number }
   /** The server refuses the request, or keeps failing on it. */
   | { readonly kind: 'refused'; readonly fault: ApiFault }
+  /** The object is in its desired state. */
   | { readonly kind: 'well' };
 
 export interface KeeperOptions {
@@ -30,7 +31,6 @@ export interface KeeperOptions {
   readonly leadership: Leadership;
   /** Limits the writes that are not urgent. */
   readonly queue: PQueue;
-  /** Path of the object. */
   readonly path: string;
   readonly emit: (event: KeptEvent) => void;
 }
@@ -53,8 +53,8 @@ const maxConflicts = 5;
 const maxFailures = 6;
 
 /**
- * Keeps one object of the cluster as wanted, and writes only when it differs. Every write is conditional on the version
- * that was compared. No write replaces an object with a higher epoch, and none is sent without time left on the lease.
+ * Reconciles one Service or EndpointSlice: creates, patches or deletes it if it differs from the desired state. Writes are
+ * conditional on the resourceVersion, never replace a higher epoch, and need time left on the leader's Lease.
  */
 export class KeptObject {
   readonly #options: KeeperOptions;
@@ -63,7 +63,7 @@ export class KeptObject {
   #busy = false;
   /** Starts the queued work immediately. */
   #begin: (() => void) | undefined;
-  /** Set when another object was wanted during the work: it has to run once more. */
+  /** Set if another reconcile was requested while one was running. */
   #rerun: { readonly urgent: boolean } | undefined;
   #failures = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -74,13 +74,13 @@ export class KeptObject {
     this.#live = live;
   }
 
-  /** Makes the object as wanted. An urgent write does not wait for its turn. */
+  /** Sets the desired state, and reconciles. An urgent write skips the queue. */
   want(desired: Desired, urgent = false): void {
     this.#desired = desired;
     this.#reconcile(urgent);
   }
 
-  /** Records the object as the mirror shows it, and schedules a comparison. */
+  /** Records the object as the watch reports it, and schedules a comparison. */
   saw(live: KubeObject | undefined): void {
     this.#live = live;
     if (this.#busy) return;
@@ -134,7 +134,7 @@ export class KeptObject {
     if (again !== undefined) this.#reconcile(again.urgent);
   }
 
-  /** Never rejects: after a fault the rest is tried later. */
+  /** Writes until the object is as desired. Never rejects: a fault schedules a retry. */
   async #work(): Promise<void> {
     const { emit } = this.#options;
     try {
@@ -142,7 +142,7 @@ export class KeptObject {
       for (let conflicts = 0; conflicts < maxConflicts; conflicts += 1) {
         const call = this.#desired === undefined ? undefined : this.#nextCall(this.#desired);
         if (call === undefined || this.#stopped) break;
-        // Otherwise the next leader writes it.
+        // If the Lease is not renewed, the next leader writes the object.
         if (!this.#leads()) return this.#requeue(leaseRetryMs);
         if (!(await this.#send(call))) await this.#read();
       }
@@ -165,7 +165,7 @@ export class KeptObject {
     return this.#options.leadership.leftMs() >= callMs;
   }
 
-  /** The request that is due, or nothing: the object is right, belongs to somebody else, or a newer leader has written it. */
+  /** Returns the write that is needed. undefined: the object is up to date, has another owner, or has a higher epoch. */
   #nextCall({ uid, object, sparesOrphan }: Desired): ApiCall | undefined {
     const { path } = this.#options;
     const live = this.#live;
@@ -203,7 +203,7 @@ export class KeptObject {
     return { kind: 'newer', epoch };
   }
 
-  /** False when the object has changed or gone since the request was decided. */
+  /** Sends the write. Returns false if the object has changed or gone since it was compared. */
   async #send(call: ApiCall): Promise<boolean> {
     try {
       const timeoutMs = backoffMs(this.#failures + 1, callMs, longestCallMs);

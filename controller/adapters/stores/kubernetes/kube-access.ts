@@ -26,13 +26,11 @@ export interface ApiCall {
   readonly timeoutMs?: number;
 }
 
-/** One line of a watch. */
 export interface WatchEvent {
   readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK';
   readonly object: KubeObject;
 }
 
-/** What every object of the API has. */
 export interface KubeObject {
   readonly metadata: {
     readonly name: string;
@@ -54,7 +52,6 @@ export type CallListener = (call: {
 interface AccessOptions {
   /** Absent: the kubeconfig's current one. */
   readonly context?: string | undefined;
-  /** How long (ms) a request may take. */
   readonly timeoutMs?: number;
   readonly note?: CallListener;
 }
@@ -64,7 +61,7 @@ const defaultTimeoutMs = 5_000;
 const watchSeconds = 25;
 const watchSlackMs = 3_000;
 
-/** Access to the API server. Every request has a timeout, and all share the same connections. */
+/** The client for the Kubernetes API: requests and watches. Every request has a timeout, and connections are pooled. */
 export class KubeAccess {
   readonly #config: KubeConfig;
   readonly #connections: KeptConnections;
@@ -93,7 +90,7 @@ export class KubeAccess {
     this.namespace = config.getContextObject(config.getCurrentContext())?.namespace;
   }
 
-  /** Uses the given kubeconfig, else the one that kubectl would use, else the pod's service account. Throws UnderstudyError. */
+  /** Uses the given kubeconfig, else kubectl's, else the pod's service account. Throws UnderstudyError. */
   static from(kubeconfig: string | undefined, options: AccessOptions = {}): KubeAccess {
     const config = new KubeConfig();
     try {
@@ -135,7 +132,7 @@ export class KubeAccess {
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
     // A write must not outlast the Lease, so only a read's timeout is extended by the time that this process was stalled.
     const ignoresStalls = call.method === 'GET' && call.timeoutMs === undefined;
-    // This closes one connection: a late answer, as from a slow webhook, says nothing about the others.
+    // A timeout closes only this connection: a late answer, as from a slow webhook, says nothing about the others.
     const cancel = (ignoresStalls ? deadline.ignoreStalls() : deadline).onExpiry(() => request.abort());
     try {
       const { status, text } = await this.#send(call, request.signal).finally(cancel);
@@ -156,9 +153,9 @@ export class KubeAccess {
   }
 
   /**
-   * Resolves when the server ends the watch or `signal` is aborted; rejects with ApiFault when the watch fails. The server
-   * is asked for bookmarks. A dead connection is noticed within 30 s.
-   * `cut`: it did not end at the requested time, because the server has shut down or this process was frozen.
+   * Runs one watch, with bookmarks, until the server ends it or `signal` is aborted. Rejects with ApiFault if it fails. A
+   * dead connection is noticed within 30 s. Returns 'cut' if it did not end at the requested time, because the server has
+   * shut down or this process was frozen.
    */
   async watch(
     path: string,
@@ -203,7 +200,7 @@ export class KubeAccess {
       (cause: unknown) => reject(faultOfNoAnswer(cause, what)),
     );
     try {
-      // Not `begun`: the watch may have to end before the server has even answered.
+      // Do not await `opening`: the watch may have to end before the server has even answered.
       await promise;
       const lateMs = since.elapsedMs - watchSeconds * 1000;
       return signal.aborted || Math.max(-lateMs, lateMs - connectMs) < watchSlackMs ? 'complete' : 'cut';

@@ -29,9 +29,8 @@ interface Mirror {
 }
 
 /**
- * Mirrors the Secrets that groups name, with a watch each. A group can only use Secrets of its own namespace. It cannot
- * use the controller's files and environment variables: otherwise anybody who may write a group could have the
- * controller's own secrets sent to their host.
+ * Watches and caches the Secrets that groups name. A group can use only Secrets of its own namespace, and none of the
+ * controller's files or environment: else anybody who may write a group could have those sent to their own host.
  */
 export class KubernetesSecrets implements SecretsPort {
   readonly inCluster = true;
@@ -44,7 +43,7 @@ export class KubernetesSecrets implements SecretsPort {
   readonly #listQueue = new PQueue({ concurrency: listsPerTurn });
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
-  /** Recent passwords, in memory. They outlast a term, and serve while the `PasswordStore` cannot be read. */
+  /** Recent passwords, in memory. They survive a loss of leadership, and serve while the `PasswordStore` is unreadable. */
   readonly #seen = new GroupPasswords();
   #passwords: PasswordStore | undefined;
   #listener: () => void = () => undefined;
@@ -95,8 +94,8 @@ export class KubernetesSecrets implements SecretsPort {
   }
 
   /**
-   * Secrets read after this call are no older than it, so that a new leader never logs in with an old password. Each
-   * read waits for its own Secret only: one that cannot be listed must not hold up every group.
+   * Lists all Secrets again, so that a new leader never logs in with an old password. Each later read waits only for its own
+   * Secret: one that cannot be listed must not hold up every group.
    */
   refresh(passwords?: PasswordStore): void {
     this.#passwords = passwords;
@@ -111,7 +110,7 @@ export class KubernetesSecrets implements SecretsPort {
     return `${changes.join(' ')}${this.#passwords?.isLate === true ? ' late' : ''}`;
   }
 
-  /** One listener at a time: each term of leading has its own. */
+  /** Replaces the listener. A new one is set each time this controller becomes the leader. */
   onChange(listener: () => void): void {
     this.#listener = listener;
   }

@@ -39,7 +39,7 @@ interface CachedGroup {
   readonly version: string;
   /** The last valid document of this object; not of an earlier object with the same name. */
   readonly good: FailoverGroup | undefined;
-  /** Its spec as JSON. */
+  /** The spec of `good`, as JSON. */
   readonly spec: string | undefined;
   /** The cached result of `get`, which each pass calls several times. */
   stored?: StoredGroup;
@@ -52,8 +52,8 @@ interface PendingWrite {
 }
 
 /**
- * FailoverGroups in a Kubernetes cluster, mirrored; keys are `namespace/name`. Spec is never written. Status goes
- * through the status subresource. Its precondition is the resourceVersion that the decision was based on.
+ * The store for FailoverGroups in Kubernetes. It reads from a watch cache (the mirror), by `namespace/name`, and never
+ * writes a spec. A status write is conditional on the resourceVersion that its decision was based on.
  */
 export class KubernetesStore implements StorePort {
   readonly #inForce = groupsInForce(this);
@@ -62,7 +62,7 @@ export class KubernetesStore implements StorePort {
   readonly #known = new Map<string, CachedGroup>();
   /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
   readonly #awaitedVersions = new Map<string, string>();
-  /** The writes in progress and their keys. A shard's claim may be written during a pass. */
+  /** The writes in progress, with their keys. A group can have two, since a shard may annotate it during a pass. */
   readonly #flights = new Map<PendingWrite, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
@@ -96,7 +96,7 @@ export class KubernetesStore implements StorePort {
     return this.#started;
   }
 
-  /** When this resolves, the mirror is no older than this call: a new leader never acts on an old view. */
+  /** Lists the groups afresh, so that a new leader never acts on an old view, and then reports changes. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#listenerId += 1;
     const turn = this.#listenerId;
@@ -235,6 +235,7 @@ export class KubernetesStore implements StorePort {
     return performance.now() - (this.#writtenAt.get(key) ?? Number.NEGATIVE_INFINITY) > saveSpecMs;
   }
 
+  /** Adds our finalizer to the group, and saves `lastValidSpec` if that is due. */
   async claim(key: string): Promise<Outcome> {
     const stored = this.#needsSpecSaved(key) ? this.get(key) : undefined;
     if (stored !== undefined) await this.writeStatus(key, stored.status, stored.version);
@@ -304,8 +305,8 @@ export class KubernetesStore implements StorePort {
   }
 
   /**
-   * Versions are opaque and cannot be compared. Whether the watch is ahead of an answer shows in the versions that it
-   * reported during the write.
+   * Caches the response to a write, unless the watch is already ahead of it. resourceVersions cannot be ordered, so this
+   * goes by the versions `seen` during the write, and by whether a list changed the object meanwhile (`listed`).
    */
   #cacheResponse(key: string, answer: KubeObject, { seen, listed }: PendingWrite): void {
     const version = answer.metadata.resourceVersion;
@@ -315,7 +316,7 @@ export class KubernetesStore implements StorePort {
       return;
     }
     const before = this.#known.get(key)?.object.version;
-    // `undefined` was seen: the object is gone. The version is as before: nothing changed, so no event will come.
+    // Skip if the watch has reported this version or a deletion (undefined), or if nothing changed, so no event will come.
     if (seen.has(version) || seen.has(undefined) || version === undefined || version === before) return;
     // Removing the last finalizer deletes the object, and the watch then reports the deletion without this version.
     if (answer.metadata.deletionTimestamp !== undefined && !hasFinalizers(answer)) return;

@@ -10,7 +10,7 @@ const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs
 /** If the server has accepted this many renewals and the watch has reported none, the watches' connections are dead. */
 const maxUnreported = 3;
 
-/** The election among the replicas in a cluster. */
+/** Elects one leader among the controller's replicas, with a Kubernetes Lease. */
 export class LeaderElection extends Election<ApiFault> {
   constructor(access: KubeAccess, options: LeaseName & Omit<ElectionOptions<ApiFault>, 'times'>) {
     super(new LeaderLease(access, options), { ...options, times });

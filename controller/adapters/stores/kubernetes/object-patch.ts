@@ -7,7 +7,7 @@ import type { KubeObject } from './kube-access.ts';
  */
 export function patchFor(live: KubeObject, wanted: OwnedObject): object | undefined {
   const patch = wanted.kind === 'Service' ? servicePatch(live, wanted) : slicePatch(live, wanted);
-  // One write adopts an orphan and replaces its epoch.
+  // Adopt an object without an owner, and replace its epoch, in the same write.
   return isOrphan(live) ? { ...patch, metadata: wanted.body.metadata } : patch;
 }
 

@@ -34,15 +34,15 @@ function decode(data = ''): Entry | undefined {
 }
 
 /**
- * Keeps the groups' recent Redis passwords in one Secret of the controller, for one term of leading. If a group gets a new
- * password while no leader runs, from whichever Secret, the next leader can still log in and rotate it.
+ * Saves the groups' recent Redis passwords in one Secret of the controller, while this controller leads. If a group gets a
+ * new password while no leader runs, from whichever Secret, the next leader can still log in and rotate it.
  */
 export class PasswordStore {
   /** The Secret was first read after passwords had been handed out, so connections must be made again. */
   isLate = false;
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #options: PasswordStoreOptions;
-  /** By UID: the passwords that this term has seen, newest first. */
+  /** By group UID: the passwords seen since this controller became the leader, newest first. */
   readonly #seen = new Map<string, readonly string[]>();
   #entries = new Map<string, Entry>();
   #data: Readonly<Record<string, string>> | undefined;
@@ -61,7 +61,7 @@ export class PasswordStore {
   async remember(uid: string, password: string): Promise<readonly string[]> {
     const passwords = newestPasswords([password], this.#seen.get(uid) ?? []);
     this.#seen.set(uid, passwords);
-    // Also removes the passwords of deleted groups.
+    // The periodic sync retries failed saves, and removes the passwords of deleted groups.
     if (!this.#isStopped) this.#timer ??= setInterval(() => void this.#sync(), retryMs).unref();
     if (!this.#hasFailed && this.#entries.get(uid)?.passwords[0] !== password) await this.#sync();
     return newestPasswords(passwords, this.#entries.get(uid)?.passwords ?? []);

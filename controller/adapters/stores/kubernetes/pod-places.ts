@@ -27,8 +27,8 @@ const labelSelector =
 const none = {};
 
 /**
- * Where the pods of groups run, from the EndpointSlices of their headless Services. One watch serves all groups, and it
- * begins with the first group that has pods.
+ * Finds out on which machine each Redis pod runs and whether it is ready, from the EndpointSlices of its headless Service.
+ * One watch serves all groups. It starts with the first group that has pods.
  */
 export class PodPlaces {
   readonly #access: KubeAccess;
@@ -47,7 +47,7 @@ export class PodPlaces {
   of({ group: { metadata, spec } }: Pick<StoredGroup, 'group'>): Observation['pods'] {
     const named = spec.nodes.flatMap(({ name: node, redis }) => {
       const pod = podNamedBy(redis.host);
-      // Whoever may read the group need not be allowed to see other namespaces.
+      // Skip pods in other namespaces, which a reader of the group may not be allowed to see.
       return pod !== undefined && pod.namespace === metadata.namespace ? [{ node, ...pod }] : [];
     });
     if (named.length === 0) return none;

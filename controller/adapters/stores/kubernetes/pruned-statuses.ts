@@ -1,6 +1,5 @@
 import type { Status } from '../../../../crd/status.ts';
 
-/** A status that the server stored only in part. */
 interface Pruned {
   readonly written: Status;
   readonly kept: string;
@@ -13,8 +12,8 @@ interface Pruned {
 const trustedMs = 60_000;
 
 /**
- * The API server silently drops fields that its CRD does not know. The written status is remembered here: otherwise
- * every pass would miss the field and write it again.
+ * Remembers the status fields that the API server has pruned because an outdated CRD does not know them. Otherwise every
+ * pass would miss those fields and write them again.
  */
 export class PrunedStatuses {
   readonly #pruned = new Map<string, Pruned>();
@@ -38,7 +37,6 @@ export class PrunedStatuses {
     return JSON.stringify(shown) === pruned.kept ? pruned.written : shown;
   }
 
-  /** A field that the CRD does not know. */
   field(key: string): string | undefined {
     return this.#pruned.get(key)?.field;
   }

@@ -29,10 +29,9 @@ function keyOf({ metadata: { namespace, name } }: KubeObject): string {
 }
 
 /**
- * A mirror of an API collection: it lists, watches with bookmarks, and lists again after every fault or lost
- * connection: etcd may have been restored meanwhile, and a watch from a future version delivers no events.
- * The mirror outlasts every fault; `staleMs` says how old it may be.
- * Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes
+ * Keeps a local copy (mirror) of an API collection by list and watch, like client-go's Reflector. It lists again after every
+ * fault: etcd may have been restored, and a watch from a future version delivers no events. `staleMs` is the copy's age. See
+ * https://kubernetes.io/docs/reference/using-api/api-concepts/#efficient-detection-of-changes
  */
 export class Reflector {
   readonly #access: KubeAccess;

@@ -1,11 +1,11 @@
 /**
- * A row that only has to show that its writer is alive is not rewritten. The writer advances a sequence instead: a beat.
- * A sequence is changed in place, so an open transaction keeps no old versions of it, and only every 32nd step is logged.
- * It follows the database's clock (ms), so that a command can tell a row's age. Controllers only compare it for equality.
+ * SQL for heartbeats (beats). To show that it is alive, a row's writer advances a sequence instead of rewriting the row. A
+ * sequence is changed in place, so an open transaction keeps no old versions of it, and only every 32nd step is logged. It
+ * follows the database's clock (ms), so that a command can tell a row's age. Controllers only compare it for equality.
  */
 import type { Statement } from './database.ts';
 
-/** Less than the time (ms) between two renewals, so that a sequence does not outrun the clock. */
+/** The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the clock. */
 const stepMs = 250;
 /** A sequence that is further from the clock (ms) is set, not stepped. */
 const driftMs = 2_500;
@@ -18,7 +18,7 @@ export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 const nameOf = (group: string, kind: string): string =>
   `'understudy_beat_' || to_hex(hashtext(${group} || '/' || ${kind}))`;
 
-/** The sequence of the row in scope. NULL if it has none that this role may both read and set. */
+/** SQL for the current row's sequence. NULL if it has none that this role may both read and set. */
 export const sequence = `(SELECT named FROM to_regclass(${nameOf('group_name', 'kind')}) AS named
   WHERE has_sequence_privilege(named, 'USAGE') AND has_sequence_privilege(named, 'UPDATE'))`;
 
@@ -79,7 +79,7 @@ const grantReading = `DECLARE name regclass; BEGIN
   LOOP EXECUTE format('GRANT SELECT ON SEQUENCE %s TO PUBLIC', name); END LOOP;
 END`;
 
-/** Creates what these rows need to beat, if the role owns the table and may create objects beside it. */
+/** SQL that creates these rows' sequences and the trigger, if the role owns the table and may create objects beside it. */
 export const installStatement =
   (group: string, kinds: readonly string[]): Statement =>
   (quote) => {

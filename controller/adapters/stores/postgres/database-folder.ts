@@ -15,7 +15,7 @@ export const foldersIn =
   (name) =>
     new DatabaseFolder(database.another(statementMs), name, limitBytes);
 
-/** Files as rows of the table understudy_snapshots, which the first write creates. */
+/** Stores snapshot files in PostgreSQL, as blocks in the table understudy_snapshots, which the first write creates. */
 class DatabaseFolder implements FileStore {
   readonly #database: Database;
   readonly #folder: string;

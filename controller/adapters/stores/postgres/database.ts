@@ -27,7 +27,7 @@ export type Statement = (quote: (text: string) => string) => string;
 const reconnectMs = 500;
 
 /**
- * One connection that runs statements in order, so no answer is older than an earlier one. Each call is one round trip
+ * Runs SQL in order over one PostgreSQL connection, so no answer is older than an earlier one. Each call is one round trip
  * and one transaction, and leaves no state in the session: that suits PgBouncer, and a frozen process holds no lock.
  */
 export class Database {
@@ -49,7 +49,6 @@ export class Database {
     this.#purpose = { mustWrite };
   }
 
-  /** Another connection to the same database. */
   another(limitMs: number = this.#limitMs): Database {
     const other = new Database(this.file, limitMs, this.#purpose);
     other.#last = this.#last;
@@ -83,7 +82,7 @@ export class Database {
     this.#disconnect();
   }
 
-  /** Throws UnderstudyError if the file was never readable. A pipe can be read only once. */
+  /** Reads the file, or else reuses its last text: a pipe can be read only once. Throws UnderstudyError without one. */
   async readConnectionString(): Promise<string> {
     if (/postgres(ql)?:|password *=/.test(this.file))
       throw new UnderstudyError(
@@ -100,7 +99,7 @@ export class Database {
   }
 
   async #send<Row>(client: Client, statement: Statement): Promise<readonly Row[]> {
-    // The server gives up too, or each attempt would leave a session behind that waits for a lock.
+    // Set a timeout on the server too, or each attempt would leave a session behind that waits for a lock.
     const text = `SET LOCAL statement_timeout = ${this.#limitMs}; SHOW transaction_read_only;
       ${statement((value) => client.escapeLiteral(value))}`;
     const results = await this.#query(client, text);

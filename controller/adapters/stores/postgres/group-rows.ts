@@ -35,7 +35,7 @@ export interface GroupRows {
   readonly status: Status;
 }
 
-/** A damaged row counts as an empty document, which is invalid, and not as a deleted group. */
+/** Parses a spec row. A damaged row counts as an empty document, which is invalid, and not as a deleted group. */
 export function specValueOf(row: Row | undefined): SpecValue {
   const none = { generation: 0, requests: {} };
   return row === undefined ? none : (specSchema.safeParse(row.value).data ?? { ...none, document: '' });
@@ -71,7 +71,7 @@ export function readGroupRows(
   return { spec, parsed, status, inForce: valid.ok ? { group: valid.group, document } : undefined };
 }
 
-/** The flags that select a group, for an operator whose commands use the database file `opened` by default. */
+/** Returns the flags with which a printed command selects a group. `defaultFile` needs no --database-from. */
 export const optionsForDatabase = (
   file: string,
   name: string,

@@ -20,7 +20,7 @@ const degradedMs = 15_000;
 /** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
 const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
 
-/** A controller's copy of the table. It never goes back in time: what a restore has undone is written back. */
+/** Caches the PostgreSQL table by polling. If a database restore undoes a spec or status, it writes the newer row back. */
 export class Mirror {
   readonly table: Table;
   readonly #lanes: Connections;
@@ -45,7 +45,7 @@ export class Mirror {
     return performance.now() - this.#readAt;
   }
 
-  /** Whether a write or a beat has recently failed, or been slow. */
+  /** True if a write or a heartbeat has recently failed, or been slow. */
   get isDegraded(): boolean {
     return performance.now() - this.#degradedAt < degradedMs;
   }
@@ -84,7 +84,7 @@ export class Mirror {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Reads the table, over the connection that writes the row `beside`. Rejects with DatabaseFault. */
+  /** Reads the table, over the connection that writes the row `viaRow`. Rejects with DatabaseFault. */
   async refresh(limitMs?: number, beside?: RowKey): Promise<void> {
     const table = beside === undefined ? this.table : this.#lanes.for(beside);
     const before = new Map(this.#rows);
@@ -124,7 +124,7 @@ export class Mirror {
     return row;
   }
 
-  /** Lets a controller's row and its group's lease beat, if the role may. */
+  /** Creates the heartbeat sequences (beats.ts) for a controller's row and its group's lease, if the role may. */
   async allowBeats(key: RowKey): Promise<void> {
     await this.#lanes.for(key).allowBeats(key.group, [key.kind, 'lease']);
   }
@@ -150,8 +150,8 @@ export class Mirror {
   }
 
   /**
-   * Replies on different connections may arrive out of order. A lower revision therefore shows a restore only if the higher
-   * one was known `before` the query was sent.
+   * Caches a row from a reply, unless it is outdated. Replies on different connections may arrive out of order, so a lower
+   * revision shows a restore only if the higher one was known `before` the query was sent.
    */
   #cacheResponse(row: Row, before: Row | undefined): void {
     const known = this.get(row);

@@ -10,9 +10,9 @@ const memberSchema = z.object({
   identity: z.string(),
   node: z.string().optional(),
   reach: z.object({ redis: z.array(z.string()).readonly(), hosts: z.array(z.string()).readonly() }),
-  /** The database runs on its machine. */
+  /** True if the database runs on this controller's machine. */
   hasDatabase: z.boolean().optional(),
-  /** Why it cannot probe the group. */
+  /** Why this controller cannot probe the group. */
   problem: z.string().optional(),
   /** Why it keeps losing the lease. It never leads for long enough to write that to status. */
   flapping: z.string().optional(),
@@ -22,7 +22,6 @@ const memberSchema = z.object({
   fenceProblem: z.string().optional(),
   /** Keyed hashes that show whether two controllers have the same Redis password. */
   passwordTag: z.tuple([z.string(), z.string()]).optional(),
-  /** It has shut down. */
   hasLeft: z.boolean().optional(),
 });
 
@@ -34,7 +33,7 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
     .filter((row) => row.group === group && row.kind.startsWith(prefix))
     .flatMap(({ value }) => memberSchema.safeParse(value).data ?? []);
 
-/** After this long (ms), a controller that cannot see beats, or has shut down, is no longer expected back. */
+/** After this long (ms), a controller that cannot see heartbeats, or has shut down, is no longer expected back. */
 const returnMs = 60_000;
 /** A crash of the database advances every sequence once. So a beat after a longer gap than this (ms) proves nothing. */
 const longestGapMs = 15_000;
@@ -51,7 +50,7 @@ interface LastObservation {
   readonly heard?: { readonly identity: string; readonly at: number } | undefined;
 }
 
-/** The controllers of one group. A row that keeps changing shows that its writer is alive; no clock is compared. */
+/** Tracks which controllers of a group are alive: those whose row or heartbeat (beats.ts) changes. No clock is compared. */
 export class Roster {
   readonly #mirror: Mirror;
   readonly #group: string;
@@ -71,7 +70,7 @@ export class Roster {
     this.stop = mirror.onChange((key) => this.#observe(mirror.get(key)));
   }
 
-  /** Whether every controller that may be running sees beats. One that has shut down may return as an older release. */
+  /** True if all controllers that may be running can see heartbeats. A stopped one may return as an older release. */
   get mayBeat(): boolean {
     return [...this.#observations].every(([kind, { changedAt }]) => {
       if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;

@@ -19,7 +19,7 @@ const unknownHolder = 'unknown';
 export const leaseRecordOf = ({ value }: Row): LeaseRecord =>
   recordSchema.safeParse(value).data ?? recordSchema.parse({ holderIdentity: unknownHolder });
 
-/** The leader lease of one group. */
+/** Stores a group's leader lease in a PostgreSQL row. Renews it with a heartbeat (beats.ts) if possible, else a write. */
 export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mirror: Mirror;
   readonly #key: RowKey;
@@ -55,7 +55,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
   async #renew(record: LeaseRecord, condition: Condition & { limitMs: number }): Promise<Row | undefined> {
     const row = this.#mirror.get(this.#key);
     if (row?.beat === undefined) return this.#mirror.put(this.#key, record, condition);
-    // Most beats need no commit, so they would hide that a status could not be saved.
+    // Write the row while the database is degraded: most beats need no commit, and would hide that status cannot be saved.
     const beats = this.#mayBeat() && !this.#mirror.isDegraded;
     const deadline = new Deadline(condition.limitMs);
     const isBeating = beats && beatsIn(row.value) === true && row.revision === condition.expected;
@@ -79,7 +79,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     return cause instanceof DatabaseFault;
   }
 
-  /** Reads a row as a lease. A restored row gets `unknownHolder`: it may say "free" or "ours" during another's term. */
+  /** Reads a row as a lease. A restored row gets `unknownHolder`: it may say "free" or "ours" while another leads. */
   #observe(row: Row | undefined): SeenLease | undefined {
     if (row === undefined) return undefined;
     this.#maxRevision = Math.max(this.#maxRevision, row.revision);

@@ -13,7 +13,7 @@ const fileSchema = z.object({
 const nameFor = (databaseFile: string): string =>
   `database-${createHash('sha256').update(databaseFile).digest('hex').slice(0, 16)}.json`;
 
-/** Where a controller keeps its copy of specs and status. undefined: it has no state directory. */
+/** Returns the file for a controller's local copy of the spec and status rows. undefined: it has no state directory. */
 export async function ownCopyFile(databaseFile: string, stateDir?: string): Promise<string | undefined> {
   const dir = stateDir === undefined ? await createDefaultStateDir(databaseFile) : resolve(stateDir);
   return dir && join(dir, nameFor(databaseFile));
@@ -25,7 +25,7 @@ export async function knownCopyFiles(databaseFile: string, stateDir?: string): P
   return dirs.map((dir) => join(dir, nameFor(databaseFile)));
 }
 
-/** Empty if the file is missing or damaged: it is only a copy. */
+/** Reads the local copy. Returns no rows if the file is missing or damaged, since it is only a copy. */
 export async function readRows(file: string): Promise<readonly Row[]> {
   try {
     return fileSchema.parse(JSON.parse(await readFile(file, 'utf8'))).rows;

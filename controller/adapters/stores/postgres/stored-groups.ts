@@ -26,7 +26,7 @@ export function validGroup(
   return parsed.group;
 }
 
-/** Changes a spec row, and starts over if somebody else was faster. Resolves with whether anything changed. */
+/** Changes a spec row by compare-and-swap, and retries on a conflict. Resolves with whether anything changed. */
 export async function changeSpec(
   table: Table,
   group: string,
@@ -42,7 +42,7 @@ export async function changeSpec(
   }
 }
 
-/** The row with another document. The generation grows only if the spec means something else. */
+/** Returns the spec row with a new YAML document. The generation grows only if the parsed spec differs. */
 export function withDocument(value: SpecValue, document: string, group: FailoverGroup): SpecValue {
   const before = parseFailoverGroup(value.document ?? '', '');
   const isSame = before.ok && isDeepStrictEqual(before.group.spec, group.spec);
@@ -54,7 +54,7 @@ export function withDocument(value: SpecValue, document: string, group: Failover
   };
 }
 
-/** Creates or updates a group. Requests outlive it. Resolves with whether its document changed. */
+/** Creates or updates a group, and keeps its stored requests. Resolves with whether its document changed. */
 export async function applyDocument(table: Table, document: string): Promise<boolean> {
   const group = validGroup(document, 'the document');
   const { primary, paused } = group.spec;

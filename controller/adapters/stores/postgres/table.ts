@@ -28,7 +28,7 @@ export interface RowKey {
 export interface Stamp {
   /** Grows with every write. It starts from the database's clock (ms), so none is used again after a restore. */
   readonly revision: number;
-  /** The value of the row's sequence, if it has one. See beats.ts. */
+  /** The row's last heartbeat: the value of its sequence, if it has one. See beats.ts. */
   readonly beat?: number | undefined;
 }
 
@@ -77,7 +77,7 @@ const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
 const ageOf = ({ value, revision, beat }: Row, at: number): number =>
   beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 
-/** ASCII only, so that a database in any encoding takes it. */
+/** Serializes to ASCII-only JSON, so that a database in any encoding accepts it. */
 const asJson = (value: unknown): string =>
   JSON.stringify(value).replaceAll(
     /[^ -~]/g,
@@ -93,7 +93,7 @@ export class NoSchema extends DatabaseFault {
   }
 }
 
-/** The one table, in the first schema of the role's search_path. Methods reject with DatabaseFault. */
+/** Reads and writes understudy_state, in the first schema of the role's search_path. Methods reject with DatabaseFault. */
 export class Table {
   readonly database: Database;
 
@@ -101,7 +101,6 @@ export class Table {
     this.database = database;
   }
 
-  /** The same table over a connection of its own. */
   another(): Table {
     return new Table(this.database.another());
   }
@@ -162,7 +161,7 @@ export class Table {
     return this.list(known);
   }
 
-  /** Gives these rows their sequences, if the role may. */
+  /** Creates the heartbeat sequences of these rows, if the role may. */
   async allowBeats(group: string, kinds: readonly string[]): Promise<void> {
     await this.database.run(installStatement(group, kinds));
   }

@@ -33,7 +33,7 @@ type ClusterChoice = Omit<GroupChoice, 'file'> & { readonly namespace: string };
 export const apiFor = ({ kubeconfig, context }: KubeChoice): KubeAccess =>
   KubeAccess.from(kubeconfig, { context });
 
-/** A group in a cluster, reached with the rights of the kubeconfig. Throws UnderstudyError. */
+/** Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
   const { namespace } = choice;
   const api = apiFor(choice);
@@ -90,7 +90,7 @@ export async function listCluster(choice: ClusterChoice): Promise<Listing> {
   return { location: `namespace ${namespace}`, documents, whenEmpty: noGroup(namespace) };
 }
 
-/** The groups of all namespaces, with their records at the moment of the listing. */
+/** Lists the groups of all namespaces. Their status is read once, and never refreshed. */
 export async function listWholeCluster(choice: GroupChoice): Promise<Omit<ListedDocument, 'parsed'>[]> {
   const api = apiFor(choice);
   const { items } = await callApi<{ items: readonly KubeObject[] }>(api, {
@@ -122,7 +122,7 @@ const collectionOf = (namespace: string): string => groupsPath(encodeURIComponen
 
 const noGroup = (namespace: string): string => `The namespace ${namespace} has no failovergroup.`;
 
-/** The part of the interface that needs no valid spec. */
+/** Builds the part of `GroupAccess` that needs no valid spec. */
 function baseAccess(
   api: KubeAccess,
   { namespace, group, kubeconfig, context }: ClusterChoice,
@@ -174,7 +174,7 @@ function groupOf(object: KubeObject): FailoverGroup {
   return document.group;
 }
 
-/** The group that the controller acts on. A typo in the spec must not block `confirm-off` or `hold`. */
+/** Returns the group, with its last valid spec if need be: a typo must not block `confirm-off` or `hold`. */
 function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'> {
   const { document, lastValidSpec } = readGroupObject(object);
   if (document.ok) return { group: document.group };
@@ -249,7 +249,7 @@ const renewalMs = 3_000;
 /** Whether any replica holds the Lease of the group's controller. True also if the caller cannot list Leases. */
 export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeObject): Promise<boolean> {
   const { holder, challenge } = claimOn(group);
-  // A controller without a selector ignores the claim that a shard has left behind.
+  // Always include the unsharded Lease: a controller without a selector ignores the annotations that a shard has left.
   const names = [leaseName, ...[holder, challenge].flatMap((shard) => shard?.split(/[/ ]/)[1] ?? [])];
   const leases = async (): Promise<readonly SeenLease[]> =>
     (await Promise.all(names.map((name) => leasesNamed(api, name)))).flat();
@@ -257,7 +257,7 @@ export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeOb
     const before = await leases();
     if (before.length === 0) return false;
     if (before.some(isHeld)) return true;
-    // The caller's clock may be wrong, or a standby about to take over.
+    // Wait for a renewal, since the caller's clock may be wrong, or a standby about to take over.
     await delay(renewalMs);
     return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
   } catch (cause) {

@@ -30,7 +30,7 @@ const tools = [
   },
 ] as const;
 
-/** The GitOps tool that would undo the edit. A sync leaves a field alone if the manifest omits it. */
+/** Returns the GitOps tool (Argo CD or Flux) that would undo this edit. A sync ignores fields that the manifest omits. */
 export function revertingTool(object: KubeObject, edit: SpecEdit): string | undefined {
   const { labels, annotations, managedFields = [] } = object.metadata as Metadata;
   const markers = { ...labels, ...annotations };
@@ -67,7 +67,7 @@ export function secretOwner(
   return undefined;
 }
 
-/** Flux's switches for an object that it does not apply again. */
+/** True if an annotation or label tells Flux not to apply the object again. */
 const isIgnoredByFlux = (markers: Readonly<Record<string, string>>): boolean =>
   markers['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
   /^(IfNotPresent|Ignore)$/i.test(markers['kustomize.toolkit.fluxcd.io/ssa'] ?? '');

@@ -7,7 +7,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 export const usesDatabase = (): boolean => existsSync(readablePath(serviceDatabaseFile));
 
-/** The file with the connection string, if the options select a database. */
+/** Returns the file with the PostgreSQL connection string, or undefined if the options select no database. */
 export function databaseFileOf({
   databaseFrom,
   file,
@@ -20,7 +20,7 @@ export function databaseFileOf({
 export const databaseOf = (choice: GroupChoice): string | undefined =>
   choice.namespace === undefined ? databaseFileOf(choice) : undefined;
 
-/** For a command that works only with a database. Throws UnderstudyError. */
+/** Like `databaseFileOf`, for a command that needs a database. Throws UnderstudyError if there is none. */
 export function requiredDatabase(databaseFrom: string | undefined): string {
   const file = databaseFileOf({ databaseFrom, file: serviceFolder });
   if (file !== undefined) return file;

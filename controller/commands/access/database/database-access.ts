@@ -44,7 +44,7 @@ type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { rea
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
 
-/** A group in PostgreSQL. While that is unreachable, it reads the local controller's copy. Throws UnderstudyError. */
+/** Opens a group in PostgreSQL for a command, or the local controller's copy if that is down. Throws UnderstudyError. */
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {
@@ -91,7 +91,7 @@ function groupOf(rows: GroupRows): FailoverGroup {
   throw new UnderstudyError('GroupInvalid', problemOf(rows));
 }
 
-/** The part of the interface that needs no valid spec. */
+/** Builds the part of `GroupAccess` that needs no valid spec. */
 function baseAccess(
   view: DatabaseView,
   name: string,
@@ -217,7 +217,7 @@ interface Sharing {
   readonly nodes: readonly string[];
 }
 
-/** A password that each controller stores in its own file. It is sent over SSH, so the database never holds it. */
+/** Returns a writer for the password file of every controller. It uses SSH, so the database never holds the password. */
 async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<WritableSecret> {
   const local = await writableFile(source, '/');
   const own = await ownNode(sharing.group);
@@ -248,7 +248,7 @@ async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<Wri
   };
 }
 
-/** Without a password, it only checks that the node would save one. */
+/** Saves the password on a node over SSH. Without `password`, it only checks that the node would save one. */
 async function savePasswordOn(
   node: NodeSpec,
   { group, secrets }: Sharing,

@@ -12,7 +12,7 @@ import { whileOpen } from '../../../ports/while-open.ts';
 
 const limitMs = 5_000;
 
-/** A command's connection. Throws UnderstudyError if the file cannot be read. The caller closes its database. */
+/** Opens the table for a command. Throws UnderstudyError if the file cannot be read. The caller closes its database. */
 async function openTable(file: string, warn: GroupChoice['warn']): Promise<Table> {
   const database = new Database(file, limitMs);
   const warning = connectionWarning(await database.readConnectionString());
@@ -29,7 +29,7 @@ export async function withTable<T>(
   return whileOpen(table.database, () => use(table));
 }
 
-/** The rows as a command last read them. */
+/** Reads the PostgreSQL rows for a CLI command. Falls back to the local controller's copy if the database is down. */
 export class DatabaseView {
   readonly table: Table;
   rows: readonly ListedRow[] = [];

@@ -31,7 +31,7 @@ export async function editGroupFile(file: string, edit: (text: string) => string
   }
 }
 
-/** The draft is also the lock. The controller's file watcher ignores names of this form. */
+/** The temporary file (draft) of an edit, which is also its lock. The controller's file watcher ignores such names. */
 const draftOf = (target: string): string => join(dirname(target), `.${basename(target)}.edit.tmp`);
 
 /** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
@@ -45,7 +45,7 @@ export async function withEditLock(file: string, work: () => Promise<void>): Pro
   }
 }
 
-/** A field that already has the value in `spec`, if only by default, is left alone. */
+/** Sets spec.primary and spec.paused in YAML. A field that already has the value, if only by default, is left alone. */
 export function editedSpec(text: string, spec: SpecEdit, { primary, paused }: SpecEdit): string {
   const moved =
     primary === undefined || primary === spec.primary ? text : setSpecField(text, 'primary', primary);

@@ -32,7 +32,7 @@ import { emptyFolderText, optionsHere, readDocuments, readGroup } from './group-
 import { editReversibly } from './reversible-edit.ts';
 import { writableFile } from './writable-file.ts';
 
-/** A group in a YAML file. Throws UnderstudyError. */
+/** Opens a group in a YAML file for a CLI command. Throws UnderstudyError. */
 export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   const { path, file, folder, group } = await readGroup(choice);
   const secrets = new FileSecrets({ folder, env: process.env, unitText, masker: choice.masker });
@@ -55,7 +55,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   };
 }
 
-/** Checks status too, because a group keeps its origin annotation after the controller stops following Git. */
+/** True if the controller takes the group from Git. Checks status too, since the annotation stays after that has ended. */
 async function followsGit(
   group: GroupAccess['group'],
   file: string,
@@ -79,7 +79,7 @@ export async function listFiles(choice: GroupChoice): Promise<Listing> {
   return { location: path, whenEmpty: documents.length === 0 ? await emptyFolderText(path) : '', documents };
 }
 
-/** The part of the interface that needs no valid spec. `path`: what --file names. */
+/** Builds the part of `GroupAccess` that needs no valid spec. `path`: what --file names. */
 async function baseAccess(
   file: string,
   path: string,
@@ -134,7 +134,7 @@ export async function readRecordedStatus(
     const record =
       (await unrenamedRecord(statusFile)) ??
       (JSON.parse(text) as { generation?: unknown; specHash?: unknown; status?: unknown });
-    // The controller counts a generation only when it has read the edit.
+    // Count an edit that the controller has not read yet as the next generation.
     const isEdited = group !== undefined && hashOf(group.spec) !== record.specHash;
     const generation = (typeof record.generation === 'number' ? record.generation : 0) + Number(isEdited);
     const read = readStatus(record.status);

@@ -18,7 +18,6 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { ParsedFile } from '../file-checks.ts';
 import { missingGroupAdvice, pathError } from './missing-group.ts';
 
-/** One group's file as it is now. */
 interface GroupDocument {
   /** What --file names: the file, or the folder that it is in. */
   readonly path: string;
@@ -79,7 +78,6 @@ export async function readDocuments(
   }
 }
 
-/** The problems of the documents, one line each. */
 function problemLines(documents: readonly ParsedFile[]): string[] {
   return documents.flatMap(({ parsed }) => (parsed.ok ? [] : parsed.problems.map(formatProblem)));
 }

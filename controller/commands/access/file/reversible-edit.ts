@@ -9,9 +9,9 @@ import type { SpecEdit } from '../../../ports/group-access.ts';
 import { editedSpec, editGroupFile } from './edit-group-file.ts';
 
 /**
- * Edits a group's file so that the opposite edit restores its bytes: any leftover would abort `git pull`. The edited text
- * cannot show how a field was spelled, or that it was absent, so the original is kept in the state directory meanwhile.
- * Resolves with whether the file changed. Throws UnderstudyError.
+ * Sets spec.primary or spec.paused so that the opposite edit restores the file's bytes: a leftover would abort `git pull`.
+ * The edited text cannot show how a field was spelled, or that it was absent, so the original is saved in the state
+ * directory. Resolves with whether the file changed. Throws UnderstudyError.
  */
 export async function editReversibly(file: string, edit: SpecEdit, stateDir?: string): Promise<boolean> {
   const folder = dirname(file);

@@ -10,7 +10,7 @@ import { writeFailure } from '../../../ports/error-code.ts';
 import type { WritableSecret } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
-/** The file behind a secret. systemd copies credentials at start-up, so writing one restarts its service. */
+/** Returns a writer for a secret's file. systemd copies credentials at start-up, so writing one restarts its service. */
 export async function writableFile(source: SecretSource, folder: string): Promise<WritableSecret> {
   if (source.file === undefined) {
     const message = `The password comes from $${source.env}. Change it there, and start the controller again: it sets the new one on the nodes.`;

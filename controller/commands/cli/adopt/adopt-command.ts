@@ -83,7 +83,6 @@ function nextStep({ namespace, kubeconfig, context }: AdoptOptions, file: string
   return `Next: read the file and create its Secrets (step 3 of docs/kubernetes.md). Then run: ${apply}`;
 }
 
-/** Reads --password-from. */
 export async function givenPassword(file: string | undefined): Promise<string | undefined> {
   if (file === undefined) return undefined;
   const use = { field: '--password-from', isPassword: true };
@@ -151,7 +150,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
   return isCommon ? start : 'main';
 }
 
-/** In a folder, the file is named after the group. If `place` is an existing file, throws before any host is contacted. */
+/** Returns a function from group name to output path. Throws early, before any SSH, if `place` is an existing file. */
 function outputPathFor(place: string): (name: string) => string {
   const path = resolve(place);
   const isFolder = existsSync(path) && statSync(path).isDirectory();

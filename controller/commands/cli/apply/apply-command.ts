@@ -4,6 +4,7 @@ import { ExitCode } from '../exit-code.ts';
 import { type OutputOptions, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
 
+/** Runs `understudy apply`: stores the groups of a file or folder in the database. */
 export async function applyCommand(
   terminal: Terminal,
   options: GroupChoice & OutputOptions & { readonly dryRun?: boolean },

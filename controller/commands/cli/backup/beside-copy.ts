@@ -29,7 +29,7 @@ interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
   readonly result: T;
 }
 
-/** Runs `work` on selected keys of a backup or snapshot and on the primary, showing progress. Throws UnderstudyError. */
+/** Opens a backup or preserved snapshot (the copy) and the primary, and runs `work` on both. Throws UnderstudyError. */
 export function withKeysOfCopy<T>(
   terminal: Terminal,
   options: CopyOptions,

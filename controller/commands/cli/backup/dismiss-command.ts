@@ -16,7 +16,7 @@ interface DismissOptions {
   readonly yes?: boolean | undefined;
 }
 
-/** Status drops a deleted snapshot at the next probe. The command waits this long (s) for that. */
+/** How long (s) to wait until status drops a deleted snapshot, which it does at the next probe. */
 const probeSeconds = 5;
 
 /** Deletes preserved snapshots that the operator no longer needs. */

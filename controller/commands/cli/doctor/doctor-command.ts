@@ -24,6 +24,7 @@ export function doctorCommand(terminal: Terminal, options: GroupChoice & OutputO
   });
 }
 
+/** Runs the doctor's checks, and adds the store's problems. `ailments` are the findings that need action. */
 export async function diagnose(
   terminal: Terminal,
   access: GroupAccess,

@@ -60,7 +60,7 @@ const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: st
     ? `The request stays, so it moves as soon as it can. To take it back, run: ${undrain}`
     : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;
 
-/** Lets the node take over again. */
+/** Ends a drain, so that the node can be promoted again. */
 export async function undrainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node } = options;
   checkNode(access.group, node);
@@ -88,7 +88,6 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
   return { code, text, document: { outcome: isUndrained ? 'done' : 'requested', node } };
 }
 
-/** The drains in the annotation that have not expired. */
 const activeDrains = (value: string): readonly TimedName[] =>
   parseDrains(value).names.filter(({ until }) => until === undefined || Date.now() < Date.parse(until));
 

@@ -78,7 +78,7 @@ async function printNew(
   first: Source,
   signal: AbortSignal,
 ): Promise<void> {
-  // IDs alone would not do: they begin again when the record is lost or restored.
+  // Events are identified by ID and time, since IDs start over when status is lost or restored.
   const printed = new Set<string>();
   let source: Source | undefined = first;
   while (!signal.aborted && !terminal.isClosed) {
@@ -108,7 +108,7 @@ async function printNew(
 function eventLine(event: RecordedEvent, paint: Paint): string {
   const { time, kind, severity, count, firstTime } = event;
   const colour = { critical: paint.red, warning: paint.yellow, info: paint.dim }[severity];
-  // Before the message, which may end with a command.
+  // The count goes before the message, which may end with a command to paste.
   const repeats = count === undefined ? '' : `(${count} times since ${firstTime}) `;
   const text = `${repeats}${eventText(event)}`.split('\n').map(terminalText).join('\n    ');
   return `${paint.dim(terminalText(time))}  ${kind.padEnd(8)}  ${colour(severity.padEnd(8))}  ${text}`;

@@ -13,7 +13,7 @@ interface NodeChoice {
   readonly redisPort?: number;
 }
 
-/** The installer's arguments for one node of a group. */
+/** Builds the arguments of the script that installs Understudy on one node, or removes it. */
 export async function installationOf(
   source: Source,
   how: 'install' | 'remove',
@@ -36,7 +36,7 @@ export async function installationOf(
   };
 }
 
-/** What the spec lets the controller use on a node, beside units and Redis. */
+/** Lists what else the controller may use on a node: warm units, heartbeats, checks, `sameFiles` and the virtual IP. */
 function allowlistArgs({ units, address }: FailoverGroup['spec']): string[] {
   const args = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
     const target = heartbeat?.file?.path ?? heartbeat?.http?.url;

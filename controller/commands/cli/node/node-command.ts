@@ -37,7 +37,7 @@ export interface NodeOptions extends GroupFlags {
   readonly acceptNewHostKey?: boolean | undefined;
 }
 
-/** Installs or removes the one command that the controller's key may run on a node. */
+/** Runs `node install` or `uninstall`: sets up or removes understudy-node, the only command of the controller's SSH key. */
 export async function nodeCommand(
   terminal: Terminal,
   source: Source,
@@ -56,7 +56,7 @@ export async function nodeCommand(
     const isRefused = installed.kind === 'unreached' && installed.refusesKey;
     const advice = `\nThis command logs in to ${node} as ${options.as}. Give a private key that ${options.as} accepts (--identity FILE) or another login (--as LOGIN).`;
     const message = `${installed.message}${isRefused ? advice : ''}`;
-    // `did` and `next` are for scripts written against c05b4ec.
+    // `did` and `next` stay in the JSON for older scripts.
     const document = { outcome: installed.kind, node, message, did: [] as string[], next: message };
     return { code: ExitCode.failed, text: message, document };
   }
@@ -149,8 +149,8 @@ async function tryLogins(
 }
 
 /**
- * Trusts the key that a host shows, because an operator asked for it. Only for a host without a known key: a key that
- * differs from the known one is still refused. Returns the login that knows the key.
+ * Implements --accept-new-host-key: trusts the key of a host that has no known key yet, and returns a login that knows it. A
+ * key that differs from the known one is still refused.
  */
 async function acceptNewHostKey(
   login: SshLogin,
@@ -179,10 +179,7 @@ async function acceptNewHostKey(
   };
 }
 
-/**
- * Reads the known_hosts file. If it is missing or empty, as before the first host, it gets a header line, because other
- * code treats an empty file as an error.
- */
+/** Reads the known_hosts file. A missing or empty one gets a header line first, since other code rejects an empty file. */
 async function ensureKnownHosts(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');
   if (text.trim() !== '') return text;

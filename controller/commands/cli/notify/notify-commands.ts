@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { type Frame, type GroupFlags, onGroup } from '../program-frame.ts';
 
-/** The commands about spec.notify. */
 export function addNotifyCommands(program: Command, { terminal, runOnGroup }: Frame): void {
   const notify = program.command('notify').description('test the notifications in spec.notify');
   onGroup(notify.command('test'))

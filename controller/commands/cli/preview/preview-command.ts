@@ -33,6 +33,7 @@ const summaryOf = (disruptions: readonly Disruption[]) => ({
   stopsPrograms: forecast(disruptions, 'stop') === 'yes',
 });
 
+/** Answers whether the change moves the primary or stops a program: yes, not yet, possibly or no. */
 function forecast(disruptions: readonly Disruption[], kind: 'move' | 'stop'): string {
   const own = disruptions.filter((one) => one.kind === kind);
   if (own.length > 0) return own.some(({ when }) => when === 'now') ? 'yes' : 'not yet';

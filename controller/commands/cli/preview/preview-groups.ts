@@ -142,13 +142,14 @@ async function previewEdit(
   return { ...found, group, change: 'changed', fields, notes: [...notes, ...kept, ...found.notes] };
 }
 
+/** The group's current state, from a probe or else from status. `notes` says why it may be incomplete. */
 interface Baseline {
   readonly situation: Situation;
   readonly notes: readonly string[];
 }
 
 async function fromProbe(access: GroupAccess): Promise<Baseline> {
-  // Only a controller shows that a document is in force. Any other file may have come with the proposed one.
+  // Probe only if a controller runs the group. Otherwise its file may be as unreviewed as the proposed one.
   if (!(await access.isControllerRunning())) return fromStatus(access, `${access.controllerAdvice.absent}.`);
   const view = await reliableProbe(access);
   const { situation, recordProblem } = view;

@@ -40,8 +40,8 @@ const sliceManagedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const redisPort = 6379;
 
 /**
- * The three Services and their EndpointSlices, the most urgent ones first; `apiVersion` is that of the slices. A change of
- * primary leaves the nodes' own objects as they are.
+ * Builds a group's three Services (primary, replicas, nodes) and their EndpointSlices, the most urgent first. `apiVersion`
+ * is the slices'. A change of primary leaves the Service of the nodes and its slices as they are.
  */
 export function ownedObjects(published: Published, apiVersion: string): readonly OwnedObject[] {
   const { names, replicas, nodes } = published;
@@ -56,8 +56,8 @@ export function ownedObjects(published: Published, apiVersion: string): readonly
 }
 
 /**
- * DNS answers with the addresses of the nodes, each under its own name. CoreDNS leaves out endpoints that are not ready,
- * whatever the Service says, so all of them are ready. Other readers of slices go by the Service.
+ * Makes a Service headless, so that DNS has each node's address under its name. CoreDNS omits unready endpoints whatever the
+ * Service says, so all are published as ready. Other readers of slices go by `publishNotReadyAddresses`.
  */
 const headless = { clusterIP: 'None', publishNotReadyAddresses: true } as const;
 
@@ -141,7 +141,6 @@ function metadata(owner: Published['owner'], name: string, labels: Readonly<Reco
   };
 }
 
-/** Whether the object belongs to the group with that uid. */
 export function belongsTo(live: KubeObject, uid: string): boolean {
   const { ownerReferences } = live.metadata;
   return (
@@ -179,7 +178,6 @@ export function isPublishable(ip: string): boolean {
   return isIPv6(ip) && !/^(::|::1|fe[89ab].*|ff[0-9a-f]2:.*|::ffff:.*)$/i.test(ip);
 }
 
-/** The names of a group's Services. */
 export interface ServiceNames {
   readonly primary: string;
   readonly replicas: string;

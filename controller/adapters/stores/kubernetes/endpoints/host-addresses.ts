@@ -14,8 +14,8 @@ interface Resolution {
 }
 
 /**
- * The addresses of the nodes' hosts, resolved in advance so that a promotion never waits for a name server. A name that
- * suddenly cannot be resolved keeps its last addresses.
+ * Resolves the nodes' host names in advance and caches them, so that a promotion never waits for DNS. A name that suddenly
+ * cannot be resolved keeps its last addresses.
  */
 export class HostAddresses {
   readonly #lookUp: LookUp;
@@ -31,7 +31,6 @@ export class HostAddresses {
     return isIP(host) === 0 ? this.#known.get(host)?.ips : [host];
   }
 
-  /** Whether the last try to resolve it failed. */
   hasFailed(host: string): boolean {
     return this.#known.get(host)?.failed === true;
   }

@@ -22,7 +22,7 @@ export interface MirrorOptions {
   readonly onFault: (fault: ApiFault) => void;
 }
 
-/** Mirrors the Services and EndpointSlices with our label, and finds them by their Service: a restored one names no owner. */
+/** Caches the Services and EndpointSlices with our label. Indexes them by Service, since a restored object has no owner. */
 export class OwnedMirror {
   readonly #access: KubeAccess;
   readonly #options: MirrorOptions;
@@ -67,7 +67,6 @@ export class OwnedMirror {
     return [...(this.#byService.get(service) ?? [])];
   }
 
-  /** Path of the object with that id. */
   pathOf(id: string): string {
     const [kind = '', key = ''] = id.split(' ');
     const [namespace, name] = key.split('/');

@@ -37,7 +37,7 @@ export interface PublisherContext {
   readonly onWrite: (write: Write) => void;
 }
 
-/** Keeps one group's Services and EndpointSlices in line with its routes. */
+/** Keeps one group's Services and EndpointSlices pointing at the nodes that clients should use (its `Routes`). */
 export class PublishedGroup {
   readonly uid: string;
   /** Each as NAMESPACE/NAME. */
@@ -48,7 +48,7 @@ export class PublishedGroup {
   readonly #identity: ObjectRef;
   readonly #context: PublisherContext;
   readonly #leadership: Leadership;
-  /** The objects that must be there, and those that must not, by id. */
+  /** A reconciler for each object that must exist or must be deleted, by ID. */
   readonly #kept = new Map<string, KeptObject>();
   /** By id, once an object was checked: what is wrong with it, if anything. */
   readonly #faults = new Map<string, Finding | undefined>();
@@ -85,7 +85,7 @@ export class PublishedGroup {
       if (!wanted.has(id)) this.#keeper(id).want({ uid, object: undefined, sparesOrphan: !this.on }, urgent);
   }
 
-  /** Returns whether a node has answered at another address than before. */
+  /** Records the IP at which each node answered the probe. Returns true if any has changed. */
   noteReached({ nodes }: Observation): boolean {
     let isChanged = false;
     for (const { name, redis } of nodes) {
@@ -97,7 +97,7 @@ export class PublishedGroup {
     return isChanged;
   }
 
-  /** One of the group's objects changed, or was deleted (undefined). Returns whether it was known. */
+  /** Passes on a watch event for an object (undefined: deleted). Returns whether this group tracks that object. */
   saw(id: string, live: Parameters<KeptObject['saw']>[0]): boolean {
     this.#kept.get(id)?.saw(live);
     return this.#kept.has(id);
@@ -182,11 +182,11 @@ export class PublishedGroup {
   }
 }
 
-/** A probe uses only one address of a dual-stack host. The other counts while DNS agrees with the probe. */
+/** Returns the probed IP, plus a dual-stack host's addresses of the other family as long as DNS agrees with the probe. */
 const withOtherFamily = (ip: string, resolved: readonly string[]): readonly string[] =>
   resolved.includes(ip) ? resolved.filter((one) => one === ip || isIP(one) !== isIP(ip)) : [ip];
 
-/** The problem with the addresses of a host, or nothing. `usable`: the ones that an endpoint may have. */
+/** Returns a Warning if the host does not resolve, or has no address that an endpoint may have (`usable`). */
 function hostEvent(
   host: string,
   { failed, ips, usable }: { failed: boolean; ips: readonly string[]; usable: readonly string[] },
@@ -205,7 +205,7 @@ function hostEvent(
 const withoutFigures = (fault: Finding | undefined) =>
   fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
 
-/** The reason why the object with that id cannot be kept as wanted, or nothing. */
+/** Returns a finding if the object could not be brought to its desired state. */
 function objectFault(id: string, event: Exclude<KeptEvent, { kind: 'written' }>): Finding | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {

@@ -29,7 +29,7 @@ export interface EventOptions {
 const longestMessage = 1_024;
 const longestName = 253;
 
-/** A core/v1 Event as client-go makes it. Timestamps have seconds: that is what metav1.Time keeps. */
+/** Builds a core/v1 Event as client-go does. The server keeps only whole seconds of its timestamps (metav1.Time). */
 export function eventObject(event: EventOptions, by: { component: string; instance: string }): object {
   const { name, ref, news, firstAt, lastAt, count } = event;
   return {
@@ -49,7 +49,7 @@ export function eventObject(event: EventOptions, by: { component: string; instan
   };
 }
 
-/** `NAME.HEX`, as client-go names them: in the order of time within one object. */
+/** Names an Event `GROUP.HEX`, as client-go does, so that a group's Events sort by time. */
 export function eventName(group: string, stamp: bigint): string {
   const end = `.${stamp.toString(16)}`;
   if (group.length + end.length <= longestName) return group + end;

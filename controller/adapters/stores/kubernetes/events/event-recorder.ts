@@ -19,7 +19,7 @@ interface Series extends EventOptions {
   readonly key: string;
   lastAt: number;
   count: number;
-  /** The server has it. */
+  /** True once the Event exists on the API server. */
   created: boolean;
   queued: boolean;
 }
@@ -32,9 +32,8 @@ const maxSeries = 2_000;
 const retryMs: readonly number[] = [200, 1_000, 3_000];
 
 /**
- * Writes core/v1 Events, as client-go does: a message that repeats within 10 minutes is one Event with a count, and a
- * token bucket limits the Events of one object (75 at once, then one every 10 s). Callers never wait. Events that the
- * server does not accept are dropped.
+ * Writes core/v1 Events, as client-go does. A message that repeats within 10 minutes is one Event with a count. Each object
+ * may have 75 Events at once, then one every 10 s. Callers never wait, and rejected Events are dropped.
  */
 export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
@@ -51,7 +50,7 @@ export class EventRecorder {
     this.#options = { now: () => Date.now(), ...options };
   }
 
-  /** Returns at once. The event holds no secret: its text comes from conditions and outcomes. */
+  /** Queues an Event without waiting. It holds no secret, since its text comes from conditions and outcomes. */
   record(ref: ObjectRef, news: KubeEvent): void {
     const now = this.#options.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);
@@ -165,7 +164,6 @@ class TokenBuckets {
     this.#everyMs = everyMs;
   }
 
-  /** Takes one; false when there is none. */
   take(key: string, now: number): boolean {
     const { tokens } = this.#filled(key, now);
     if (tokens < 1) return false;

@@ -13,7 +13,7 @@ import type { Shard } from './shard.ts';
 /** The next shard's challenge usually conflicts with the first attempt. */
 const releaseAttempts = 3;
 
-/** The requests about claims that must not rely on the mirror. Rejects with ApiFault. */
+/** Reads and releases a shard's claims on groups (see claim.ts) at the API server, not the cache. Rejects with ApiFault. */
 export class ClaimApi {
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #shard: Shard;
@@ -40,8 +40,8 @@ export class ClaimApi {
   }
 
   /**
-   * Releases a group that no longer matches. The write is conditional on a version outside the shard, so it cannot undo
-   * a later claim, however late it arrives. If no shard then takes the group, its status says so.
+   * Releases a group that no longer matches the selector. The write is conditional on a resourceVersion that did not match,
+   * so it cannot undo a later claim, however late it arrives. If no shard then takes the group, its status says so.
    */
   async release(key: string, term: Leadership): Promise<void> {
     const [namespace, name] = key.split('/');
@@ -61,7 +61,7 @@ export class ClaimApi {
     await reportUnselected(this.#access, key);
   }
 
-  /** A list without a resourceVersion is a quorum read. */
+  /** Lists the groups' metadata. Without a resourceVersion, that is a quorum read. */
   async #list(
     namespace: string | undefined,
     query: Readonly<Record<string, string>>,

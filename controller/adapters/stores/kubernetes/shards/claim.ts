@@ -6,7 +6,7 @@ const challengeAnnotation = 'shard.understudy.dev/challenge';
 /** The holder value of a released group. A missing annotation does not prove a release: `kubectl replace` drops it. */
 export const released = '';
 
-/** Which shard may manage a group, as one version of the object records it. */
+/** Says which shard (the controllers with one label selector) may manage a group. It is stored in two annotations. */
 export interface Claim {
   readonly uid: string;
   readonly version: string;
@@ -49,12 +49,12 @@ const challengeAgainMs = 30_000;
 /** `overlap`: the holder has answered the challenge, so its selector matches too. */
 type ContestStep = 'challenge' | 'wait' | 'report' | 'take' | 'overlap';
 
-/** One shard's attempt to get a group that another may still manage. */
+/** Decides the steps of taking a group from another shard: write a challenge, and take over if the holder leaves it. */
 export class Contest {
   #challenge: string | undefined;
   #seenAt = Number.NEGATIVE_INFINITY;
 
-  /** `now`: monotonic (ms). Any shard's challenge counts, since each one keeps the holder from renewing. */
+  /** Returns the next step. `now`: monotonic (ms). Any shard's challenge counts: each keeps the holder from renewing. */
   next({ challenge }: Pick<Claim, 'challenge'>, now: number): ContestStep {
     const before = this.#challenge;
     this.#challenge = challenge;

@@ -32,10 +32,13 @@ export interface ClaimsOptions {
 const reviewMs = 1_000;
 const renewMs = 5_000;
 
-/** Takes, renews and releases a shard's claims, for one term of leading. Every write is conditional on the version. */
+/**
+ * Ensures that only one shard manages a group. While this controller leads (`term`), it takes, renews and releases its
+ * shard's claims, which are annotations on the groups. Every write is conditional on the resourceVersion.
+ */
 export class ShardClaims {
   readonly #options: ClaimsOptions;
-  /** A hold that is over stays until `handOver`, so that no new one begins during a pass. */
+  /** The time-limited right to act on each claimed group. An expired one stays until `handOver`, so none begins mid-pass. */
   readonly #holds = new Map<string, Hold>();
   readonly #contests = new Map<string, Contest>();
   readonly #reviewing = new Set<string>();
@@ -49,7 +52,7 @@ export class ShardClaims {
     this.#options = options;
   }
 
-  /** `onChange` gets the keys of held groups, and of those whose hold is over. */
+  /** Starts claiming groups. `onChange` gets the keys of groups that this shard holds, or has just lost. */
   async start(onChange: (key: string) => void): Promise<void> {
     const { store, shard } = this.#options;
     const since = new Stopwatch();
@@ -217,14 +220,14 @@ export class ShardClaims {
 
 type Elapsed = Pick<Stopwatch, 'elapsedMs'>;
 
-/** A shard's right to act on one group. Once over, it stays over: a pass that was frozen must not resume under a later claim. */
+/** A shard's right to act on one group. Expiry is final: a pass that was frozen must not resume under a later claim. */
 class Hold implements Leadership {
   readonly #term: Leadership;
   readonly #isClaimed: () => boolean;
   #since: Elapsed;
   #isOver = false;
 
-  /** `since` runs from before the request that confirmed the claim. `isClaimed` asks the mirror, which can only end a hold early. */
+  /** `since` starts before the request that confirmed the claim. `isClaimed` asks the cache, and can only end a hold. */
   constructor(term: Leadership, since: Elapsed, isClaimed: () => boolean) {
     this.#term = term;
     this.#since = since;
