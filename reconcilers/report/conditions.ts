@@ -25,13 +25,13 @@ import { whyNotCompared } from './settings-alike.ts';
 
 type State = Pick<Condition, 'status'> & Finding;
 
-/** A condition as a view of the findings that keep it from being True. */
+/** How one condition is computed from the findings (detected faults) that keep it from being True. */
 interface View {
   /** Whether the group has this condition. Default: every group has it. */
   readonly applies?: (group: GroupFacts) => boolean;
-  /** Its reason and message, if there are findings. Default: those of the first. */
+  /** Returns the reason and message when there are findings. Default: those of the first finding. */
   readonly summary?: (own: readonly [Found, ...Found[]], group: GroupFacts) => Found;
-  /** Its state without findings. It is Unknown where the checks had nothing to go on. */
+  /** Returns the state when there are no findings: True, or Unknown if the checks could not run. */
   readonly otherwise: (pass: Pass) => State;
 }
 
@@ -85,7 +85,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     summary: (own, { spec }) => {
       const open = own.filter((one) => !isAcknowledged(spec, one));
       const [first = own[0], ...others] = open;
-      // The fault that causes it comes first, but does not say what a failover would cost.
+      // Append WriteFenceUnproven: the fault behind it comes first, but does not say what a failover would cost.
       const cost = others.filter(({ reason }) => reason === Reason.WriteFenceUnproven);
       return cost.length === 0 ? first : { ...first, ...joined([first, ...cost], '\n') };
     },
@@ -143,7 +143,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
 
 const viewTypes = Object.keys(views) as (keyof typeof views)[];
 
-/** The findings of one condition, with their messages as in status. A condition is read alone, so it names the cause. */
+/** Returns the findings of one condition. A condition is read alone, so each message also names its root cause. */
 const findingsOf = (found: readonly Found[], type: ConditionType): Found[] =>
   found
     .filter(({ condition }) => condition === type)
@@ -166,11 +166,11 @@ function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State
   const part = partsOfReady
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
-  // Why no other node takes over helps more than what is wrong with the primary.
+  // Take the last finding: why no standby takes over helps more than what is wrong with the primary.
   const outage = findingsOf(found, 'PrimaryAvailable').at(-1);
   const cause = own.find(({ overrides }) => overrides) ?? outage ?? part ?? own[0];
   if (cause === undefined) return yes(Reason.Converged, 'Healthy');
-  // Writes may wait for that command, and no other condition has to show it.
+  // Writes may wait for the command that the outage's finding suggests, and no other condition is sure to show it.
   const hidesRemedy = outage?.remedies !== undefined && cause !== outage;
   return { ...cause, ...(hidesRemedy ? joined([cause, outage], '\n') : {}), status: 'False' };
 }
@@ -182,7 +182,7 @@ const paused = (group: GroupFacts): State =>
 
 type Moment = Pick<GroupFacts, 'status' | 'generation' | 'now' | 'wall'>;
 
-/** lastTransitionTime changes only when the condition's status does. */
+/** Builds an entry of `status.conditions`. `lastTransitionTime` changes only when the condition's status does. */
 export function asCondition(at: Moment, type: string, { status, reason, message }: State): Condition {
   const before = at.status.conditions?.find((condition) => condition.type === type);
   const lastTransitionTime = before?.status === status ? before.lastTransitionTime : stamp(at.wall, at.now);
@@ -192,12 +192,12 @@ export function asCondition(at: Moment, type: string, { status, reason, message 
 interface Report {
   readonly conditions: Condition[];
   readonly findings: ReportedFinding[];
-  /** A finding asks the operator whose data may be given up. */
+  /** True if a finding asks the operator to run `accept-data-of`, which gives up the other nodes' data. */
   readonly asksForData: boolean;
   readonly record: Internal;
 }
 
-/** The findings of a pass, and the conditions that follow. */
+/** Runs all checks, and returns `status.findings`, `status.conditions` and, as `record`, fields for `status.internal`. */
 export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: Plan): Report {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };

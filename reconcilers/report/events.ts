@@ -18,7 +18,6 @@ import { actionText } from './timeline/action-text.ts';
 import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts';
 import { isFromPass } from './unconnected.ts';
 
-/** What the controller knows about a write of status, beyond the two records. */
 export interface EventContext {
   /** When (ms) a finding was first seen, by `findingId`. Its record may come later. */
   readonly firstSeen?: ReadonlyMap<string, number>;
@@ -27,7 +26,7 @@ export interface EventContext {
   readonly wall: Wall;
 }
 
-/** The events between two records of status, causes first. Each fact is reported once. */
+/** Compares the old and the new status, and returns the events for the timeline: causes first, each fact once. */
 export function eventsOf(before: Status, after: Status, context: EventContext): readonly GroupEvent[] {
   const occurred = occurrencesOf(before, after, context.wall);
   const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
@@ -38,7 +37,7 @@ export function eventsOf(before: Status, after: Status, context: EventContext): 
     ...commits(before, after, context),
     ...edits(before, after, context),
     ...fences(before, after),
-    // The record that ends a change has its effects, and the one that begins it has its cause.
+    // New findings are effects of a change of primary that has just completed, and causes of one that starts.
     ...completed,
     ...newFindings(before, after, context),
     ...failedConditions(before, after),
@@ -77,10 +76,10 @@ export const startEvent = (identity: string | undefined): GroupEvent =>
     `The controller ${identity === undefined ? 'has started' : `${identity} leads`}, and manages the group from now on.`,
   );
 
-/** A shorter absence (ms) is ordinary load. */
+/** A shorter stall (ms) of the controller's process is ordinary load. */
 const frozenMs = 10_000;
 
-/** A frozen controller records nothing, so it reports the absences since its previous pass afterwards. */
+/** Reports the controller's own stalls that ended after `since` (ms). While frozen, it could record nothing. */
 export const freezes = (absences: readonly Absence[], since: number): GroupEvent[] =>
   absences
     .filter(({ from, to }) => to > since && to - from >= frozenMs)
@@ -92,7 +91,7 @@ export const freezes = (absences: readonly Absence[], since: number): GroupEvent
       ),
     );
 
-/** The work that a new controller finds on record as running, and does not resume. */
+/** Reports a backup or snapshot deletion that a new controller finds marked as running. Neither is resumed. */
 export const interruptions = (status: Status): GroupEvent[] =>
   [works.backup, works.dismiss]
     .filter(({ isRunning }) => isRunning(status))
@@ -145,14 +144,13 @@ const crashes: readonly string[] = [
   Reason.PrimaryRestartedStale,
 ];
 
-/** A known cause, if the old primary has crashed in a switchover. */
+/** Returns a hint about a known Redis bug if the old primary crashed during a switchover. */
 function crashHint({ transition: earlier, nodes }: Status, { from, cause }: Transition): string {
   if (earlier === undefined || !isPlanned(earlier) || earlier.from !== from || !crashes.includes(cause))
     return '';
   return mayCrashInPause(nodes?.find(({ name }) => name === from)?.server) ? ` ${pauseCrashHint}` : '';
 }
 
-/** A change that has ended without being completed. */
 function cancellations({ transition: open }: Status, after: Status): GroupEvent[] {
   const ended = open !== undefined && after.transition === undefined;
   if (!ended || after.lastTransition?.epoch === open.epoch) return [];
@@ -172,7 +170,7 @@ function firstPrimary({ currentPrimary: known }: Status, { currentPrimary, epoch
   ];
 }
 
-/** Conditions that repeat the event of a completed change. */
+/** A condition that recovers with one of these reasons gets no event if the end of a change of primary has one. */
 const echoes: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
 
 const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: Status): GroupEvent[] =>
@@ -230,7 +228,7 @@ function stillOpen(findings: readonly ReportedFinding[]): string {
 const canEnd = ({ reason, until }: ReportedFinding): boolean =>
   until === undefined || reason === Reason.KeysCollapsed;
 
-/** One event for each subject. It names the faults that remain, so that a replaced finding does not read as a recovery. */
+/** Reports resolved findings by subject, with the faults that remain, so a replaced finding does not read as a recovery. */
 function endedFindings(before: Status, after: Status): GroupEvent[] {
   // Without a probe, nothing is known to have ended.
   if (!isFromPass(after)) return [];
@@ -248,14 +246,14 @@ function endedFindings(before: Status, after: Status): GroupEvent[] {
 
 const isHealthy = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
 
-/** Conditions fail with these because the primary has, and its finding says so. */
+/** These reasons only follow from a failure of the primary, which has its own finding. */
 const consequences: readonly string[] = [
   Reason.PrimaryNotAnswering,
   Reason.UnitsWaitForPrimary,
   Reason.NoPrimaryKnown,
 ];
 
-/** Conditions that fail with a reason that no finding has, such as NoReplica. Alerts on Kubernetes Events may rely on it. */
+/** Reports conditions that fail with a reason that no finding has (NoReplica): alerts on Kubernetes Events may need it. */
 function failedConditions(
   { conditions: known = [] }: Status,
   { conditions = [], findings = [] }: Status,
@@ -279,7 +277,7 @@ function recoveries({ conditions: known = [] }: Status, after: Status): GroupEve
   });
 }
 
-/** Backups and password rotations, whose ends need no notification. A running request is a finding. */
+/** Reports completed backups and password rotations. They need no notification. A running request is a finding instead. */
 function requests(before: Status, after: Status): GroupEvent[] {
   const backupTime = after.backups?.lastGoodTime;
   const isBackedUp = backupTime !== undefined && backupTime !== before.backups?.lastGoodTime;

@@ -1,3 +1,4 @@
+/** The checks behind the FailoverReady condition. Each finds an obstacle to a failover away from the primary, `from`. */
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -30,7 +31,7 @@ import { whyNotWarm } from './warm-findings.ts';
 
 type Checks<Input> = (input: Input) => Finding | readonly Finding[] | undefined;
 
-/** Runs a check on some nodes. Each is the default subject of its findings. */
+/** Runs a check on the nodes that `isChosen` selects. The node is the default subject of its findings. */
 const onNodes =
   (isChosen: (isPrimary: boolean) => boolean) =>
   (check: Checks<Place & Failover>): Checks<Failover> =>
@@ -48,7 +49,7 @@ const anyNode = onNodes(() => true);
 const anyStandby = onNodes((isPrimary) => !isPrimary);
 const thePrimary = onNodes((isPrimary) => isPrimary);
 
-/** Repeats a check that stops at the first faulty unit for each unit. */
+/** Runs a check once per unit, because by itself it reports only the first faulty unit. */
 const eachUnit =
   (check: (group: GroupFacts, node: NodeFacts) => Finding | undefined): Checks<Place> =>
   ({ group, node }) =>
@@ -78,7 +79,6 @@ const noSuccessor: Checks<Failover> = ({ group, from }) => {
   return findings.every((finding) => finding !== undefined) ? findings : undefined;
 };
 
-/** Not in sync, with the reason where it is known. */
 function notSynced({ group, node, from }: Place & { readonly from: NodeFacts }): Finding | undefined {
   if (from.primary === undefined || node.inSyncWith === from.name) return undefined;
   const message = `${node.name} is not in sync with ${from.name}.`;
@@ -144,7 +144,7 @@ const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   return { reason: Reason.LoginWrong, message };
 };
 
-/** A command that the controller may not run on the node. It would be missed only during a failover. */
+/** Finds Redis commands that an ACL denies or `rename-command` hides. Otherwise only a failover would reveal them. */
 function missingCommand({ group: { spec }, node }: Place): Finding | undefined {
   const { name, data } = node;
   const { deniedCommands = [], renamedCommands = [] } = data ?? {};
@@ -167,14 +167,12 @@ const cannotRunUnits: Checks<Place> = (place) => {
   return finding?.reason === Reason.CandidateUnitMissing ? eachUnit(whyNotRunUnits)(place) : finding;
 };
 
-/**
- * The last switchover there was rolled back, since a program did not stay up. A failover would not roll back. One kill from
- * outside says nothing about the node, and one exit of unknown cause counts only for a while.
- */
+/** Finds a standby whose last switchover was rolled back because a program exited. A failover would not roll back. */
 const programsFail: Check<Place> = ({ group, node: { name } }) => {
   const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
   const isOld = group.now - instantOf(group.wall, attempt.time) > recoveredMs;
+  // One kill from outside says nothing about the node, and one exit of unknown cause counts only for a while.
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
   const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;
@@ -191,7 +189,7 @@ const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
   }));
 };
 
-/** Diverged data is copied before a node becomes a replica. A copy needs about as much disk as the data needs memory. */
+/** Finds a disk too full for the snapshot that preserves diverged data before a resync. It needs about `used_memory`. */
 const lacksDiskSpace: Check<Place> = ({ node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.freeDiskBytes === undefined || data === undefined) return undefined;
   if (host.freeDiskBytes >= data.usedMemoryBytes) return undefined;
@@ -281,11 +279,10 @@ const checks: readonly Checks<Failover>[] = [
   thePrimary(restartsItself),
   anyStandby(lostStandby),
   hiddenByConnections,
-  // Last, since such a group may live with it for good, and it must not hide a new obstacle.
+  // Last, because such a group may run without fencing permanently, and that must not hide a new obstacle.
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : unfenced(place))),
 ];
 
-/** Everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
   let all: readonly Finding[] = [];
   for (const check of checks) {

@@ -1,3 +1,4 @@
+/** Checks for FailoverReady: if a machine were lost, could a power fence or an expired lease prove that it has stopped? */
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -15,7 +16,6 @@ import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
-/** One node, with the facts of its group. */
 export interface Place {
   readonly group: GroupFacts;
   readonly node: NodeFacts;
@@ -71,7 +71,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${keep}`;
 }
 
-/** Why a lease may prove nothing. A watchdog stops nothing while any replica, even an unseen one, acknowledges writes. */
+/** Returns why the lease may prove nothing: the watchdog stops nothing while any replica, even unseen, acknowledges. */
 function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
   const missing = missingNode(othersThan(group.nodes, node));
@@ -79,7 +79,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
     const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${missing} does not answer, and as its replica might keep its lease alive. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return { reason: Reason.FencingMissing, subject: missing, message };
   }
-  // The proof waits for `aloneSince`, which not even a stopped Redis allows.
+  // The lease counts only while every other Redis answers (`aloneSince`), so even a stopped Redis blocks the proof.
   const unseen = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
   if (unseen !== undefined && group.spec.units.length > 0) {
     const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${unseen}, or remove ${unseen} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
@@ -90,7 +90,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   return { reason: Reason.FencingMissing, ...advice };
 }
 
-/** Finds a primary whose write fence no promotion would rely on, because Redis turns new connections away. */
+/** Finds a primary that rejects new connections. A failover then cannot rely on its `min-replicas-to-write`. */
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const { name, host, data, recorded } = node;
   const [lease, closing] = [recorded?.lease, closingOf(node)];
@@ -116,7 +116,7 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   return { reason, subject: name, ...advice };
 };
 
-/** Programs start only once they are proved stopped on every other node, also on a standby that is lost. */
+/** Finds an unreachable standby that would block the programs: they start only once proved stopped on all other nodes. */
 export const lostStandby: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data !== undefined || !needsStopProof(group.spec) || proofOfStop(node, group) !== undefined)
@@ -125,7 +125,7 @@ export const lostStandby: Check<Place> = ({ group, node }) => {
   return { reason: Reason.FencingMissing, ...advice };
 };
 
-/** A controller on the primary's machine dies with it. That does not matter if the whole group is on one machine. */
+/** Finds a controller that would die with the primary's machine. Ignored if the whole group is on one machine. */
 function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
   if (!primary.hasController || nodes.every(({ hasController }) => hasController)) return undefined;
   const message = `The controller runs on ${primary.name}'s own machine: it can switch over and handle a crash of Redis, but when that machine dies, nothing fails over. Run it on a third machine, or one on each node with a database.`;
@@ -133,8 +133,8 @@ function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding
 }
 
 /**
- * If every standby is on the controller's machine, the primary loses the standbys and the controller at once: no replica
- * acknowledges its writes, and nobody renews its lease.
+ * Finds a controller that shares its machine with every standby. If that machine dies, the healthy primary refuses writes:
+ * no replica acknowledges them, and no controller renews its lease.
  */
 export const besideStandby: Check<Place> = ({ group, node }) => {
   const { name } = node;

@@ -45,7 +45,7 @@ import { misreadTimes, whyNoBackup, whyNotDrilled } from './schedule-findings.ts
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {
-  /** The condition that its findings keep from being True, unless they name their own. */
+  /** The condition that this check's findings keep from being True, unless a finding names another. */
   readonly keeps?: ConditionType;
   /** A message must not contain a number that keeps changing, or status would be written at every probe. */
   readonly find: (pass: Pass, earlier: readonly Found[]) => Found | readonly Found[] | undefined;
@@ -104,13 +104,11 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: (pass, earlier) => (earlier.some(blocksReady) ? [] : pendingSetting(pass)) },
 ];
 
-/**
- * Every finding of this pass, without those of conditions that the group does not have. A fault that affects several
- * conditions appears once for each.
- */
+/** Runs the checks and returns their findings. A fault that affects several conditions appears once for each. */
 export function findingList(pass: Pass, conditions: readonly ConditionType[]): Found[] {
   const found: Found[] = [];
   for (const { keeps, find } of checks) {
+    // Skip the checks of conditions that this group does not have.
     const result = keeps === undefined || conditions.includes(keeps) ? find(pass, found) : undefined;
     if (result === undefined) continue;
     for (const one of 'reason' in result ? [result] : result)
@@ -125,10 +123,11 @@ export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync',
 const blocksReady = ({ condition, isUncertain }: Found): boolean =>
   condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
 
-/** A critical finding affects writes or programs now. A past event does not, nor does a latent fault. */
+/** True if writes or programs are affected now: the finding is critical, and neither a past event nor a latent fault. */
 const isOutage = (found: Found): boolean =>
   severityOf(found) === 'critical' && found.until === undefined && !isLatent(found);
 
+/** Makes the finding the reason of the Ready condition, even if the primary is down. */
 const overriding = (found: Found | undefined): Found | undefined => found && { ...found, overrides: true };
 
 const isOldCrd = (problem: Found | undefined): boolean => problem?.reason === Reason.CrdTooOld;
@@ -150,7 +149,7 @@ function primaryFaults(pass: Pass): Found | Found[] {
   return [fault, { ...blocked, summary }];
 }
 
-/** These end by themselves, or when the primary dies. */
+/** Obstacles to a failover that end by themselves, or when the primary dies. */
 const temporary: readonly Reason[] = [
   Reason.PrimaryNotAnswering,
   Reason.PrimaryIsolatedFromController,
@@ -158,7 +157,7 @@ const temporary: readonly Reason[] = [
   Reason.PreservingData,
 ];
 
-/** The primary is already lost, and the real failover waits for something that no check has foreseen. */
+/** Reports an actual failover that is blocked, with no deadline, by something that no FailoverReady check has found. */
 function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
   const { verdict, plan } = pass;
   const blocked = plan.blocked ?? verdict.blocked;
@@ -168,7 +167,7 @@ function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined
   return hasDeadline || isForeseen ? undefined : withSubject(pass, blocked);
 }
 
-/** The first kind of fault among the programs, then each program that fails in another way. */
+/** Returns the main fault of the primary's programs, then a finding for each failing program that it does not name. */
 function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   if (group.spec.units.length === 0 || primary === undefined || !verdict.settled) return [];
   const { host, name } = primary;

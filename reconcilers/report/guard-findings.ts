@@ -1,3 +1,4 @@
+/** Checks the resync guard: ACL users that keep replicas from syncing with a restarted primary until it is verified. */
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { redisCommand } from '../facts/redis-command.ts';
@@ -7,17 +8,16 @@ import { whyNotWritten } from '../findings/settings.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** What keeps the resync guard from working. What the plan repairs in the same pass does not count. */
+/** Returns the findings that make the ResyncGuarded condition False. Faults that this pass repairs do not count. */
 export function guardFindings(group: GroupFacts): Finding[] {
   const denied = missingPermissions(group);
   return denied.length > 0 ? denied : group.nodes.flatMap((node) => savedAdmission(group, node) ?? []);
 }
 
-/** Why it is not known whether the resync guard works. */
+/** Returns the messages that make the ResyncGuarded condition Unknown. */
 export const guardDoubts = (group: GroupFacts): string[] =>
   group.nodes.flatMap((node) => whyUnverified(group, node) ?? []);
 
-/** The nodes that keep the resync guard from being used in this group. */
 const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
   nodes
     .filter((node) => node.data?.guard !== undefined && cannotAdmit(node))
@@ -38,7 +38,7 @@ const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
       };
     });
 
-/** A file that admits replicas, and that the controller cannot or must not overwrite. */
+/** Finds a config or ACL file that enables a guard user at startup, and that the controller cannot or must not rewrite. */
 function savedAdmission({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   const { admittingFiles, aclFile, hasAclSaveFailed } = data?.guard ?? {};
@@ -47,7 +47,7 @@ function savedAdmission({ spec, status }: GroupFacts, node: NodeFacts): Finding 
   const lasting = found.find((one) => one !== data?.configFile || whyNotWritten(node, status) !== undefined);
   const file = hasAclSaveFailed === true ? aclFile : lasting;
   if (file === undefined) {
-    // Until its files have been read again, the last verdict stands.
+    // Keep the previous finding until the node's files have been read again.
     const isOpen = data === undefined || admittingFiles === 'pending';
     return isOpen
       ? carriedOver(status, name, reason, `A file on ${name} bypasses the resync guard.`)

@@ -1,3 +1,4 @@
+/** Reports on programs that run but send no heartbeat ("hung"), and records the restarts and switchovers made for them. */
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -13,10 +14,7 @@ import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hun
 import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 
-/**
- * The record of heartbeats after this pass: which of them work, and what was done about programs that hung or failed.
- * What the plan does about them is counted before it is done.
- */
+/** Returns the new `status.hungUnits`, for hung or failed programs. A planned restart or move is counted before it runs. */
 export function hungOnRecord(
   group: GroupFacts,
   primary: NodeFacts | undefined,
@@ -55,7 +53,7 @@ export function hungOnRecord(
   });
 }
 
-/** The heartbeats that are proven to work with their current source. */
+/** Returns the new `status.heartbeats`: those that have been seen to work with their current source. */
 export function workingHeartbeats(
   group: GroupFacts,
   primary: NodeFacts | undefined,
@@ -73,7 +71,7 @@ export function workingHeartbeats(
   });
 }
 
-/** This pass opens the switchover away from programs that cannot run. */
+/** True if this pass begins a switchover away from the node because a program cannot run there. */
 const movesForFailure = ({ status: { transition }, now, wall }: GroupFacts, { name }: NodeFacts): boolean =>
   transition?.cause === Reason.ProgramFailed &&
   transition.from === name &&
@@ -94,7 +92,7 @@ function hasRecovered(
   return !hasHeartbeat || (memory.heartbeats?.[name]?.beatenAt ?? 0) > step;
 }
 
-/** Why the programs beside the primary may not be working. Where that is uncertain, nothing is done. */
+/** Returns the findings of the ProgramsAlive condition. The controller does not act on the uncertain ones. */
 export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
   const stale = hungPrograms(group, primary);
   const doubts = [...stale.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
@@ -120,7 +118,7 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
   return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };
 }
 
-/** A program that was restarted, or moved, because it hung: whether that helped shows with its next heartbeat. */
+/** Reports hung programs that were restarted or moved, until a new heartbeat shows that it helped. */
 function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
   // If ProgramsAlive was True, this controller process has merely not seen a heartbeat yet.
@@ -139,7 +137,7 @@ function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   }));
 }
 
-/** Heartbeats from another node: somebody runs a second copy there, outside of what Understudy starts and sees. */
+/** Reports heartbeats that come from a node other than the primary: an unmanaged copy of the program runs there. */
 function secondCopies(
   { spec, memory, now }: GroupFacts,
   { name: primary, memory: node }: NodeFacts,
@@ -179,7 +177,7 @@ function unreadable(group: GroupFacts): Finding[] {
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
 const quietMs = 600_000;
 
-/** The last exit of each program that is checked for hangs. systemd's watchdog may kill it before the heartbeat is stale. */
+/** Returns the last exit of each program checked for hangs. systemd's watchdog may kill it before its heartbeat is stale. */
 export function unitExits(
   { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,

@@ -7,15 +7,13 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { isObservationDue } from './primary-observation.ts';
 
-/**
- * Whether a reader of status cares about the difference. Values that change all the time (a node's lag, memory, seconds
- * since its last I/O) are written together with other changes, never alone. So in steady state nothing is written.
- */
+/** True if the new status differs enough from the stored one to be written. In steady state nothing is written. */
 export function isWorthWriting(before: Status, after: Status, wall: Wall): boolean {
   return (
     !isSame(stableFields(before), stableFields(after)) ||
     !isSame(before.nodes ?? [], after.nodes ?? [], ignoringGauges) ||
-    // A write would delay the change of primary, whose end is recorded anyway. No later pass could report these two.
+    // During a change of primary, changed findings wait for the write at its end, because an extra write would delay it. The
+    // two reasons below cannot wait: no later pass could report them.
     ((after.transition === undefined ||
       after.findings?.some(
         ({ reason }) => reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped,
@@ -25,6 +23,7 @@ export function isWorthWriting(before: Status, after: Status, wall: Wall): boole
   );
 }
 
+/** These fields change all the time, so they are written only together with other changes. */
 const gauges: readonly (keyof NodeStatus)[] = ['lagBytes', 'lastIoSecondsAgo', 'usedMemoryBytes', 'logFile'];
 const ignoringGauges: Tolerance = new Map(gauges.map((name) => [name, 'anything']));
 
@@ -41,7 +40,7 @@ const stableFields = (status: Status): Status => ({
   },
 });
 
-/** Ignores the removal of a past event: its expiry is on record, so that can wait for another write. */
+/** Compares the findings, ignoring the removal of one with an expiry time (`until`): that can wait for another write. */
 function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {
   const kept = before.filter(
     (one) => one.until === undefined || after.some((other) => isSameFinding(one, other)),
@@ -56,7 +55,7 @@ export const momentaryProbeMs = 1_000;
 /** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would flap. */
 const stallGraceMs = 3_000;
 
-/** Whether the new state may be over in a moment. It is written to status only when it lasts. */
+/** True if the status write should be postponed, because a node has only just stalled and may recover in a moment. */
 export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryVerdict): boolean {
   const since = group.memory.nodes[verdict.current ?? '']?.redisDownSince;
   const isDying =
@@ -66,7 +65,7 @@ export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryV
   return mayBeBrief && !hasNewFault(before, group);
 }
 
-/** Whether an integrity fault is unrecorded. After replica and controller restart, only status shows the dropped writes. */
+/** True if a replica dropped writes and status lacks that. Once replica and controller restart, nothing else shows it. */
 const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolean =>
   nodes.some(
     ({ name, integrity }) =>
@@ -74,7 +73,7 @@ const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolea
       integrity.fault !== recorded?.find((node) => node.name === name)?.integrity?.fault,
   );
 
-/** Whether only a standby has changed. An edit or a change of primary is reported at once. */
+/** True if the primary works, and neither it nor the spec is changing. Such changes are reported at once. */
 function isOtherwiseSteady(
   before: Status,
   { status, generation }: Pick<GroupFacts, 'status' | 'generation'>,

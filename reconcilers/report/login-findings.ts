@@ -1,4 +1,4 @@
-/** Logins that no longer work, behind connections that still do. Only the report reads them, never a decision. */
+/** Reports Redis and SSH logins that would fail now, although the open connection works. No decision depends on them. */
 import { say } from '../facts/advice.ts';
 import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';

@@ -4,14 +4,13 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { memberOnRecord } from '../facts/members.ts';
 import { proofsElsewhere } from '../fencing/proofs.ts';
 
-/**
- * Records the nodes that the group cannot do without, so that no edit takes them away (facts/members.ts): the primary,
- * both ends of a change, and a previous primary until it is demoted and its programs have stopped.
- */
+/** Returns the nodes that stay in the group even if an edit removes them from `spec.nodes` (see facts/members.ts). */
 export function neededMembers(group: GroupFacts, demoting: readonly string[]): Internal['members'] {
   const { currentPrimary, transition, failedAttempt, internal } = group.status;
   if (currentPrimary === undefined) return internal?.members;
+  // The primary, both ends of a change of primary, and the node that a failed switchover returns to.
   const involved = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
+  // A previous primary stays until it is demoted and its programs are proved stopped.
   const isUnfinished = (node: NodeFacts): boolean =>
     node.primary !== undefined ||
     (node.data !== undefined && demoting.includes(node.name)) ||

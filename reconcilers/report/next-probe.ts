@@ -8,7 +8,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { momentaryProbeMs } from './is-worth-writing.ts';
 
-/** When (ms) to probe again if no event comes before; undefined: at the usual interval. */
+/** Returns the delay (ms) until the next probe, or undefined for the usual interval. An event may trigger one sooner. */
 export function nextProbe(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -35,10 +35,7 @@ function isChanging(node: NodeFacts): boolean {
   );
 }
 
-/**
- * A previous primary that crashed comes back as a primary and accepts writes until it is demoted: these are lost. So
- * the controller probes it often at first, and less often the longer it is away.
- */
+/** Returns the probe delay for a previous primary that is down: short at first, then growing. */
 function oldPrimaryProbeMs(
   { status, now }: Pick<GroupFacts, 'status' | 'now'>,
   { name, redis, memory }: NodeFacts,
@@ -47,19 +44,18 @@ function oldPrimaryProbeMs(
   const mayBeDown = redis.state === 'refused' || dropsConnections(redis);
   if (!mayBeDown || lastSeen === undefined || name === status.currentPrimary) return undefined;
   const since = Math.max(redisDownSince ?? 0, redisStarts?.at ?? 0);
+  // Probe often: a crashed primary restarts as a primary, and the writes that it accepts until its demotion are lost.
   const pause = Math.max(20, (now - since) / 20);
   return pause < 1000 ? pause : undefined;
 }
 
-/**
- * When a primary dies, its port closes a few ms before the host and the replicas notice. So the controller probes often
- * at first, and less often the longer this lasts: otherwise many failures at once would delay each other.
- */
+/** Returns the probe delay for a failing primary. It grows, or many failures at once would delay each other. */
 function unsettledProbeMs(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,
   { current = '', analysis }: PrimaryVerdict,
 ): number {
   const { redisDownSince, run } = memory.nodes[current] ?? {};
   const since = analysis?.reason === Reason.PrimaryUnverified ? run?.since : redisDownSince;
+  // Start short: when a primary dies, its port closes a few ms before the host and the replicas notice.
   return since === undefined ? 5 : Math.min(200, Math.max(5, (now - since) / 4));
 }

@@ -39,8 +39,9 @@ import { decided, done, type GroupEvent, observed } from './timeline/timeline.ts
 
 export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 
+/** A notification, before it is queued for the sinks in `spec.notify`. */
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
-  /** What people may do now. It follows the text, and may end with a command. */
+  /** Returns what the operator can do now. It is appended to `text`, and may end with a command. */
   readonly advice?: (target: Target) => string;
   /** Distinguishes the faults of one subject. An incident sends each only once. */
   readonly variant?: string | undefined;
@@ -48,15 +49,14 @@ export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'ti
   readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
 }
 
-/** One thing that happened between two records of status. */
 export interface Occurrence {
-  /** Its entry in the timeline. Absent: a finding or another event reports it. */
+  /** The entry for the timeline. Absent if a finding or another event reports the same. */
   readonly event?: GroupEvent | undefined;
-  /** Absent: another notification covers it, or nobody needs one. */
+  /** The notification. Absent if another one covers it, or none is needed. */
   readonly notice?: News | undefined;
 }
 
-/** What happened between two records of status, in the order of the notifications. The timeline has its own order. */
+/** Compares the old and new status, and returns what happened, in notification order. The timeline has its own order. */
 export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
   ({
     watchStops: freshWatchdogStops(before, after).map((record) => watchdogStop(record, after)),
@@ -96,9 +96,9 @@ function watchdogStop(record: TransitionRecord, { currentPrimary, nodes }: Statu
 const isIncident = (record: TransitionRecord): boolean =>
   record.kind === 'Failover' || isOwnRestart(record) || switchoverCause(record.cause).isIncident === true;
 
-/** A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own. */
 function change(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
   const event = completion(record);
+  // A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own.
   const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
   if (isOfRollout || isOfDrill(after, record, wall)) return { event };
   const { kind, from, epoch } = record;
@@ -191,7 +191,7 @@ function endedRestore({ restores: known }: Status, { restores }: Status): Occurr
   return [{ event, notice: { kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text } }];
 }
 
-/** The outage that has ended, unless the message of a change of primary has its length. */
+/** Reports the end of an outage, unless the message about a change of primary gives its length. */
 function outageEnd(before: Status, after: Status): Occurrence[] {
   const { outage, lastTransition: last, drills, rollouts } = after;
   const isWithChange =
@@ -214,7 +214,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
-/** The old primary came back, and its data shows more exactly what was lost. */
+/** Reports a corrected count of lost writes: the old primary is back, and its data shows more exactly what was lost. */
 function recount({ lastTransition: known }: Status, after: Status): Occurrence[] {
   const last = after.lastTransition;
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
@@ -274,7 +274,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
       `${what} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
     );
     if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
-    // An old snapshot is listed again when its host has fewer.
+    // Skip an old snapshot that is listed again only because its host now has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
     // The event of its change of primary has already reported this copy.
     if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];

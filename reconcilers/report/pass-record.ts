@@ -1,4 +1,4 @@
-/** What later decisions need of this pass. They read these fields of `status.internal`, and never the report. */
+/** Computes the fields of `status.internal` that later passes decide by. They never read findings or conditions. */
 
 import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
@@ -11,7 +11,7 @@ import { Reason } from '../reasons.ts';
 
 const guardStates = { True: 'Verified', Unknown: 'Unverified', False: undefined } as const;
 
-/** `guarded`: the state of the condition ResyncGuarded. */
+/** `guardStatus` is the status of the ResyncGuarded condition. `vacated` lists drained nodes that may start no program. */
 export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condition['status']): Internal {
   const { blocked } = pass.plan;
   const { nodes, status } = pass.group;
@@ -28,10 +28,11 @@ export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condit
 const faultsIn = ({ group, verdict }: Pass, found: readonly Found[]): Fault[] =>
   group.nodes.flatMap((node) =>
     faultReasons.flatMap((reason): Fault[] => {
-      // Of several alike, only the first is shown to the operator.
+      // Of several findings with this reason and node, take the first: only that one is shown to the operator.
       const shown = found.find((one) => isSameFinding(one, { reason, subject: node.name }));
       if (shown === undefined) return [];
       const { until, asksForData } = shown;
+      // The key counts of replica and primary that the operator is shown when asked to run `accept-data-of`.
       const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
       const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;
       return [{ ...pod, node: node.name, reason, ...(until && { until }), ...(offer && { offer }) }];

@@ -21,7 +21,7 @@ export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Adoption: Reason.AdoptionInProgress,
 };
 
-/** Gives an obstacle of the verdict or the plan the subject under which the other checks report it. */
+/** Sets the subject of a blocking finding to the node under which other checks report it, so that it is listed once. */
 export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
   if (blocked === undefined || blocked.subject !== undefined) return blocked;
   const { analysis, current } = verdict;
@@ -31,6 +31,7 @@ export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefine
   return subject === undefined ? blocked : { ...blocked, subject };
 }
 
+/** Reports a change of primary that is due, but blocked by `spec.paused`. */
 export function pausedChange({ group, verdict: { change } }: Pass): Finding | undefined {
   const to = (change ?? group.status.transition)?.to;
   if (to === undefined || !group.spec.paused) return undefined;
@@ -54,7 +55,7 @@ export function changeInProgress({ group, verdict: { current, change } }: Pass):
   return { reason: Reason.SwitchoverInProgress, message };
 }
 
-/** Why the node that spec.primary names is not primary, and how it can be. */
+/** Returns the finding for PrimaryAsRequested: why `spec.primary` is not primary, or a drained node still is. */
 export function whyNotAsRequested(pass: Pass): Finding | undefined {
   const { group, verdict, plan } = pass;
   const { spec, status } = group;
@@ -96,7 +97,6 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
   return { reason: Reason.FailedOver, ...say`${current ?? 'No node'} is primary ${since}. ${how}` };
 }
 
-/** When the failback policy moves the primary back. */
 function automaticFailback(group: GroupFacts): Advice | string {
   const { primary } = group.spec;
   const wait = failbackWait(group);
@@ -106,7 +106,7 @@ function automaticFailback(group: GroupFacts): Advice | string {
   return say`The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}. To fail back now, run: ${understudy(group, 'failback')}`;
 }
 
-/** Why the primary is still on a node that is drained, if it is. */
+/** Returns why the primary has not moved off its drained node, or undefined if that node is not drained. */
 function whyNotDrained(
   group: GroupFacts,
   current: string,
@@ -136,7 +136,7 @@ function whyNotDrained(
   return { reason: Reason.NodeDrained, ...advice };
 }
 
-/** What a person has to fix on the node first. Other reasons pass by themselves. */
+/** Obstacles to a failback that an operator has to fix. The others clear by themselves. */
 const needOperator: readonly Reason[] = [
   Reason.CandidateDiskFailing,
   Reason.CandidateTooSmall,

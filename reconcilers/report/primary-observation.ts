@@ -9,9 +9,8 @@ import { Reason } from '../reasons.ts';
 type LastObservation = NonNullable<Status['primaryLastSeen']>;
 
 /**
- * The current primary's last position, for status. After a power cut the controller's memory is gone too. Without this
- * record, nobody would notice that the primary came back with less data, or that another node took over with less.
- * `settled`: the recorded primary, if it answers as a primary. After its clean stop, the last probe is recorded too.
+ * Returns `status.primaryLastSeen`, the primary's last replication position. A power cut also wipes the controller's memory,
+ * and then only this field shows that the primary came back with less data, or that another node took over with less.
  */
 export function primaryObservation(
   { status, memory, nodes }: Pick<GroupFacts, 'status' | 'memory' | 'nodes'>,
@@ -21,6 +20,7 @@ export function primaryObservation(
   const isSettled = settled !== undefined && settled === currentPrimary;
   const stop = status.internal?.cleanStop;
   const hasStopped = stop !== undefined && stop.replicationId === status.primaryReplicationId;
+  // Update the position while the recorded primary answers as a primary, and after its clean stop.
   const seen = isSettled || hasStopped ? memory.nodes[currentPrimary ?? '']?.lastSeen : undefined;
   if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = stop?.isComplete === true || nodes.some(({ inSyncWith }) => inSyncWith === currentPrimary);
@@ -38,7 +38,7 @@ function withSyncedOffset(
   return syncedOffset === undefined ? seen : { ...seen, syncedOffset };
 }
 
-/** The status that a controller leaves on exit: with the primary's last position, if writes followed the recorded one. */
+/** Returns the status to write when the controller exits, or undefined if the primary's stored position is up to date. */
 export function statusAtExit(status: Status, memory: Memory): Status | undefined {
   const { currentPrimary = '', primaryLastSeen: known } = status;
   const seen = memory.nodes[currentPrimary]?.lastSeen;
@@ -53,11 +53,7 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
 const minIntervalMs = 1_000;
 const maxIntervalMs = 3_600_000;
 
-/**
- * Whether the position is worth its own write. While no replica has the primary's newest data, it is written after 1,
- * 2, 4, 8 s and so on, at most an hour apart. Each gap equals the replicas' absence at the last write, so no memory is
- * needed.
- */
+/** True if the primary's position alone justifies a status write. It does only while no replica is in sync. */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // An API server with an older CRD drops the field, so without this check it would be written with every probe.
@@ -67,6 +63,7 @@ export function isObservationDue(before: Status, after: Status, wall: Wall): boo
   return instantOf(wall, seen.time) - instantOf(wall, known.time) >= intervalMs(known, synced, wall);
 }
 
+/** Backs off (1, 2, 4 s … 1 h) without keeping state: each gap is how long the replicas were missing at the last write. */
 function intervalMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
   const noReplicaMs = instantOf(wall, known.time) - instantOf(wall, since);
   return Math.min(maxIntervalMs, Math.max(minIntervalMs, noReplicaMs));

@@ -8,7 +8,7 @@ import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
-/** The status with the running backup of the schedule, and the one that the controller made last. */
+/** Updates `status.backups` with the scheduled backup that is running (`open`) and the latest result (`last`). */
 export function withBackup(group: GroupFacts): Status {
   const { spec, status, reports } = group;
   const { backup: last, backupSince } = reports;
@@ -22,7 +22,7 @@ export function withBackup(group: GroupFacts): Status {
   return { ...status, backups: withFields(backups ?? {}, { open }) };
 }
 
-/** Why there is no recent good backup. */
+/** Returns the finding for the BackupsGood condition: the last backup failed, or the last good one is too old. */
 export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
   const again = understudy(group, 'backup');
@@ -36,7 +36,7 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
   return { reason: Reason.BackupOverdue, ...advice };
 }
 
-/** Why nobody knows whether a standby would take over: the last drill failed, or the last good one is too old. */
+/** Returns the finding for the DrillsPass condition: the last drill failed, or the last good one is too old. */
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   const { last, lastPassTime, since } = group.status.drills ?? {};
   const again = understudy(group, 'drill', 'switchover');

@@ -15,20 +15,21 @@ type Difference = Omit<Finding, 'reason'>;
 
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
+/** The primary (name `primary`, Redis state `wanted`, facts `from`) and a standby (`node`, `shown`, `other`). */
 interface Pair {
   readonly spec: GroupFacts['spec'];
   readonly primary: string;
   readonly node: string;
   readonly wanted: ServerView;
   readonly shown: ServerView;
-  /** The facts of both, for commands to run there. */
   readonly from: NodeFacts;
   readonly other: NodeFacts;
 }
 
-/** Where a node differs from the primary. While one is unreachable, the last result stays. */
+/** Reports where a standby differs from the primary, `from`: in version, modules, config, ACL users or files. */
 export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefined): Finding[] {
   const { nodes, spec } = group;
+  // Keep the previous result while a node is unreachable.
   if (from?.data === undefined || nodes.some(({ data }) => data === undefined))
     return recordedDifferences(group).map(asFinding);
   const { name: primary, data: wanted } = from;
@@ -53,7 +54,7 @@ function recordedDifferences({ status }: GroupFacts): Difference[] {
   return listed.length === 0 && before?.status === 'False' ? [{ message: before.message }] : listed;
 }
 
-/** Why there is neither a comparison nor an earlier result. */
+/** Returns why the SettingsAlike condition is Unknown, or undefined if there is a comparison or an earlier result. */
 export function whyNotCompared(
   { nodes, status }: GroupFacts,
   primary: NodeFacts | undefined,
@@ -68,10 +69,7 @@ export function whyNotCompared(
   return `${who}, so the settings cannot be compared.`;
 }
 
-/**
- * An older Redis cannot load a newer one's data. Example: 7.0 refuses the data of 8.0 with "Can't handle RDB format version
- * 12" and stays empty. The format may change with every minor version.
- */
+/** Reports different servers or minor versions: the RDB format may change with each, and an older Redis cannot load it. */
 function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
   const [one, other] = [releaseOf(wanted.version), releaseOf(shown.version)];
   if (one === undefined || other === undefined) return [];
@@ -79,6 +77,7 @@ function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
   if (one.server !== other.server)
     return [`${both} One may not be able to load the other's data. Run the same server on both.`];
   if (one.release === other.release) return [];
+  // For example, 7.0 refuses the data of 8.0 with "Can't handle RDB format version 12", and stays empty.
   const [older, newer] = one.release < other.release ? [primary, node] : [node, primary];
   return [
     `${both} While ${newer} is primary, ${older} may not be able to load its data, and is no standby then. Upgrade Redis on ${older}.`,
@@ -107,6 +106,7 @@ function configDifferences(pair: Pair): Difference[] {
     const [one, other] = [wanted.config[name], shown.config[name]];
     if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
       return [];
+    // Do not simply suggest the primary's value: the primary may just have moved to the node that lacks the setting.
     const remedy = howToAlign(pair, name, saferValue(name, one, other));
     return [
       {
@@ -132,13 +132,10 @@ function howToAlign({ spec, from, other }: Pair, name: string, value: string | u
   return say`${joined(commands, '\n')}\nFor another value, ${choose}`;
 }
 
-/** `A` stands for these classes of keyspace events. */
+/** Splits a value of `notify-keyspace-events` into flags, and expands the alias `A`. */
 const flagsOf = (value: string): string[] => [...value.replace('A', 'Ag$lshzxetd')];
 
-/**
- * The value that costs neither keys, events, connections nor persistence. The primary's is no guide, because the primary may
- * just have moved to the node that lacks the setting.
- */
+/** Returns the value that loses no keys, events, connections or persistence, or undefined if the operator must choose. */
 function saferValue(name: string, one: string, other: string): string | undefined {
   const both = [one, other];
   // Without a limit, a cache grows until the kernel kills it.
@@ -152,13 +149,13 @@ function saferValue(name: string, one: string, other: string): string | undefine
 
 const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${value}"`);
 
-/** The group's own user is left out: its password may just be changing. */
+/** Reports ACL users that differ. Skips the user in `spec.redis.auth`, whose password may be in rotation. */
 function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pair): Difference[] {
   const [ones, theirs] = [wanted.users, shown.users];
   if (ones === undefined || theirs === undefined) return [];
   const own = spec.redis.auth?.username ?? 'default';
   const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])].sort();
-  // Without the categories, which only some probes have, so that the result does not change with them.
+  // Omit the ACL categories: only some probes read them, so the result would flap.
   const [one, another] = [
     { users: ones, version: wanted.version },
     { users: theirs, version: shown.version },

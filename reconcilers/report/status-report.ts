@@ -46,7 +46,7 @@ import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
 import { neededMembers } from './needed-nodes.ts';
 import { primaryObservation } from './primary-observation.ts';
 
-/** Status as it should read now: the record, with everything that this pass found and plans. */
+/** Builds the new status from the stored one and from this pass's facts, verdict and plan. */
 export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
   const { conditions, findings, asksForData, record } = conditionsOf(group, verdict, plan);
   const { status, memory } = group;
@@ -101,14 +101,14 @@ const onRecord = ({ name, untilTime: until, bySpec }: InForce) => ({
 });
 
 /**
- * The lag in status: 0 while it is tolerated, and only its order of magnitude beyond that. The exact lag changes with every
- * write; the metrics have it.
+ * Returns 0 for a tolerated lag, and otherwise rounds it down to a power of ten. The exact lag changes with every write, so
+ * only the metrics have it.
  */
 function reportedLag(bytes: number, tolerated: number): number {
   return bytes <= tolerated ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
-/** The failed attempt, while its request stands. Its `back` is dropped once its target is no longer primary. */
+/** Keeps a failed switchover while it is still requested. Drops `back`, the node to revert to, once `to` is not primary. */
 function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
@@ -117,10 +117,10 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   return isAsked ? withoutReturn(attempt) : undefined;
 }
 
-/** How long (ms) an operator's answer stays valid while a node is unreachable. */
+/** How long (ms) an operator's `accept-data-of` stays valid while a node is unreachable. */
 const answerValidMs = 60_000;
 
-/** An operator's answer is being applied, or may yet be needed: after a pause, a failed snapshot or a node's return. */
+/** True if `accept-data-of` is being applied, or may be needed after a pause, a failed snapshot or a node's return. */
 function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
@@ -128,7 +128,7 @@ function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing
   );
 }
 
-/** The nodes as status shows them. `inSync` is updated only while the primary is alive and has lost no data. */
+/** Builds `status.nodes`. `inSync` is updated only while the primary, `current`, is alive and has lost no data. */
 export function nodeStatuses(group: GroupFacts, current: string | undefined): NodeStatus[] {
   const primary = current === undefined ? undefined : nodeOf(group, current);
   return group.nodes.map((node) => {
@@ -196,6 +196,7 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   return { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill, ...beside };
 }
 
+/** Sets `lease.closing`: how the node's watchdog would fence a Redis that rejects its connection. */
 function withClosing(lease: NodeStatus['lease'], node: NodeFacts): NodeStatus['lease'] {
   const closing = lease?.state === 'absent' ? undefined : closingOf(node);
   return lease === undefined || lease.closing === closing ? lease : withFields(lease, { closing });

@@ -6,7 +6,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import { asCondition } from './conditions.ts';
 import { withGroupSettling } from './downtime/settling.ts';
 
-/** The status of a group whose nodes cannot be checked: everything except the reason is unknown. */
+/** Builds the status of a group that the controller cannot probe: Ready is False, and all other conditions are Unknown. */
 export function unconnectedStatus(
   status: Status,
   why: Finding,
@@ -27,7 +27,7 @@ export function unconnectedStatus(
 export const isFromPass = ({ conditions = [] }: Status): boolean =>
   conditions.some(({ type, status }) => type !== 'Ready' && status !== 'Unknown');
 
-/** Why a group waits: `rival` is connected to its Redis. */
+/** Builds the finding for a group that is left alone because another controller, `rival`, is connected to its Redis. */
 export function otherController(
   group: string,
   rival: { readonly group: string; readonly address: string },
@@ -40,7 +40,7 @@ export function otherController(
   return { reason: Reason.OtherController, message };
 }
 
-/** The recorded finding, if the controller that wrote this status is waiting for another one. */
+/** Returns the OtherController finding if the controller that wrote this status is waiting for another one. */
 export function recordedRival(status: Status): Finding | undefined {
   const ready = conditionOf(status, 'Ready');
   return ready?.reason === Reason.OtherController

@@ -1,3 +1,4 @@
+/** Checks programs with `standby: Warm`. They start on a standby, load, and block at a gate until the node is primary. */
 import { firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -9,10 +10,9 @@ import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
 import { outdatedPrograms, type WhyKept } from '../plan/programs/outdated-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** What a program must do before it does its work. */
+/** The Python line with which a program waits at its gate. */
 const gateLine = `open(os.environ.get("UNDERSTUDY_GATE", os.devnull)).read()`;
 
-/** The node's view of each warm program that is set up there. */
 function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
   return spec.units
     .filter(({ standby }) => standby === 'Warm')
@@ -64,11 +64,11 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   };
 }
 
-/** Why a warm program cannot be started behind its gate on the node. */
+/** Returns a finding if a warm program has no gate on the node, or did not wait at it. */
 export const whyNoGate = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
   firstAmong(warmUnits(group, node), (unit) => gateFault(group, node, unit));
 
-/** Why a program that should wait on a standby, loaded with the current code, does not. */
+/** Returns a finding if a warm program on the standby has a gate fault, keeps crashing, or has loaded outdated code. */
 export const whyNotWarm = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
   firstAmong(
     warmUnits(group, node),

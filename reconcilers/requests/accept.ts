@@ -9,7 +9,7 @@ const requestMs = 60_000;
 export const hasExpired = (at: number, { now, wall }: Clocks): boolean =>
   Math.abs(onWall(wall, now) - at) > requestMs;
 
-/** What status keeps for one kind of request. */
+/** What status stores for one kind of request: the running one (`open`), the last finished one and the last refusal. */
 export interface Records<Open = { readonly request?: string | undefined }> {
   readonly open?: Open | undefined;
   readonly last?: { readonly request?: string | undefined } | undefined;
@@ -23,15 +23,16 @@ interface Answering<Known, Open> {
   readonly kind: Wanted;
   readonly asked: TimedRequest | undefined;
   readonly known: Known | undefined;
-  /** Called if nothing excludes the request: the work that begins, why it is refused, or undefined to decide later. */
+  /** Called if no running work blocks the request. Returns the new `open` record, a refusal, or undefined to wait. */
   readonly begin: (request: string) => Open | Finding | undefined;
 }
 
-/** The records with the answer to a new request. Each request is answered once, so a refused one never begins later. */
+/** Accepts or refuses the request `asked`, and adds that to the records `known`. */
 export function withAnswer<Known extends Records>(
   group: Recorded,
   { kind, asked, known, begin }: Answering<Known, NonNullable<Known['open']>>,
 ): Known | undefined {
+  // Each request is decided only once, so a refused one never begins later.
   if (asked === undefined || hasExpired(asked.at, group) || isAnswered(known, asked.request)) return known;
   const { request } = asked;
   const answer = blocker(group, kind) ?? begin(request);

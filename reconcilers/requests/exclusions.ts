@@ -1,3 +1,4 @@
+/** Decides whether new work, such as a restore, drill or backup, may start while other work is running. */
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { understudy } from '../facts/operator-command.ts';
@@ -5,7 +6,7 @@ import type { Situation } from '../facts/situation.ts';
 import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** The input of the exclusions: status, and no probe, so the reconciler, pollers and commands all get the same answer. */
+/** Only status is read, never a probe, so that the reconciler, pollers and CLI commands all reach the same result. */
 export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & {
   readonly commandOptions?: readonly string[] | undefined;
 };
@@ -13,7 +14,7 @@ export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & {
 interface Work {
   readonly name: string;
   readonly reason: Reason;
-  /** The command that shows it. Default: `status --watch`. */
+  /** The CLI command that shows its progress. Default: `status --watch`. */
   readonly shownBy?: readonly string[];
   readonly isRunning: (status: Status, clocks: Clocks) => boolean;
 }
@@ -31,7 +32,7 @@ function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status,
 const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>
   tasks.some(({ kind, endTime }) => kind === wanted && endTime === undefined);
 
-/** Everything that can run. A message names the first that applies, so work comes before the change that it causes. */
+/** The kinds of running work. Messages name the first match, so each precedes the change of primary that it causes. */
 export const works = {
   restore: {
     name: 'A restore',
@@ -85,7 +86,6 @@ export const works = {
   },
 } satisfies Record<string, Work>;
 
-/** The columns of the table. */
 export const columns = Object.keys(works) as (keyof typeof works)[];
 
 /** What happens to new work. `ends`: it starts, and the running work stops when it sees that. */
@@ -100,7 +100,7 @@ function row(...cells: Cells): Record<keyof typeof works, Cell> {
 
 const [go, ends, wait, no] = ['starts', 'ends', 'waits', 'refused'] as const;
 
-/** What happens to each row while a column runs. A failover has no row: nothing may delay it (docs/design/requests.md). */
+/** Rows are new work, columns running work. A failover has no row: nothing may delay it (docs/design/requests.md). */
 // biome-ignore format: a table
 export const exclusions = {
   //                      restore drill rollout change password grace backup dismiss check
@@ -129,7 +129,7 @@ export type Wanted = keyof typeof exclusions;
 export const isIdle = (group: Recorded): boolean =>
   columns.every((kind) => !works[kind].isRunning(group.status, group));
 
-/** The running work that refuses this or makes it wait. With `only`, work that makes it wait is ignored. */
+/** Returns a finding about running work that refuses or delays `wanted`. With `only`, mere delays are ignored. */
 export function blocker(group: Recorded, wanted: Wanted, only?: 'refused'): Finding | undefined {
   const cells = exclusions[wanted];
   const kind = columns.find(

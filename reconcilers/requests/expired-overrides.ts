@@ -1,3 +1,4 @@
+/** Expires overrides: the annotations by which an operator accepts a node's data, confirms it is off, holds or drains. */
 import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import {
   acceptDataOfAnnotation,
@@ -15,9 +16,8 @@ import { withFields } from '../fields.ts';
 import { Reason } from '../reasons.ts';
 
 /**
- * The situation without expired answers. Example: an operator confirms that a node is off, and the node comes back before
- * any change of primary. The answer is still on the resource and names the present epoch, but must not answer a later
- * question.
+ * Removes expired overrides from the input of a pass. Example: an operator confirms that a node is off, and it comes back
+ * before any change of primary. The annotation still names the current epoch, but must not apply to a later failure.
  */
 export function withoutExpired(situation: Situation): Situation {
   const { status } = situation;
@@ -40,13 +40,13 @@ function isDataGone({ memory, observation }: Situation, node: string): boolean {
   return memory.nodes[node]?.hadKeys === true && redis?.state === 'answers' && redis.keys === 0;
 }
 
-/** Whether an answer is still needed: a question is open, or the controller is carrying out what was answered. */
+/** Why `accept-data-of` may still be needed: a finding asks for it, or the controller is still applying it (`isAtWork`). */
 interface Need {
   readonly asksForData: boolean;
   readonly isAtWork: boolean;
 }
 
-/** The overrides that have expired. `status` is the one after this probe. */
+/** Returns the entries for `status.expiredOverrides`, as ANNOTATION=NODE@EPOCH. `status` is the one after this probe. */
 export function expiredOverrides(
   { acceptDataOf, confirmedFenced }: Overrides,
   nodes: readonly Pick<NodeFacts, 'name' | 'host' | 'data'>[],
@@ -54,10 +54,10 @@ export function expiredOverrides(
   { asksForData, isAtWork }: Need,
 ): string[] {
   const { conditions = [], expiredOverrides: before = [], currentPrimary, transition } = status;
-  // Example: a was to become primary without b's last writes, and b came back with them, even if only its replicas hear it.
+  // A primary that returns with its last writes makes it needless to give them up, even if only its replicas reach it.
   const isHeard = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
   const isBack = (isTrue(status, 'PrimaryAvailable') || isHeard) && transition === undefined;
-  // An answer that did not expire could, hours later, give up data that nobody was asked about (seed 330163).
+  // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (seed 330163).
   const isNeedless = isBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {
@@ -74,7 +74,7 @@ export function expiredOverrides(
   return expired;
 }
 
-/** The holds and drains that have ended. Their annotations may stay for years, and a clock may be set back meanwhile. */
+/** Lists timed holds and drains that have ended. Their annotations may stay for years, and a clock may be set back. */
 export function endedCommands({
   overrides: { holds = [], drains = [] },
   spec,

@@ -1,3 +1,4 @@
+/** Saves CPU for a healthy, idle group ("at rest"): reuses the previous decision instead of running the planner. */
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { isStandbyReady } from '../facts/condition-of.ts';
 import { derive } from '../facts/derive.ts';
@@ -17,23 +18,23 @@ import { isIdle } from '../requests/exclusions.ts';
 
 /** How far ahead (ms) the planner is run to see whether a timer fires. No pass is skipped beyond that. */
 const lookAheadMs = 30_000;
-/** That forecast is repeated this long (ms) before it expires, and no more often. */
+/** The look-ahead is repeated this long (ms) before it expires, and no more often. */
 const renewalMs = 4_500;
 
-/** The last pass of a group at rest, that is, in steady state. Losing it costs only time. */
+/** The cached last pass of a group at rest. Losing it costs only time. */
 export interface Rest {
   readonly situation: Situation;
   readonly decision: Decision;
   /** No timer fires before this time (ms), as long as the inputs stay the same. */
   readonly quietUntil: number;
-  /** When the planner was last asked about that (ms). */
+  /** When (ms) the planner was last run ahead to find `quietUntil`. */
   readonly lookedAheadAt: number;
 }
 
 export interface Decided {
   readonly decision: Decision;
   readonly isSkipped: boolean;
-  /** For the next pass; undefined: the group is not at rest. */
+  /** The cache for the next pass, or undefined if the group is not at rest. */
   readonly rest: Rest | undefined;
 }
 
@@ -75,7 +76,7 @@ function reusedDecision(situation: Situation, rest: Rest): Decision | undefined 
 const differsHarmlessly = (before: Situation, after: Situation): boolean =>
   hasSameInputs(before, after, 'gauges') && !dependsOnGauges(before) && !dependsOnGauges(after);
 
-/** Whether memory use or the number of clients may decide something that neither `isWithinLimits` nor memory would show. */
+/** True if `used_memory` or the client count may decide something that neither `isWithinLimits` nor `Memory` would show. */
 function dependsOnGauges({ spec, observation }: Situation): boolean {
   const views = observation.nodes.map(({ redis }) => redis).filter((view) => view.state === 'answers');
   return views.some(
@@ -107,7 +108,7 @@ function updatedNodes({ nodes = [], currentPrimary }: Status, facts: GroupFacts)
   });
 }
 
-/** Looks ahead only once two passes in a row had the same inputs, so that a changing group does not pay for it. */
+/** Builds the cache. Looks ahead only after two passes with the same inputs, so a changing group does not pay for it. */
 function restAfter(situation: Situation, decision: Decision, before: Rest | undefined): Rest {
   const { now } = situation;
   const lookedAheadAt = before?.lookedAheadAt ?? never;
@@ -193,8 +194,8 @@ const numbers = (...names: readonly string[]) => names.map((name) => [name, 'num
 const anything = (...names: readonly string[]) => names.map((name) => [name, 'anything'] as const);
 
 /**
- * Values that differ between any two probes of a healthy group. Each matters only through a limit that `isWithinLimits` checks,
- * or through memory. A field that is not listed must be equal, so a new one is safe.
+ * Probe fields that may differ at rest. Each matters only through a limit that `isWithinLimits` checks, or through `Memory`.
+ * A field that is not listed must be equal, so a new one is safe.
  */
 const progress: Tolerance = new Map([
   ...numbers(
@@ -216,13 +217,13 @@ const progress: Tolerance = new Map([
   ...numbers('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
 ]);
 
-/** Only a complete probe reads these gauges. They have limits of their own, but start no timer except through memory. */
+/** Adds the gauges that only a complete probe reads. They have their own limits, but start timers only through `Memory`. */
 const progressAndGauges: Tolerance = new Map([
   ...progress,
   ...numbers('usedMemoryBytes', 'uncountedMemoryBytes', 'clients'),
 ]);
 
-/** What every probe refreshes. Decisions read it only once a node has failed. */
+/** Fields of `Memory` that every probe refreshes. Decisions read them only after a node has failed. */
 const refreshed: Tolerance = new Map([
   ...numbers('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
   ...anything(
@@ -238,7 +239,7 @@ const refreshed: Tolerance = new Map([
   ),
 ]);
 
-/** Whether two situations differ only in time, memory and progress; with `gauges`, also in memory use and clients. */
+/** True if two situations differ only in time, `Memory` and `movingFields`. With 'gauges', those may differ too. */
 function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): boolean {
   for (const name in after) {
     if (name === 'now' || name === 'memory' || name === 'observation') continue;

@@ -1,4 +1,8 @@
-/** The verdict and the plan of every pass: the ordinary ones, as far as a restore allows them. */
+/**
+ * Chooses the primary (`verdictOf`) and the actions (`planOf`) of every pass. Normally these just call `decidePrimary` and
+ * `planFor`. A restore from backup replaces both while it has writes stopped, or if the "only copy" is lost: a primary that
+ * the restore left without a replica. "Sidelined" nodes, on which it left other data than the group's, cannot be chosen.
+ */
 import type { Effect } from '../action.ts';
 import { joined, say } from '../facts/advice.ts';
 import { hasWriteFence } from '../facts/closed-to-writes.ts';
@@ -24,7 +28,7 @@ export function verdictOf(group: GroupFacts): PrimaryVerdict {
   return withLastResort(group, decidePrimary(withoutSidelined(group)));
 }
 
-/** Offers the sidelined nodes to the operator: if the primary is gone for good, one of them is better than none. */
+/** Suggests `accept-data-of` for sidelined nodes: if the primary is gone for good, their data is better than none. */
 function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
   const { blocked, current = '' } = verdict;
   const others = group.nodes.filter(
@@ -58,11 +62,12 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   if (!isServing) return planFor(withoutSidelined(group), verdict);
   if (open === undefined || !isLoadingAhead(open))
     return withExpectedStart(group, withClosedRestart(group, planFor(group, verdict)));
+  // A standby loads the backup while the primary still serves, so plan as if that standby were gone.
   const others = withoutSidelined(group);
   const { name, primary } = nodeOf(group, open.original.node);
   const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
   const plan = withClosedRestart(group, planFor(hasStandby ? others : withoutReplicas(others), verdict));
-  // The write fence must be lifted before the last replica leaves.
+  // Loading detaches the standby. If it is the last replica, `min-replicas-to-write` must be lifted first.
   const mayLeave = hasStandby || (primary !== undefined && !hasWriteFence(primary));
   return mayLeave ? { ...plan, actions: [...plan.actions, ...loadBackup(group, open)] } : plan;
 }
@@ -72,7 +77,7 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** Opens the only copy to writes in memory only, until it has a replica, because it may restart with older data. */
+/** Lets the only copy accept writes, but does not save that or its role to disk, because it may restart with older data. */
 function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
@@ -80,7 +85,7 @@ function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
     action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
       ? { ...action, mayPass: true }
       : action;
-  // `reconcile` finds the lift among the actions by identity.
+  // `plan.lift` lifts the write fence. `reconcile` finds it among the actions by identity, so both must be one object.
   const lift = plan.lift && inMemoryOnly(plan.lift);
   const actions = plan.actions
     .filter((action) => action.kind !== 'persistRole' || action.node !== holder)
@@ -88,7 +93,7 @@ function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
   return { ...withFields(plan, { lift }), actions };
 }
 
-/** Programs that a restore has stopped are no fault in the pass that starts them. */
+/** Reports programs that a restore has stopped as UnitsStarting, not as a fault, in the pass that starts them. */
 function withExpectedStart({ status: { outage, internal } }: GroupFacts, plan: Plan): Plan {
   const isOfRestore = outage?.cause === Reason.RestoreInProgress || internal?.onlyCopy !== undefined;
   const isStopped = isOfRestore && outage !== undefined && outage.writesResumeTime === undefined;

@@ -1,3 +1,4 @@
+/** Checks on the parties to a restore: its background job, and the "holders", the Redis processes that have its data. */
 import type { DataHolder, Restore } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -6,7 +7,7 @@ import { jobKey, type RestoreJob } from '../facts/replication/restoring.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 
-/** How long a server may time out, in ms: forking and flushing block it. */
+/** How long (ms) a server may be unresponsive before it counts as gone. Forking and flushing block it. */
 const maxBlockedMs = 20_000;
 
 export const holderAt = (node: string, { runId, replicationId }: ServerView): DataHolder => ({
@@ -18,9 +19,10 @@ export const holderAt = (node: string, { runId, replicationId }: ServerView): Da
 export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFacts[] =>
   nodes.filter(({ name }) => members.includes(name));
 
-/** A supplying command counts as dead after this long without a heartbeat, in ms. */
+/** The supplier, a CLI process that serves the backups itself, counts as dead after this long (ms) without a heartbeat. */
 const supplierTimeoutMs = 30_000;
 
+/** Returns the result of the current step's background job, which the controller or the supplier runs. */
 export function jobOf(
   { reports: { restoreJob }, overrides, now, wall }: GroupFacts,
   restore: Restore,
@@ -30,14 +32,14 @@ export function jobOf(
   const supplier = overrides.restore?.time === restore.request ? overrides.restore.supplier : undefined;
   if (supplier === undefined) return undefined;
   const job = supplier.job?.key === key ? supplier.job : undefined;
-  // Each duration is measured on one clock.
+  // Compare durations, not times, because the CLI and the controller have different clocks.
   const aliveMs = Date.parse(supplier.time) - Date.parse(restore.request);
   if (now - instantOf(wall, restore.startTime) - aliveMs <= supplierTimeoutMs) return job;
   const message = 'The command that supplied the backups has exited. Run it again.';
   return { ...job, key, failure: { kind: 'Failed', message } };
 }
 
-/** A probe has timed out only recently, so the state of the group is unknown. */
+/** True if a Redis or host has only recently begun to time out, so that the state of the group is still unknown. */
 export const hasRecentTimeout = (group: GroupFacts): boolean =>
   group.nodes.some(
     (node) =>
@@ -54,7 +56,7 @@ export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts)
   );
 }
 
-/** The node whose data the group continues with. A restarted process is never trusted: it may have loaded any snapshot. */
+/** Returns the node that loaded the backup, or else the original primary, and whether it still has that data. */
 export function holderOf(
   group: GroupFacts,
   { original, loaded }: Pick<Restore, 'original' | 'loaded'>,
@@ -70,9 +72,10 @@ export function holderOf(
     replica === undefined
       ? [data.replicationId, data.previousReplicationId].includes(replicationId)
       : loaded !== undefined && replica.replicationId === replicationId && replica.link !== 'syncing';
+  // A restarted process is never trusted: it may have loaded any snapshot.
   return { node, state: data.runId === runId && hasData ? 'intact' : 'lost' };
 }
 
-/** Whether a restart would find the node's present role, or nothing can be done about that. */
+/** True if the node's role is saved for its next start, or its config file cannot be written anyway. */
 export const hasSavedRole = ({ memory }: NodeFacts): boolean =>
   memory.saved === true || memory.unwritable !== undefined;

@@ -1,3 +1,4 @@
+/** Handles the failure of a primary that a restore has left without a replica, and so with the only copy of the data. */
 import type { OnlyCopy } from '../../crd/requests/restore-request.ts';
 import { joined, say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -10,7 +11,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart, startAdvice } from '../primary/remedy.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
-/** Blocks a group whose only copy is lost, and lists the choices. Each may lose writes, so an operator picks. */
+/** Returns a verdict that blocks the group and lists the ways to recover. Each may lose writes, so an operator picks. */
 export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdict {
   const advice = isOriginal(copy) ? beforeCommit(group, copy) : afterCommit(group, copy);
   const blocked: Finding = {
@@ -44,7 +45,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     const kept = data && copyHolding(group, data);
     return kept === undefined ? [] : ` The snapshot ${keptId(kept)} has the data that ${name} had received.`;
   });
-  // As in `restorePlan`, its start does not depend on the other nodes.
+  // As in `restorePlan`, starting this Redis does not depend on the other nodes, hence the empty lists.
   const start = startAdvice(group, holder, redisToStart(group, holder, []), []) ?? '';
   const lastResorts = others
     .filter(({ name }) => holder.off !== undefined && isSidelined(group.status, name))

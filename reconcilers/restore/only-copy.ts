@@ -1,4 +1,4 @@
-/** The process that holds data of which a restore has left no replica (docs/design/restore.md#the-only-copy). */
+/** Tracks the "only copy": a primary that a restore has left without a replica (docs/design/restore.md#the-only-copy). */
 import { type OnlyCopy, type Restore, type UpTo, upToSchema } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -8,10 +8,11 @@ import { hasReached } from '../lineage/compare.ts';
 import { branchOf, endOfHistory, entryOf, hasOnlyItsDisk } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 
-/** The only copy from the moment that a restore takes the standby until its commit: the original primary. */
+/** Records the original primary as the only copy while its standby is used to restore. `upTo` is its last position. */
 export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | undefined {
   const known = group.status.internal?.onlyCopy;
   const { original, ahead, directory } = restore;
+  // `ahead` is the backup of the current data that is taken before the standby begins to load.
   if (ahead === undefined) return known;
   const { node, replicationId } = original;
   const probes = [
@@ -32,7 +33,7 @@ const upToOf = (probe: UpTo): UpTo =>
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;
 
-/** Whether the node serves the data. Restored data is trusted only in its process: any disk may hold the replaced data. */
+/** True if the node still has the data. Restored data is not trusted after a restart: any disk may hold the old data. */
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
@@ -46,7 +47,7 @@ export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   return kind === 'whole' || (kind === 'unknown' && (hasItsAof || upTo.keys === 0));
 }
 
-/** Whether an ordinary failover can continue with this node. One that has copied a restarted primary has another ID. */
+/** True if an ordinary failover can use this node. After a resync from a restarted primary, its replication ID differs. */
 function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo): boolean {
   const { name, data, replica } = node;
   if (data === undefined || isSidelined(status, name) || (replica && node.isNeverPromoted)) return false;
@@ -56,7 +57,7 @@ function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo):
   return hasReached({ replicationId, offset: offset + lagBytes }, upTo) && hasKeys;
 }
 
-/** The only copy, if its process has exited and no server is known to have its data. */
+/** Returns the only copy if it is lost: its process has exited or is fenced, and no server is known to have its data. */
 export function lostCopy(group: GroupFacts): OnlyCopy | undefined {
   const copy = group.status.internal?.onlyCopy;
   if (copy === undefined || isIntact(group, copy)) return undefined;

@@ -18,11 +18,11 @@ type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEp
 
 const refused = (message: string): RestoreFailure => ({ kind: 'Refused', message });
 
-/** The nodes of a restore that begins now, or why none may begin. */
+/** Chooses the node that loads the backup (`to`), or returns why no restore may begin. `wanted` is the value of `--node`. */
 export function placement(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
   const { spec, status, nodes } = group;
   if (spec.paused) return refused('The group is paused.');
-  // The check is repeated after Prepare, when this restore is on record.
+  // Hide `status.restores`: this check runs again after the Prepare step, and the restore must not block itself.
   const running = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
   if (running !== undefined) return refused(running.message);
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
@@ -56,13 +56,14 @@ function onStandby(group: GroupFacts, wanted: string | undefined): Placement | R
   };
 }
 
-/** Picks a sidelined node; the replaced data is saved. The crashed node may have later writes, and loads only if asked. */
+/** Chooses the node after an earlier restore left the primary without a replica, and that primary crashed. */
 function afterLostCopy(
   group: GroupFacts,
   lost: OnlyCopy,
   wanted: string | undefined,
 ): Placement | RestoreFailure {
   const { node, runId, replicationId, before } = lost;
+  // Use nodes whose data is in a backup ("sidelined"). The crashed node may have later writes, and loads only if asked.
   const members = group.nodes
     .filter(({ name, data }) => data !== undefined && (isSidelined(group.status, name) || name === wanted))
     .map(({ name }) => name);
@@ -78,14 +79,14 @@ function afterLostCopy(
 export const mayRunPrograms = (group: GroupFacts, node: NodeFacts): boolean =>
   proofOfStop(node, group) === undefined;
 
-/** Records a new request, or its refusal. */
+/** Handles a new `understudy restore` request: begins it in `status.restores.open`, or records why it is refused. */
 export function withRequestedRestore(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
   if (overrides.restore === undefined) return status;
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
   const known = status.restores;
-  // `last` belongs to the running restore, whose command waits for it.
+  // Refuse a second restore in `refused`, not in `last`: the CLI of the running restore waits for its result there.
   if (known?.open !== undefined) {
     const restores = withAnswer(group, {
       kind: 'restore',

@@ -1,4 +1,4 @@
-/** The verdict and the plan of a group that a restore has closed. */
+/** Decides what the controller does while a restore from backup has stopped the group's writes and programs. */
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -16,7 +16,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import { hasSavedRole, holderOf, isLongGone, jobOf, membersOf } from './holders.ts';
 import { sidelinedIn } from './sidelined.ts';
 
-/** The time between two passes, in ms. Clients wait for every step. */
+/** Delays (ms) until the next pass. They are short, because clients wait for every step. */
 const stepMs = 50;
 const waitMs = 200;
 
@@ -58,12 +58,13 @@ function finding(group: GroupFacts, restore: Restore): Finding {
   };
 }
 
-/** Replaces the ordinary plan while a restore is active, or has lost its only copy. It never starts a program. */
+/** Returns the actions of the current step, in place of the ordinary plan. It never starts a program. */
 export function restorePlan(group: GroupFacts, restore: Restore | undefined): Plan {
   const { spec, nodes, now } = group;
   if (spec.paused) return { actions: [] };
   const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
   if (restore === undefined) {
+    // A restore left the primary without a replica, and it has failed. Stop all writes and programs, and save what is left.
     const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
       actions: [...nodes.flatMap(closeWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
@@ -74,10 +75,7 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
 }
 
-/**
- * The next actions for a sidelined node that still has writes which the backup may lack. undefined: it has none, they
- * are in a snapshot, or none can be taken.
- */
+/** Returns the next actions to snapshot writes that the backup may lack. undefined: not needed, done or impossible. */
 function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
   const keeps = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
@@ -87,7 +85,7 @@ function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined
   return action === undefined ? [] : [action];
 }
 
-/** Starts Redis. It may load old data, so its host first gets a command to keep it closed, even if the controller exits. */
+/** Starts Redis. It may load old data, so its host is first told to keep it from accepting writes, controller or not. */
 const redisStarts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
@@ -116,6 +114,7 @@ function closeWrites({ name: node, data }: NodeFacts): Effect[] {
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
 }
 
+/** Makes the target replicate from `feed`, the address at which the backup's RDB is served as if by a primary. */
 export function loadBackup(group: GroupFacts, restore: Restore): Effect[] {
   const { feed, failure } = jobOf(group, restore) ?? {};
   const { name: node, data, replica } = nodeOf(group, restore.to);

@@ -32,11 +32,14 @@ const stepSeconds = 120;
 /** Delay between attempts to load the previous data, in ms. */
 const retryMs = 30_000;
 
-/** undefined: the step continues. */
+/** Go to the `next` step, `end` the restore, record the loaded node as primary ('commit'), or keep waiting (undefined). */
 type Move = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
 type Step = (group: GroupFacts, restore: Restore) => Move;
 
-/** Advances the restore by at most one step. See docs/design/restore.md. */
+/**
+ * Advances the running restore by at most one of its `steps` (docs/design/restore.md). `original` is the old primary, `to`
+ * the node that loads the backup. `ahead` and `before` are backups of the old data, from before and after writes stopped.
+ */
 export function withRestore(group: GroupFacts): Status {
   const { status, now, wall } = group;
   const restore = status.restores?.open;
@@ -71,7 +74,7 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
   return spec.paused ? failed('The group was paused meanwhile.') : undefined;
 }
 
-/** Until the current data is saved, a restore can simply end: the ordinary plan keeps the primary, or replaces it. */
+/** Wraps an early step so that any failure just ends the restore. The ordinary plan then keeps or replaces the primary. */
 const abortable =
   (step: Step): Step =>
   (group, restore) => {
@@ -86,7 +89,7 @@ const abortable =
   };
 
 function lostNode(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
-  // A restore that replaces a lost copy has no primary to begin with.
+  // If `before` is set this early, an earlier restore has lost the primary, so there is none to check.
   if (restore.before === undefined) {
     const { node, state } = holderOf(group, { original: restore.original });
     if (state === 'lost' || node.isLeaving || group.status.transition !== undefined)
@@ -128,13 +131,13 @@ const prepare: Step = (group, asked) => {
       ...(hasPrimary && ahead !== undefined && { ahead }),
       bytes,
       backup: backup.id,
-      // A supplying command of an earlier release backs up the current data only in SaveCurrent, so the load follows.
+      // An older CLI that serves the backups saves the current data only in SaveCurrent, so Load must come after that.
       step: hasPrimary && ahead === undefined ? 'StopPrograms' : 'Load',
     },
   };
 };
 
-/** The server, once it has all of the backup. */
+/** Returns the identity of the target's Redis process once it has loaded the whole backup. */
 function loadedHolder(group: GroupFacts, restore: Restore): DataHolder | undefined {
   const { name, replica } = nodeOf(group, restore.to);
   const feed = jobOf(group, restore)?.feed;
@@ -176,7 +179,7 @@ const saveCurrent: Step = (group, restore) => {
   return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 
-/** Returns to the original primary. If that has lost its data, the step Replicate has the backup of that data loaded. */
+/** Goes back to the original primary. If that has lost its data, the Replicate step has the backup `before` loaded. */
 const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });
@@ -197,7 +200,7 @@ const loadWhileClosed: Step = (group, restore) => {
   );
 };
 
-/** The operator's way out when neither backup can be loaded. */
+/** Continues with the node named by `accept-data-of`: the operator's way out when neither backup can be loaded. */
 function operatorChoice(group: GroupFacts, restore: Restore): Move {
   const answer = group.overrides.acceptDataOf;
   if (answer === undefined || answer.epoch <= restore.fromEpoch) return undefined;
@@ -207,11 +210,12 @@ function operatorChoice(group: GroupFacts, restore: Restore): Move {
   return { next: { ...restore, failure, loaded: holderAt(name, data), step: 'Replicate' } };
 }
 
+/** The Replicate step before the commit: waits until the loaded node is promoted and its role saved, or rolls back. */
 const promote: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const { node, state } = holderOf(group, restore);
   if (restore.loaded === undefined) {
-    // The replaced data must not return because a second attempt at its successor has failed.
+    // This is a rollback. If the restore was a retry after a lost primary, end it: the replaced data must not return.
     if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
     return state === 'lost' ? reload(group, restore) : undefined;
   }
@@ -224,7 +228,7 @@ const promote: Step = (group, restore) => {
   return isLate || hasSavedRole(node) ? 'commit' : undefined;
 };
 
-/** The programs run again. The restore stays open for the resync, so that its end means a protected group. */
+/** Waits for the replicas to resync while the programs already run, so that a finished restore means a protected group. */
 const awaitReplicas: Step = (group, restore) => {
   const { node, state } = holderOf(group, restore);
   const isReplicated = othersThan(membersOf(group, restore), node).every(
@@ -235,7 +239,7 @@ const awaitReplicas: Step = (group, restore) => {
   return (isOver && isMarked) || timedOut(group, restore) !== undefined ? { end: restore } : undefined;
 };
 
-/** No server has the previous data any more. The nodes take turns at loading its backup. */
+/** Picks the next node in turn to load the backup of the old data, which no server has any more. */
 function reload(group: GroupFacts, restore: Restore): Move {
   const names = membersOf(group, restore).flatMap(({ name, data }) => (data === undefined ? [] : [name]));
   const to = names[(names.indexOf(restore.to) + 1) % names.length];

@@ -1,4 +1,4 @@
-/** What status says when a restore has its new primary, and when it ends. */
+/** Writes a restore's outcome to status. Nodes left with the wrong data are "sidelined": unused until they resync. */
 
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
@@ -14,7 +14,7 @@ import { onlyCopyDuring } from './only-copy.ts';
 import { sidelinedIn, withSidelined } from './sidelined.ts';
 import { withResult } from './undo.ts';
 
-/** Records the promoted node as the primary. The ordinary plan then opens it, starts the programs and resyncs the others. */
+/** Records the node with the backup as primary. The ordinary plan then allows writes, starts programs and resyncs. */
 export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const { status, now, wall } = group;
   const { original, startTime, members, backup = '', before = '', directory, failure } = restore;
@@ -46,11 +46,12 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const others = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
     ({ node }) => node !== to,
   );
+  // The new primary has no replica yet. Record it as the only copy, with the backups that could replace it.
   const backups = { backup: failure === undefined ? backup : before, before, ...place };
   return withSidelined(moved, others, { ...holderAt(to, primary), ...backups });
 }
 
-/** Ends the restore: records its result, and sidelines the nodes that an uncommitted one may have changed. */
+/** Ends the restore and records its result. If it ends before `commitRestore`, sidelines the nodes it may have changed. */
 export function closeRestore(group: GroupFacts, restore: Restore): Status {
   const { status, wall } = group;
   const { request, backup, before, ahead, directory, failure, loaded, original } = restore;
@@ -62,7 +63,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     primary: (loaded ?? original).node,
     ...(backup === undefined ? {} : { backup }),
     ...(before === undefined ? {} : { before }),
-    // A backup from SaveCurrent takes its place.
+    // `ahead` is the early backup of the replaced data. The complete one, `before`, supersedes it.
     ...(ahead !== undefined && before === undefined && { ahead }),
     ...(isOriginal(onlyCopy) && { upTo: onlyCopy.upTo }),
     ...(directory === undefined ? {} : { directory }),
@@ -74,7 +75,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
   const left = [...members, ...sidelinedIn(status)].filter(
     ({ node }) => node !== original.node && !isUntouched(nodeOf(group, node), restore),
   );
-  // The nodes must refuse a late command to load or to promote.
+  // Raise the epoch, so that the nodes refuse a late command to load or to promote.
   return withSidelined({ ...closed, epoch: highestEpoch(group) + 1 }, left, onlyCopy);
 }
 

@@ -1,4 +1,4 @@
-/** Keeps track of the nodes on which a restore has left the wrong data (docs/design/restore.md#sidelined-nodes). */
+/** Tracks "sidelined" nodes, on which a restore has left the wrong data (docs/design/restore.md#sidelined-nodes). */
 import type { OnlyCopy, Sidelined } from '../../crd/requests/restore-request.ts';
 import type { Status } from '../../crd/status.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
@@ -12,7 +12,7 @@ import { isIntact, lostCopy } from './only-copy.ts';
 
 export const sidelinedIn = ({ internal }: Status): readonly Sidelined[] => internal?.sidelined ?? [];
 
-/** Records the sidelined nodes and the only copy. Of several entries for a node, the last counts. */
+/** Stores the sidelined nodes (the last entry for each) and `onlyCopy`, a primary that is left without a replica. */
 export function withSidelined(
   status: Status,
   entries: readonly Sidelined[],
@@ -22,7 +22,7 @@ export function withSidelined(
   return withInternal(status, { sidelined, onlyCopy });
 }
 
-/** Releases the nodes that have resynced, and applies an operator's choice. */
+/** Takes nodes off the list once they have resynced or are named by `accept-data-of`. Updates or clears `onlyCopy`. */
 export function withReleasedNodes(group: GroupFacts): Status {
   const { status, nodes } = group;
   const { sidelined, onlyCopy } = status.internal ?? {};
@@ -30,7 +30,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
   if (activeRestore(status) !== undefined || isLoadingAhead(status.restores?.open)) return status;
   const primary = nodeOf(group, status.currentPrimary ?? '');
   const isLost = lostCopy(group) !== undefined;
-  // A replica takes the ID only with all the data. After a failed resync it keeps its own, which the new one never was.
+  // The restored replication ID proves a complete resync: after a failed one, a replica keeps its own, different ID.
   const hasData = ({ replica, inSyncWith }: NodeFacts): boolean =>
     onlyCopy === undefined || isOriginal(onlyCopy)
       ? inSyncWith === primary.name && !isLost
@@ -41,7 +41,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const left = sidelinedIn(status).flatMap((entry) => {
     const node = nodes.find(({ name }) => name === entry.node);
     if (node === undefined || node === primary || isReleased(node)) return [];
-    // It accepts writes that no backup has, and will not show that once it has been closed.
+    // An unfenced primary accepts writes that no backup has. Note its ID in `keeps`: once fenced, it will not show that.
     return node.primary === undefined || refusesAlone(node.primary)
       ? entry
       : { ...entry, keeps: node.primary.replicationId };
@@ -58,7 +58,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
   return withSidelined(status, left, { ...onlyCopy, ...(accepted && holderAt(primary.name, accepted)) });
 }
 
-/** The group as the choice of a primary sees it: a sidelined node has no data, and is no witness. Its host still counts. */
+/** Hides the Redis of sidelined nodes, so they are neither promoted nor asked about the primary. Their hosts still count. */
 export function withoutSidelined(group: GroupFacts): GroupFacts {
   const { status } = group;
   if (status.internal?.sidelined === undefined) return group;

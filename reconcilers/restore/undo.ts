@@ -1,17 +1,19 @@
-/** Which restore was the last to begin. `restore --undo` refers to that one. */
+/** Tracks whether the last restore that actually began has failed, because `restore --undo` refers to that restore. */
 import type { RestoreResult, Restores } from '../../crd/requests/restore-request.ts';
 
-/** Excludes a request refused at once or naming no known backup, and an undo that ended in Prepare: that may be repeated. */
+/**
+ * True if the request got as far as starting a restore. False if it was refused at once or named no known backup, and for an
+ * undo that ended in the Prepare step, which may be repeated.
+ */
 const wasBegun = ({ primary, backup, failure }: RestoreResult): boolean =>
   primary !== undefined && backup !== undefined && !(failure?.kind === 'Refused' && failure.inStore === true);
 
-/** The last restore that was begun, if it failed. */
 export function failedRestore({ last, failed }: Restores = {}): RestoreResult | undefined {
   if (last === undefined || !wasBegun(last)) return failed;
   return last.failure === undefined ? undefined : last;
 }
 
-/** The record with the result of a request. One that began nothing does not hide a failed restore. */
+/** Replaces the running restore with the result `last`. If that request never began, `failed` keeps an earlier failure. */
 export function withResult(restores: Restores | undefined, last: RestoreResult): Restores {
   const { open: _ended, failed: _earlier, ...known } = restores ?? {};
   const failed = wasBegun(last) ? undefined : failedRestore(restores);

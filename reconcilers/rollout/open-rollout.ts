@@ -1,3 +1,4 @@
+/** Plans a rollout, which deploys new program code by switching over and back, and checks whether one may begin. */
 import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
@@ -14,7 +15,7 @@ import { whyNoGate } from '../report/warm-findings.ts';
 
 const primaryOf = (group: GroupFacts): NodeFacts => nodeOf(group, group.status.currentPrimary ?? '');
 
-/** Leaves out drained nodes: they have no waiting programs, and load the new code when they are undrained. */
+/** Returns the undrained standbys. A drained node runs no programs, and loads the new code when it is undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
   successorsOf(group, primaryOf(group)).filter((node) => !node.isDrained);
 
@@ -59,7 +60,7 @@ const noOtherRequest: Check<GroupFacts> = (group) =>
     ? { reason: Reason.SwitchoverInProgress, message: `${group.spec.primary} was requested as the primary.` }
     : undefined;
 
-/** These refuse a rollout, and also stop an open one. */
+/** The checks that also stop a running rollout. A check is named for what it requires, and returns a finding if it fails. */
 export const ongoingChecks: readonly Check<GroupFacts>[] = [
   isNotPaused,
   programsAreWarm,
@@ -67,7 +68,7 @@ export const ongoingChecks: readonly Check<GroupFacts>[] = [
   noOtherRequest,
 ];
 
-/** A drained third node may be off, and the new code may be the fix for a program that hangs, crashes or does not start. */
+/** Ready may be False for these: a drained third node may be off, and the new code may be the fix for a failing program. */
 const tolerated: readonly string[] = [
   Reason.NodeDrained,
   Reason.ProgramHung,
@@ -107,7 +108,6 @@ const primaryCanRunUnits: Check<GroupFacts> = (group) => whyNotRunUnits(group, p
 const gatesWork: Check<GroupFacts> = (group) =>
   firstAmong([...standbysOf(group), primaryOf(group)], (node) => whyNoGate(group, node));
 
-/** Why the group is not fit for a rollout now. */
 export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
   firstFinding(
     [

@@ -21,12 +21,11 @@ import { withAnswer } from '../requests/accept.ts';
 import { ongoingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
 
 /**
- * The status with the progress of the open rollout, and the answer to a new request.
- *
- * A rollout restarts warm programs where they wait, and moves the primary to them. Its steps are recorded when it begins
- * (open-rollout.ts), and each pass judges the current one. It has no action of its own: the step makes
- * plan/programs stop waiting programs or run checks, or requests a switchover (primary/request.ts). Only that
- * switchover opens a gate, after the usual proofs. When a rollout ends early, the primary stays where it is.
+ * Updates `status.rollouts`: advances the running rollout (`open`), and accepts or refuses a new request. A rollout deploys
+ * new code: it restarts the warm programs that wait on the standbys, then switches over and back. Its steps are recorded
+ * when it begins (open-rollout.ts), and this file only checks whether the current one is done. plan/programs stops the
+ * programs and runs the checks, and primary/request.ts requests the switchover. Only that switchover lets a waiting program
+ * work, after the usual fencing proofs. If a rollout ends early, the primary stays put.
  */
 export function withRollout(group: GroupFacts): Status {
   const { status } = group;
@@ -85,7 +84,7 @@ interface Step {
 const waitForAll = (programs: readonly string[], goal: string): Progress =>
   programs.length === 0 ? 'done' : { waitsFor: `${programs.join(', ')} ${goal}.` };
 
-/** A program that exits between two probes shows no crash. It is found failed again after its second start. */
+/** True if the program exited while loading. An exit between probes shows no crash, so a second failed start counts too. */
 function hasExited({ memory }: NodeFacts, { name, state }: UnitView): boolean {
   return (
     (memory.unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'failed' && (memory.warmUps?.count ?? 0) > 1)
@@ -140,7 +139,6 @@ const steps: Readonly<Record<Rollout['step'], Step>> = {
   },
 };
 
-/** Whether the current step is done, has failed or has timed out. */
 function judgeStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Ending {
   const { progress, specSeconds } = steps[open.step];
   const node = nodeOf(group, open.node);
@@ -163,7 +161,7 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   const { status, problem, wall } = group;
   const isDuring = (time: string): boolean => pastInstantOf(group, time) >= instantOf(wall, open.startTime);
   const attempt = status.failedAttempt;
-  // First, because a rollback changes lastRequestedPrimary, too.
+  // Check for a rollback first: it changes `lastRequestedPrimary`, and would be mistaken for another request.
   if (attempt !== undefined && isDuring(attempt.time))
     return failed(`The switchover to ${attempt.to} was rolled back: ${attempt.message}`);
   const other = [status.transition, status.lastTransition].find(
@@ -171,7 +169,7 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   );
   if (other?.kind === 'Failover') return failed(`${other.from ?? 'The primary'} failed (${other.cause}).`);
   if (other !== undefined) return stopped(`Another change of primary intervened (${other.cause}).`);
-  // A record that the API server drops would not survive a restart.
+  // With an outdated CRD the API server drops the rollout's record, which then would not survive a controller restart.
   const finding = problem?.reason === Reason.CrdTooOld ? problem : firstFinding(ongoingChecks, group);
   if (finding !== undefined) return stopped(finding.message);
   const needed = [open, ...open.next].map(({ node }) => node);

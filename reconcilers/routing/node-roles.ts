@@ -10,31 +10,30 @@ import { recordedRival } from '../report/unconnected.ts';
 
 export type RedisProbe = readonly Pick<NodeObservation, 'name' | 'redis'>[];
 
-/** What one controller knows of a group. */
 export interface Knowledge {
   readonly spec: FailoverGroupSpec;
   readonly status: Status;
   /** The store is out of reach, so another controller may have written a newer status. */
   readonly isStale?: boolean;
-  /** Its own probe, if that is no older than the primary in status. */
+  /** This controller's own probe, unless it predates the primary that status names. */
   readonly probe?: RedisProbe | undefined;
 }
 
-/** A node's role, by the controller's own probe or else by status. */
 export interface NodeRole {
   readonly name: string;
   readonly role: NodeStatus['role'];
   readonly isPortClosed: boolean;
-  /** Another server has its address, and no replica still hears it. */
+  /** True if a Redis from outside the group answers at the node's address, and no replica still hears from the node. */
   readonly isForeign: boolean;
-  /** It is a primary that refuses writes for lack of replicas. */
+  /** True if the node is a primary that refuses writes because of `min-replicas-to-write`. */
   readonly isFenced: boolean;
-  /** Its answer to the probe. */
+  /** The node's reply to the probe, if any. */
   readonly view: ServerView | undefined;
-  /** Its entry in status, unless that is outdated. */
+  /** The node's entry in `status.nodes`, unless status is outdated. */
   readonly recorded: NodeStatus | undefined;
 }
 
+/** Returns each node's Redis role for client routing: from this controller's own probe, or else from status. */
 export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly NodeRole[] {
   const isOutdated = probe !== undefined && (isStale === true || recordedRival(status) !== undefined);
   const nodes = spec.nodes.map(({ name }): NodeRole => {

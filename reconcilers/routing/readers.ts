@@ -6,10 +6,9 @@ import { lagBytes, unheardAfterSeconds } from '../facts/replication/replication-
 import { isSidelined } from '../facts/replication/restoring.ts';
 import type { Knowledge, NodeRole } from './node-roles.ts';
 
-/** A node other than the primary, as readers need to know it. */
 export interface Reader {
   readonly name: string;
-  /** It is a replica with the primary's data, so it may be offered. */
+  /** True if the node is a replica with the primary's data, so that clients may read from it. */
   readonly hasData: boolean;
   readonly isLinked: boolean;
   readonly lagBytes: number;
@@ -26,6 +25,7 @@ interface Source {
   readonly hadData: boolean;
 }
 
+/** Describes every node but the primary as a target for read-only clients. `before` is the previous result. */
 export function readersOf(
   { spec, status }: Knowledge,
   roles: readonly NodeRole[],
@@ -55,14 +55,14 @@ export function readersOf(
     });
 }
 
-/** A replica keeps its readers through a short break in its link, and while there is no primary to link to. */
+/** True if the replica may serve reads. It still may during a short break in its link, and while no primary answers. */
 function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): boolean {
   const { link, linkDownSeconds, replicationId } = replica;
   if (link === 'up')
     return primary === undefined
       ? hadData || nodeAt(replica, spec) !== undefined
       : [primary.replicationId, primary.previousReplicationId].includes(replicationId);
-  // Without linkDownSeconds it has had no link since its start.
+  // Without `linkDownSeconds`, the replica has never connected since it started.
   if (!hadData || link === 'syncing' || linkDownSeconds === undefined || replica.resyncFailed) return false;
   return primary === undefined || linkDownSeconds <= unheardAfterSeconds(spec.failover);
 }

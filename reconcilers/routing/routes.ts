@@ -11,39 +11,38 @@ import { isPlanned } from '../transition/change.ts';
 import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
 import { type Reader, readersOf } from './readers.ts';
 
-/** unconfirmed: it was just promoted. unavailable: it is unreachable, or status has a fault. */
+/** Why writes may fail. `unconfirmed`: the primary was just promoted. `unavailable`: it is unreachable, or has a fault. */
 export type WriteObstacle = WriteBlock | 'noPrimary' | 'unconfirmed' | 'unavailable';
 
-/** Where the clients of a group go. */
 export interface Routes {
   readonly spec: FailoverGroupSpec;
   readonly epoch: number;
   /** undefined: no node is the primary, or it is being replaced. */
   readonly primary: string | undefined;
-  /** The primary that is being replaced, while it is unreachable. Its fences protect a client that must be given a node. */
+  /** The unreachable primary that is being replaced, for clients that must be given some node. Fencing keeps that safe. */
   readonly outgoing: string | undefined;
-  /** False: this controller does not know. Clients ask another one, and proxies keep their last answer. */
+  /** False if this controller cannot tell the primary. Clients then ask another one, and proxies keep their last result. */
   readonly isKnown: boolean;
-  /** Another primary may follow in a moment, so a client that asks now does well to wait for it. */
+  /** True if the primary may change in a moment, so that a client that asks now should wait. */
   readonly isInDoubt: boolean;
   /** undefined: the primary accepts writes, as far as this controller knows. Informational: no route depends on it. */
   readonly writeObstacle: WriteObstacle | undefined;
-  /** Nodes that were primaries beside it, and so did not take over from it. */
+  /** Nodes seen as primaries at the same time as `primary` (split brain). They must not be taken for its successor. */
   readonly extraPrimaries: readonly string[];
   /** Every node but the primary. */
   readonly readers: readonly Reader[];
 }
 
 /**
- * The only rule for routing. A primary stays named until it is known not to be the primary, or a failover has been decided.
- * Its health has no say: a client loses nothing by trying a node that has no successor. `before`: the previous answer.
+ * Decides which nodes clients are sent to. `before` is the previous result. A primary stays until it is known not to be one,
+ * or a failover is decided. Its health is ignored: a client loses nothing by trying a node that has no successor.
  */
 export function routesOf(known: Knowledge, before?: Routes): Routes {
   const { spec, status, probe } = known;
   const roles = rolesOf(known);
   const hasRival = recordedRival(status) !== undefined;
   const isBlind = probe === undefined && (hasRival || status.currentPrimary === undefined);
-  // Roles may have changed without an entry in this record.
+  // Trust the observed Redis roles over status whenever they may have changed without status showing it.
   const goesByRoles =
     known.isStale === true ||
     hasRival ||
@@ -82,7 +81,7 @@ function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRo
   return role === 'unknown' ? node?.name : undefined;
 }
 
-/** A restore has left the data on one node, and that has restarted, perhaps with older data. */
+/** True if a restore has left the data on one node only, and its Redis has restarted since, perhaps with older data. */
 function hasLostOnlyCopy(
   { internal }: Status,
   roles: readonly NodeRole[],
@@ -96,7 +95,7 @@ function hasLostOnlyCopy(
   );
 }
 
-/** The target of the open change, once it is the primary. Status says so only after the next probe. */
+/** Returns the target of the running change once it is promoted. Status shows that only after the next probe. */
 function promotedTarget(
   { transition, currentPrimary }: Status,
   roles: readonly NodeRole[],
@@ -110,6 +109,7 @@ function promotedTarget(
   return isReplaced && roleOf(roles, to) === 'primary' ? to : undefined;
 }
 
+/** Returns the last known primary or, if the observed roles show that exactly one other node has replaced it, that node. */
 function standingPrimary(
   status: Status,
   roles: readonly NodeRole[],
@@ -144,7 +144,7 @@ function extraPrimaries(roles: readonly NodeRole[], primary: string | undefined,
   return roles.filter((node) => node.name !== primary && isExtra(node)).map(({ name }) => name);
 }
 
-/** The losing side of a network partition: its fence refuses writes, and another node may have taken over. */
+/** True if the primary may be on the losing side of a partition: it refuses writes, and another may have taken over. */
 const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, isFenced }) => name === primary && isFenced) &&
   roles.some(({ name, role, isPortClosed }) => name !== primary && role !== 'replica' && !isPortClosed);
@@ -169,7 +169,7 @@ export function promotedRoutes(before: Routes, primary: string, epoch: number): 
   return { ...before, ...settled, epoch, primary, writeObstacle: 'unconfirmed', readers };
 }
 
-/** The replicas for readers who name no node. */
+/** Returns the replicas to offer to read-only clients that ask for no particular node. */
 export const offeredReplicas = ({ readers }: Pick<Routes, 'readers'>): readonly string[] =>
   readers.filter(({ hasData, isAnnounced }) => hasData && isAnnounced).map(({ name }) => name);
 

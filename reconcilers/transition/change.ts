@@ -2,10 +2,9 @@ import type { TransitionKind } from '../../crd/status.ts';
 import type { Reason } from '../reasons.ts';
 
 /**
- * A change of primary that is due now. Its way through the code: a request, or the death of the primary, becomes a
- * change (primary/decide-primary.ts). Before the first step it is on record as the open transition (open-transition.ts).
- * Memory has how far it has come (progress.ts). It ends in the history (close-transition.ts), or is rolled back
- * (roll-back.ts).
+ * A change of primary that is due now, because of a request or a failure (primary/decide-primary.ts). It is stored as
+ * `status.transition` before its first step (open-transition.ts), and its progress is tracked in memory (progress.ts). It
+ * ends in `status.history` (close-transition.ts), or is rolled back (roll-back.ts).
  */
 export interface Change {
   readonly kind: TransitionKind;

@@ -1,3 +1,4 @@
+/** Completes a change of primary: lists its remaining steps, decides when it is finished, and records it. */
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -15,15 +16,14 @@ import { withRecord } from './history.ts';
 import { countedLosses } from './lost-writes.ts';
 import { isOnTrial } from './roll-back.ts';
 
-/** The steps that remain of a change once its new node is primary. It is closed when none is left. */
 interface UnfinishedSteps {
   /** Resumes the old primary's writes and disconnects its clients, if this process did not see that happen. */
   readonly release: readonly Effect[];
-  /** Roles that are not known to be in the config files. */
+  /** Saves the roles that are not known to be in the config files yet. */
   readonly persist: readonly Effect[];
 }
 
-/** The steps not known to be done. Each is idempotent, so a restarted controller may repeat all of them. */
+/** Returns the steps after promotion not known to be done. All are idempotent, so a restarted controller may repeat them. */
 export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts): UnfinishedSteps {
   const open = group.status.transition;
   if (open?.to !== primary) return { release: [], persist: [] };
@@ -47,6 +47,7 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   if (open === undefined) return false;
   const primary = nodeOf(group, open.to);
   if (primary.primary === undefined) return false;
+  // A switchover is reverted if a program crashes within `trialSeconds`. The revert itself has the cause PutBack.
   const mayRevert = isPlanned(open) && open.cause !== Reason.PutBack;
   if (mayRevert ? isOnTrial(primary, group) : isPlanned(open) && areUnitsStarting(primary)) return false;
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
@@ -63,13 +64,13 @@ const areUnitsStarting = (node: NodeFacts): boolean =>
     ({ name, state }) => state === 'starting' && !isCrashLooping(node, name) && !isResting(node.memory, name),
   );
 
-/** Other replicas, snapshots and settings are upkeep, and may wait for nodes that are away. */
+/** True if the change must wait for the action. Other replicas, snapshots and settings may wait for unreachable nodes. */
 function belongsToChange(action: Effect): boolean {
   if (action.kind === 'repoint') return action.wasPrimary;
   return action.kind === 'startUnits' || action.kind === 'stopUnits' || action.kind === 'persistRole';
 }
 
-/** Status with the open change at the head of its history. */
+/** Moves `status.transition` to the head of `status.history`, with its timings and lost writes. */
 export function closeTransition(group: GroupFacts): Status {
   const { transition, failedAttempt, ...rest } = group.status;
   if (transition === undefined) return group.status;

@@ -3,10 +3,9 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 
 /**
- * A drill tries a switchover, or kills something on purpose, and puts everything back. Its way through the code: an
- * operator or the schedule asks for one (drill/due-drill.ts), and it is recorded before its first step. Each pass
- * decides whether the step under way is done (drill/drill-progress.ts). What it wants done is a request for a primary
- * (primary/request.ts) or an injected fault (plan/plan-for.ts); everything else is what the controller does anyway.
+ * The steps of each kind of drill. A drill switches over or injects a fault (Strike) under a test client (Watch), and puts
+ * everything back. It is recorded before its first step (drill/due-drill.ts), and advanced by drill/drill-progress.ts. It
+ * only requests a primary (primary/request.ts) or a fault (plan/plan-for.ts); the controller reacts as it always does.
  */
 export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
   switchover: ['Watch', 'TakeOver', 'Return'],
@@ -15,7 +14,7 @@ export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
   'power-off': drillSteps,
 };
 
-/** Whether a change of primary was made by a drill, on purpose. */
+/** True if the change of primary began during the running or the last drill, and so was made on purpose. */
 export function isOfDrill(
   { drills }: Pick<Status, 'drills'>,
   { startTime }: Pick<TransitionRecord, 'startTime'>,

@@ -1,3 +1,4 @@
+/** Records a switchover that was rolled back in `status.failedAttempt`, and decides when it is retried. */
 import type { FailedAttempt, Status } from '../../crd/status.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -12,19 +13,15 @@ const permanentRefusals: readonly string[] = ['CommandRefused', 'NotAuthorised',
 
 export const isPermanent = (reason: string): boolean => permanentRefusals.includes(reason);
 
-/**
- * Whether the next attempt waits for a new request, because only a person can fix the failure: every attempt stops healthy
- * programs. Such a record has a retryTime equal to its time, since an older controller would not know a new field.
- */
+/** True if there is no automatic retry: only an operator can fix the failure, and every attempt stops healthy programs. */
 export const waitsForPerson = ({ time, retryTime }: FailedAttempt): boolean => time === retryTime;
 
-/** Why a change was given up: the reason of an action or of a finding. */
 export interface Cause extends Advice {
   readonly reason: string;
   readonly unitResult?: string;
 }
 
-/** Replaces the open transition with a failed attempt. `next`: retry after a backoff, or only when somebody asks. */
+/** Replaces `status.transition` with a failed attempt, to be retried after a backoff ('later') or on request ('asked'). */
 export function withFailedAttempt(
   { status, now, wall }: Pick<GroupFacts, 'status' | 'now' | 'wall'>,
   { reason, message, remedies, unitResult }: Cause,
@@ -47,13 +44,14 @@ export function withFailedAttempt(
       ...rest,
       // Otherwise spec.primary would look like a new request.
       ...(transition.cause === Reason.NodeDrained ? {} : { lastRequestedPrimary: transition.to }),
+      // Equal times mean "no automatic retry". An older controller would not know a new field for that.
       failedAttempt: { ...attempt, retryTime: attempt.time },
     };
   const retryTime = stamp(wall, now + backoffMs(before + 1, firstRetryMs, longestRetryMs));
   return { ...rest, failedAttempt: { ...attempt, fromEpoch: transition.fromEpoch, retryTime } };
 }
 
-/** A reverted attempt once the old primary is primary again. */
+/** Drops `back`, the old primary that a failed switchover must return to, once that is no longer due. */
 export function withoutReturn({ back: _done, ...attempt }: FailedAttempt): FailedAttempt {
   return attempt;
 }

@@ -1,13 +1,12 @@
+/** Maintains `status.history`, newest first: completed changes of primary, and stops of programs by a node's watchdog. */
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { epochOf } from '../facts/situation.ts';
 import { type Clocks, instantOf, isInFuture, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 
-/** How many changes of primary status keeps. */
 export const historyLength = 20;
 
-/** Puts a finished change at the head of the history. */
 export function withRecord(
   status: Status,
   record: TransitionRecord,
@@ -15,7 +14,7 @@ export function withRecord(
   return { lastTransition: record, history: [record, ...(status.history ?? [])].slice(0, historyLength) };
 }
 
-/** How long (s) ago the last change that replaced this node as primary ended. undefined: the history lacks that. */
+/** Returns the seconds since this node was last replaced as primary, or undefined if the history does not show that. */
 export function secondsSinceReplaced({ history }: Status, node: string, clocks: Clocks): number | undefined {
   const time = history?.find(({ from }) => from === node)?.completionTime;
   return time === undefined || isInFuture(clocks, time) ? undefined : secondsSince(clocks, time);
@@ -24,7 +23,6 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
 /** Clocks of a node and of the controller may drift apart by this much (ms), and by a thousandth of the time since. */
 const driftMs = 10_000;
 
-/** Whether the record says that a node's watchdog stopped the programs there. */
 export const isWatchdogStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
 
 export const watchdogStopText = ({ to, startTime }: TransitionRecord): string =>
@@ -67,21 +65,18 @@ export function withWatchdogStops({
 export const isSameChange = (one: TransitionRecord, other: TransitionRecord | undefined): boolean =>
   one.epoch === other?.epoch && one.completionTime === other.completionTime;
 
-/**
- * The changes of primary that were completed between two records of status, the latest last. One record may complete
- * several: a change of primary, and a later loss on its new primary.
- */
+/** Returns the changes of primary that were completed between the old and the new status, oldest first. */
 export function freshChanges(
   before: Status,
   { lastTransition: last, history = [] }: Status,
 ): readonly TransitionRecord[] {
+  // One status write may add several: a change of primary, and a later data loss on its new primary.
   const records = last === undefined ? [] : [last, ...history.slice(1).filter((one) => !isWatchdogStop(one))];
   const known = records.findIndex((record) => isSameChange(record, before.lastTransition));
   const fresh = before.lastTransition === undefined ? records : records.slice(0, known === -1 ? 1 : known);
   return fresh.toReversed();
 }
 
-/** The stops by watchdogs that are new between two records of status. */
 export function freshWatchdogStops(before: Status, { history = [] }: Status): readonly TransitionRecord[] {
   const known = new Set(
     before.history?.filter(isWatchdogStop).map(({ to, startTime }) => `${to} ${startTime}`),

@@ -1,3 +1,4 @@
+/** Computes an upper bound on a failover's loss: for how many seconds the old primary may have accepted writes alone. */
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -20,10 +21,7 @@ const lagMs = 1_000;
 
 const roundedUp = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
 
-/**
- * For how long the old primary may have accepted writes that neither the new one nor its last probe shows; undefined when
- * that cannot be known.
- */
+/** Returns the time span of writes that neither the new primary nor the old one's last probe shows, if it can be known. */
 export function unreplicatedSeconds(
   group: GroupFacts,
   change: Change,
@@ -35,6 +33,7 @@ export function unreplicatedSeconds(
   const probe = latest && probeOfStream(group, from, successor, latest);
   // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
   if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
+  // Two bounds: how long it could write after its last probe (unseen), and after the replica last heard it (unheard).
   const unseenMs =
     wroteUntil(old, group) -
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
@@ -45,7 +44,7 @@ export function unreplicatedSeconds(
   return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
 }
 
-/** The last probe of the stream that the successor copied. A probe of a later process says nothing about its last writes. */
+/** Returns the last probe of the stream that the successor replicated. A probe after a restart misses its last writes. */
 function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
   const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))
@@ -53,13 +52,13 @@ function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, lat
   return endedHistories(group, from).find((one) => one.replicationId === recorded.replicationId) ?? recorded;
 }
 
-/** Neither the last probe nor the replica saw a write. A dying process still sends what it has acknowledged. */
+/** True if neither the last probe nor the replica saw a write. A dying process still sends what it has acknowledged. */
 const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, clocks: Clocks): boolean =>
   probe?.idleFrom !== undefined &&
   run?.written !== undefined &&
   run.written.at <= pastInstantOf(clocks, probe.time);
 
-/** Adds the time after the change began, if the old primary may have run on: it accepted writes until its end was proved. */
+/** Extends the bound by the time after the failover began: the old primary may have accepted writes until it was fenced. */
 export function totalUnreplicated(
   group: GroupFacts,
   open: Transition,

@@ -1,3 +1,4 @@
+/** Counts the bytes of replication stream that a change of primary lost. `lastSeen` is the old primary's last position. */
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf } from '../facts/group-facts.ts';
@@ -12,7 +13,7 @@ import { totalUnreplicated } from './loss-bound.ts';
 type Loss = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
 type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
 
-/** What a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
+/** Returns what a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
 function knownLoss(group: GroupFacts, change: Failover): Loss {
   const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
   const known = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
@@ -23,21 +24,21 @@ function knownLoss(group: GroupFacts, change: Failover): Loss {
   const returned = hasReturned(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
   const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
-  // Nothing relates the two, so the loss is unknown.
+  // Only key counts could be compared, not replication IDs or files, so the loss is unknown rather than zero.
   if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return known;
   const isBetter = lostBytes === undefined || bytes > lostBytes || (isExact && !lostBytesExact);
   // safeguard: counted-loss
   return isBetter ? { lostBytes: bytes, lostBytesExact: isExact } : known;
 }
 
-/** Whether the old primary answers with data of its own. Once it has been in sync again, its data has other causes. */
+/** True if the old primary is back with its own data. Once it has rejoined, its data says nothing about this failover. */
 function hasReturned(group: GroupFacts, { from = '', to }: Failover): boolean {
   const { data, recorded } = nodeOf(group, from);
   const hasRejoined = group.status.currentPrimary === to && recorded?.inSync !== undefined;
   return data !== undefined && !hasRejoined && data.replicationId !== nodeOf(group, to).data?.replicationId;
 }
 
-/** The part of a loss whose evidence may be gone when the failover is over. */
+/** Returns a lower bound of the loss when a failover begins, because the evidence may be gone when it ends. */
 export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Loss {
   const { kind, from, to } = change;
   const { data } = nodeOf(group, to);
@@ -47,9 +48,9 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const lost = (probe: LastSeen | undefined): number =>
     knownLoss(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
-    // What it has accepted since its restart.
+    // Writes that the old primary has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lost(seen),
-    // The probe may be of another replication ID, or of a replica that has lost writes itself.
+    // Also count from the position in status: `lastSeen` may be of another ID, or of a replica that lost writes itself.
     lost(
       recorded?.replicationId === lastSeen?.replicationId
         ? lastSeenAheadOf(group.status, from, seen)
@@ -60,7 +61,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** The loss if the accepted data is no copy of the old primary's. An AOF has no replication ID, so it may be one. */
+/** Returns the loss if `accept-data-of` chose unrelated data. An AOF has no replication ID, so it may still be related. */
 function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
@@ -84,13 +85,13 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   return { ...seen, lostBytes, lostBytesExact: lostBytes === 0 };
 }
 
-/** Stands in for a probe of an old primary that none saw: it had at least what the new one got from it. */
+/** Estimates the position of an old primary that was never probed: it had at least what its successor got from it. */
 function branchPoint({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
   const { replicationId, offset = 0 } = successor === undefined ? {} : branchOf(successor);
   return replicationId === undefined ? undefined : { replicationId, offset, time };
 }
 
-/** Counts the loss of a failover again when the old primary is back. Call this before that is demoted. */
+/** Counts the loss of a failover again when the old primary is back. Call this before that node is demoted. */
 export function recountLosses(group: GroupFacts): Status {
   const { status } = group;
   const { transition: open, lastTransition: last, history = [] } = status;
@@ -107,7 +108,7 @@ export function recountLosses(group: GroupFacts): Status {
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/** The snapshot of the old primary's present data. Those of its earlier data do not count. */
+/** Returns the preserved snapshot of the old primary's current data. Snapshots of its earlier data do not count. */
 function snapshotOf(
   group: GroupFacts,
   { from = '' }: Failover,

@@ -12,7 +12,7 @@ import { unreplicatedSeconds } from './loss-bound.ts';
 import { lossAtOpening } from './lost-writes.ts';
 import { latestObservation, ofAnotherNode } from './progress.ts';
 
-/** Whether this very change is on record, begun by this process: then it is not recorded again. */
+/** True if this controller process has already stored this change in `status.transition`, and need not store it again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
   const { status } = group;
   const open = status.transition;
@@ -23,7 +23,7 @@ export function isUnderWay(group: GroupFacts, change: Change): boolean {
   return same && group.progress !== undefined && !isRefused && !isAnswered(group, change);
 }
 
-/** Whether an operator accepted the target's data in this epoch. That allows one change, which continues in the next. */
+/** True if `accept-data-of` names the target in this epoch. That allows one change, which continues in the next epoch. */
 function isAnswered(
   { overrides, status }: Pick<GroupFacts, 'overrides' | 'status'>,
   change: Change,
@@ -32,7 +32,7 @@ function isAnswered(
   return answer?.node === change.to && answer.epoch === status.transition?.epoch;
 }
 
-/** The record that precedes the first irreversible step. A taken-over one gets an epoch of its own. */
+/** Builds `status.transition`, stored before the first irreversible step of a change of primary. The epoch is always new. */
 export function openTransition(group: GroupFacts, change: Change, first: TransitionStep): Transition {
   const { status, now, wall } = group;
   const earlier = status.transition;
@@ -43,8 +43,8 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const last =
     change.kind === 'Failover' && change.from !== change.to ? lastSeenAtDemotion(old) : old.memory.lastSeen;
   const seen = latestObservation(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
-  // A controller that started later has seen only the restarted primary, not the data that was lost. So the record
-  // counts. If that lacks it too, its replicas show what it had.
+  // A controller that started later has seen only the restarted primary, not the lost data. So fall back on the position in
+  // status, and then on the position of its replicas.
   const before = earlier?.from === change.from ? earlier.lastSeen : undefined;
   const lastSeen =
     seen ?? before ?? (restarted ? ofAnotherNode(heldByReplicas(group, old.name)[0]) : undefined);
@@ -68,7 +68,7 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   };
 }
 
-/** Marks a failover that gives the recorded primary its role back, from a node that nothing shows to have been primary. */
+/** Flags a failover that only re-promotes the recorded primary after a restart: `from` was never seen as a primary. */
 function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'isRestart'> {
   const { transition: open, currentPrimary, primaryReplicationId } = group.status;
   if (open?.to === to) return open.isRestart === true && open.from === from ? { isRestart: true } : {};
@@ -101,9 +101,9 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
 }
 
 /**
- * If another process began the open change: its record under a new epoch of this process. Otherwise undefined. Commands
- * of the other process may still arrive at the nodes, until those know the newer epoch. So the epoch is announced
- * first, and only the next probe counts.
+ * Takes over a change that another controller process began: returns status with a new epoch, or else undefined. That
+ * process's commands can take effect until the nodes know the new epoch, so it is announced first and the next probe
+ * decides.
  */
 export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;

@@ -1,3 +1,4 @@
+/** Tracks, in the controller's memory, which steps of the running change of primary are done, and when. */
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import type { Effect, Outcome } from '../action.ts';
@@ -14,7 +15,6 @@ export interface CompletedStep {
   readonly epoch: number;
 }
 
-/** Records the outcome of one action in the progress of the open change. */
 export function noteProgress(
   memory: Memory,
   action: Effect,
@@ -31,7 +31,6 @@ export function noteProgress(
   return { ...memory, progress: advance(progress, action, outcome, endedAt) };
 }
 
-/** Starts tracking the progress of a recorded transition, unless it is tracked already. */
 export function withProgress(memory: Memory, open: Transition | undefined, now: number): Memory {
   if (open === undefined || memory.progress?.epoch === open.epoch) return memory;
   const detectedAt = open.from === undefined ? undefined : nodeMemory(memory, open.from).redisDownSince;
@@ -117,7 +116,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
 const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean =>
   !units.every(isAddressUnit);
 
-/** The position at which the open failover has promoted the node. */
+/** Returns the replication ID and offset at which the running failover promoted the node. */
 export function promotionOf(group: GroupFacts, name: string): History | undefined {
   const id = group.status.transition?.to === name ? group.progress?.promotedAs : undefined;
   return id === undefined ? undefined : entryOf(ledgerOf(group), id)?.parent;
@@ -138,11 +137,11 @@ function handoverFigures({
   };
 }
 
-/** A probe that stands in for one of another node. Their files and their write fences are unrelated. */
+/** Lets one node's replication position stand in for another's: drops the AOF size and write fence, which are per node. */
 export const ofAnotherNode = (probe: LastSeen | undefined): LastSeen | undefined =>
   probe && withFields(probe, { aofBytes: undefined, refusesAlone: undefined });
 
-/** What the open change has handed to its new primary. It may die before anybody sees it as the primary. */
+/** Returns the replication position that the running change handed to the node. It may die before a probe sees it there. */
 export function handedTo(
   { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
   name: string,
@@ -151,10 +150,7 @@ export function handedTo(
   return open?.to === name && progress?.handedOver === true ? ofAnotherNode(open.lastSeen) : undefined;
 }
 
-/**
- * The latest that is known of a node as a primary. It may die right after a handover, before anybody has seen it as one, and
- * `seen` may be from a time when it was the primary long before.
- */
+/** Returns the node's latest position as primary: from the handover, or `seen`, which may date from long before. */
 export function latestObservation(
   group: Pick<GroupFacts, 'status' | 'progress' | 'wall'>,
   name: string,

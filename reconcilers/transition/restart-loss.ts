@@ -1,3 +1,4 @@
+/** Counts lost writes that no failover accounts for, mainly when the primary restarts with older data and stays primary. */
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
@@ -18,8 +19,8 @@ interface Loss {
 }
 
 /**
- * The data that the recorded primary was last seen with and that `current`, the primary from now on, lacks. A lower bound:
- * nobody saw what was written after that. `dropped`: a change that has just been cancelled.
+ * Returns the writes that the recorded primary was last seen with and that `current`, the primary from now on, lacks. This
+ * is a lower bound, since later writes were not seen. `cancelled` is a change of primary that was just abandoned.
  */
 export function lossFound(
   group: GroupFacts,
@@ -41,12 +42,12 @@ export function lossFound(
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
 }
 
-/** What the node's replicas hold, apart from the old primary's own stream, which the failover to this node counts. */
+/** Returns the positions seen on the node's replicas, except the old primary's stream, which the failover already counts. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const held = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return held;
-  // Its own stream began there too, and a restart may have cost part of that.
+  // Exclude nothing: this node's stream branched from the same replication ID, and a restart may have lost part of it.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return held;
   const { data, recorded } = nodeOf(group, from);
   return held.filter(
@@ -67,7 +68,7 @@ function probesOfRecorded(group: GroupFacts): LastSeen[] {
   );
 }
 
-/** What the primary lacks of `lastSeen`. If the ledger relates nothing, having most keys counts as reaching `keptOffset`. */
+/** Returns what the primary lacks of `lastSeen`. With unrelated IDs, having most keys counts as reaching `keptOffset`. */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
@@ -84,28 +85,23 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, kep
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - keptOffset) : bytes };
 }
 
-/**
- * Whether the node is back with another replication ID, and the failover from it is dropped. Status may name that ID
- * already, as it does while the group is paused.
- */
+/** True if the failover away from the node was cancelled, and the node is back with another replication ID. */
 function isBackFrom(
   { name, primary }: NodeFacts,
   dropped: Transition | undefined,
 ): dropped is Transition & { lastSeen: LastSeen } {
   if (dropped?.from !== name || isPlanned(dropped)) return false;
+  // Do not compare with the ID in status: it may be the new one already, as it is while the group is paused.
   return dropped.lastSeen !== undefined && dropped.lastSeen.replicationId !== primary?.replicationId;
 }
 
-/**
- * The loss in keys. Bytes can mislead, since Redis counts them only from its first replica on: a primary that loses
- * 5 GB of older data may have been at offset 28.
- */
+/** Counts lost keys. Bytes can mislead: the offset grows only from the first replica on, so 5 GB may be at offset 28. */
 function keysLost(seen: LastSeen, view: PrimaryView): Pick<TransitionRecord, 'lostKeys'> {
   const lostKeys = lostKeysOf(seen, view);
   return lostKeys === undefined ? {} : { lostKeys };
 }
 
-/** The node that this change promoted accepted writes and died, and the old primary is primary again. */
+/** Returns the loss if the promoted node accepted writes and died, and the old primary is primary again. */
 function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Transition): Loss[] {
   const { data } = nodeOf(group, to);
   if (data === undefined || data.replicationId !== group.progress?.promotedAs) return [];
@@ -120,8 +116,8 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
 }
 
 /**
- * The loss when the recorded primary restarted with older data and no other node has the rest. `dropped`: a failover to
- * a node that still had the rest, but copied the older data before it could be promoted.
+ * Returns an entry for `status.history` if the recorded primary restarted with older data and no other node has the rest.
+ * `cancelled` is a failover to a node that still had the rest, but resynced from the older data before its promotion.
  */
 export function lossByRestart(
   group: GroupFacts,
@@ -132,8 +128,8 @@ export function lossByRestart(
   const restarted =
     current.primary?.replicationId !== status.primaryReplicationId || isBackFrom(current, dropped);
   const { transition: open } = status;
-  // A failover away from this primary counts the loss itself when it is finished. A dropped one does not, nor does a
-  // planned change, which loses nothing by itself.
+  // A running failover away from this primary counts the loss itself when it finishes. A cancelled one does not, nor does a
+  // switchover, which loses nothing by itself.
   const isReplaced =
     dropped === undefined && open !== undefined && open.to !== current.name && !isPlanned(open);
   if (status.currentPrimary !== current.name || isReplaced) return undefined;
@@ -150,7 +146,7 @@ function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean 
   });
 }
 
-/** Whether the last record covers this loss. That of a failover also covers what the old primary wrote after a restart. */
+/** True if `status.lastTransition` covers this loss. A failover also covers what the old primary wrote after a restart. */
 function isReported({ lastTransition }: Status, held: LastSeen, primary: PrimaryView): boolean {
   const reported = lastTransition?.lastSeen?.replicationId;
   if (reported === undefined) return false;
@@ -161,7 +157,6 @@ function isReported({ lastTransition }: Status, held: LastSeen, primary: Primary
   );
 }
 
-/** The loss of a primary that came back with less, or nothing. */
 export function restartRecord(
   group: GroupFacts,
   node: NodeFacts,
@@ -175,6 +170,6 @@ export function restartRecord(
   return { kind: 'Adoption', to: node.name, ...at, ...loss };
 }
 
-/** Whether the record is about a loss only: the primary did not change. */
+/** True if the history entry records only a loss by restart: the primary did not change. */
 export const isOwnRestart = ({ kind, cause }: TransitionRecord): boolean =>
   kind === 'Adoption' && cause === Reason.PrimaryRestartedStale;

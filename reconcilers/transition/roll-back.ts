@@ -16,12 +16,11 @@ import { isPlanned } from './change.ts';
 import { type Cause, isPermanent, withFailedAttempt } from './failed-attempt.ts';
 import { switchoverCause } from './switchover-causes.ts';
 
-/** How many actions of a planned change may have an unknown outcome before the change is rolled back. */
 const toleratedUnknowns = 3;
 
 /**
- * The record without a planned change that cannot be finished. The change is rolled back while the old primary is still
- * primary, and reverted after that.
+ * Replaces a switchover or failback that cannot finish with `status.failedAttempt`. Before the roles are swapped it is
+ * rolled back, that is, abandoned. Afterwards it is reverted: `back` requests a switchover (PutBack) to the old primary.
  */
 export function withoutFailedChange(group: GroupFacts): Status {
   const { status } = group;
@@ -41,7 +40,7 @@ export function withoutFailedChange(group: GroupFacts): Status {
   };
 }
 
-/** Why a planned change must be rolled back, if so. Its old primary is still primary then. */
+/** Returns why to roll back while the old primary is still primary: an action was refused, or outcomes stay unknown. */
 function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   const { progress } = group;
   if (open.from === undefined || !isPlanned(open)) return undefined;
@@ -55,13 +54,13 @@ function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   };
 }
 
-/** Why the new primary of a planned change hands back: its units do not run there, and the old one can take over. */
+/** Returns why to switch back: the programs do not run on the new primary, and the old one can take over. */
 function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Cause | undefined {
   if (from === undefined || !isPlanned({ kind }) || cause === Reason.PutBack) return undefined;
   const primary = nodeOf(group, to);
   const old = nodeOf(group, from);
   if (primary.primary === undefined || primary.isLeaving || old.inSyncWith !== to) return undefined;
-  // The programs would not even start there.
+  // The old primary is shutting down or drained, so the programs would not even start there.
   if (old.isLeaving || isVacated(group, old)) return undefined;
   const refusal = isRefusalExpected(primary, group) ? undefined : group.progress?.unitsRefusal;
   return refusal ?? failedTrial(primary, group);
@@ -85,7 +84,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
     .filter((name) => isMovedFor(name) || (failures?.[name]?.at ?? 0) > startedAt - retriedWithinMs);
 }
 
-/** The group's units that a host can keep running, without those that are held or were failing already. */
+/** Returns the units that must stay up: not those that are missing, run once, are under `hold` or were failing already. */
 function unitsOnTrial(group: TrialFacts, units: readonly UnitView[]): UnitView[] {
   const wanted = new Set(unitsToRun(group));
   for (const name of alreadyFailing(group)) wanted.delete(name);
@@ -94,14 +93,12 @@ function unitsOnTrial(group: TrialFacts, units: readonly UnitView[]): UnitView[]
   );
 }
 
-/**
- * Whether a planned change still has to wait until it is clear that the programs stay up on the new primary's node. Nothing
- * is known about them while the host does not answer.
- */
+/** True while a switchover waits to see whether the programs stay up on the new primary (`switchover.trialSeconds`). */
 export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: TrialFacts): boolean {
   // A shutdown stops the programs and refuses their start, which says nothing about them.
   if (isLeaving) return false;
   if (group.spec.units.every(({ name }) => isAddressUnit(name)) || host.state === 'none') return false;
+  // Nothing is known about the programs while the host is unreachable.
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
   return unitsOnTrial(group, host.units).some((unit) => {
@@ -119,7 +116,7 @@ function isRefusalExpected({ host }: NodeFacts, group: TrialFacts): boolean {
   return unitsOnTrial(group, host.units).every((unit) => mayRun(unit) && !isBehindGate(unit));
 }
 
-/** A unit that crashed, or kept ending at once, after a planned change had started it on `node`, and what to do about it. */
+/** Returns the cause for a revert if a unit crashed, or kept exiting at once, after the switchover started it on `node`. */
 function failedTrial(node: NodeFacts, group: TrialFacts): Cause | undefined {
   const { host, memory } = node;
   if (host.state !== 'answers') return undefined;

@@ -1,8 +1,8 @@
 import type { Reason } from '../reasons.ts';
 
-/** What the rest of the planner needs to know about a cause of a switchover or failback. */
+/** How the planner treats a switchover or failback, depending on its cause. The table below has a row per cause. */
 interface Cause {
-  /** Who asks for it. Each origin resumes its own open switchover (`begunRequest`). */
+  /** Who requests the switchover. Each origin resumes its own unfinished one (`begunRequest`). */
   readonly origin:
     | 'operator'
     | 'failback'
@@ -13,17 +13,17 @@ interface Cause {
     | 'programs'
     | 'refusal';
   /**
-   * Its effect on a request in spec.primary. answers: it carries one out. overrides: only a new request moves the primary
-   * again. leaves: the request stays as it is.
+   * The effect on a request in `spec.primary`. `answers`: the switchover fulfils it. `overrides`: the request is set aside,
+   * and only a new one moves the primary again. `leaves`: the request stays as it is.
    */
   readonly request: 'answers' | 'overrides' | 'leaves';
-  /** The primary works and stays, so the switchover can wait. Otherwise it ends or prevents an outage. */
+  /** True if the primary works and is not going away. False if the switchover ends or prevents an outage. */
   readonly canWait: boolean;
-  /** It is notified as an incident. */
+  /** True if notifications report the switchover as an incident. */
   readonly isIncident: boolean;
-  /** It exists to try the programs, so those that were failing already are on trial too. */
+  /** True if the purpose is to test the programs, so a crash reverts it even if that program was failing before. */
   readonly triesAllPrograms: boolean;
-  /** The fault may still be on the node that it leaves, so only a person moves the primary back. */
+  /** True if the fault may still be on the old primary, so that only an operator moves the primary back. */
   readonly blocksFailback: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** What stops writes or programs in this pass, and since when. */
+/** Detects downtime in one pass: why writes (`writeFault`) or programs (`programFault`) are stopped, and since when. */
 
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -20,7 +20,7 @@ import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
 
-/** One pass. `before` is the status on record; the facts have the status after the pass. */
+/** The facts of one pass. `before` is the stored status, and `status` is the one that this pass has computed. */
 export interface Pass extends GroupFacts {
   readonly before: Status;
   /** The memory before this probe. */
@@ -32,7 +32,7 @@ export interface Pass extends GroupFacts {
 export interface Fault {
   readonly cause: string;
   readonly since: number;
-  /** It may have begun earlier. */
+  /** True if the fault may have begun before `since`, so that the downtime is a lower bound. */
   readonly atLeast?: boolean;
 }
 
@@ -47,10 +47,11 @@ export const justResumed = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
-/** Whether something may have happened unseen between an answer and a later probe (ms). */
+/** True if the controller may have missed something between a node's last reply and a later probe (both in ms). */
 const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
   justResumed(pass) || probedAt - heardAt > slackMs;
 
+/** True if the controller did not see the node's host at the previous probe. */
 export const isHostBack = (pass: Pass, node: string): boolean =>
   justResumed(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
@@ -62,6 +63,7 @@ const maybeServing: readonly string[] = [
   Reason.PrimaryUnusable,
   Reason.PrimaryUnverified,
 ];
+/** Returns why the primary accepts no writes, or undefined if it does or may. */
 export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const { analysis } = pass.verdict;
   const restore = activeRestore(pass.status);
@@ -74,7 +76,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lost(analysis.reason);
-  // The controller lifts a write fence sooner than a trial write can show it.
+  // Check the write fence (`min-replicas-to-write`) directly: it is lifted before a test write could detect it.
   const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary.data) && (isFirstAnswer || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
@@ -85,7 +87,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
 }
 
-/** Why the only copy of the data was lost. The verdict has no analysis in that case. */
+/** Returns why a primary that a restore left without a replica has failed. The verdict has no analysis then. */
 function whyLost({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
   if (host.state === 'silent') return Reason.PrimaryHostDown;
@@ -131,7 +133,7 @@ function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, st
   return isForgotten ? (pass.previous.nodes[name]?.hostHeardAt ?? pass.now) : pass.now;
 }
 
-/** Why the programs do not work beside a primary that accepts writes. */
+/** Returns why the programs are down although the primary accepts writes, or undefined if they work. */
 export function programFault(pass: Pass, primary: NodeFacts, open: Outage | undefined): Fault | undefined {
   const { before, status, now, wall } = pass;
   const { transition } = status;
@@ -152,7 +154,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
     };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
   if (host.state !== 'answers') {
-    // Without its host, only programs that were last seen running beside this Redis process count as running.
+    // The host is unreachable, so count only programs last seen running with this same Redis process.
     const wereRunning = wanted.every(
       (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
     );

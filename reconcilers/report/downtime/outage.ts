@@ -28,8 +28,8 @@ import { withRecovery } from './recovery.ts';
 import { primaryRun, unseenStop } from './unseen-stops.ts';
 
 /**
- * The status with the current or last outage, which the change of primary within it also gets. An outage lasts from the
- * first stop of writes or programs until all of them work again, across any number of changes and controllers.
+ * Updates `status.outage`, the current or last downtime, and copies it to the change of primary made during it. An outage
+ * lasts from the first stop of writes or programs until all work again, across any number of changes and controllers.
  */
 export function withOutage(pass: Pass): Status {
   const { before, wall } = pass;
@@ -49,7 +49,7 @@ export function withOutage(pass: Pass): Status {
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/** The outage on record, corrected by what the primary shows of the time in which the controller did not see it. */
+/** Corrects the stored outage with what the primary's node reports about the time when the controller did not see it. */
 function amendedOutage(pass: Pass): Outage | undefined {
   const { before, status, now, wall } = pass;
   const node = nodeOf(pass, status.currentPrimary ?? '');
@@ -66,10 +66,11 @@ function amendedOutage(pass: Pass): Outage | undefined {
   // An old stop looks fresh again once it has dropped out of the history.
   if (at(expired?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
     const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
-    // Programs that a watchdog stopped on the new primary had ended the outage of their move.
+    // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
     const own = outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
     outage = withFields(outageWith(pass, own, fault), { endTime: undefined });
   }
+  // Merge in a reboot, Redis restart or write refusal that happened while the host was out of sight.
   const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
   if (stop === undefined) return outage;
   const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
@@ -86,7 +87,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   return isOverUnseen ? resumedUnseen(pass, outage, stop.until) : outage;
 }
 
-/** The outage that a past fault belongs to: the last one, or a new one if that was over by then. */
+/** Returns the outage that a past fault belongs to: `last`, or a new one if `last` had ended before the fault. */
 function outageWith(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
   const { now, wall } = pass;
   if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
@@ -113,9 +114,10 @@ function resumedUnseen({ before, wall }: Pass, open: Outage, until = 0): Outage 
   return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
 }
 
+/** Begins, updates or ends the outage according to this probe. */
 function outageAfter(pass: Pass): Outage | undefined {
   const { before, verdict, now, wall } = pass;
-  // The facts have no progress once the change is closed.
+  // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
   const { progress } = pass.memory;
   const open = before.outage?.endTime === undefined ? restamped(before.outage, wall) : undefined;
   const primary = nodeOf(pass, verdict.current ?? '');
@@ -131,7 +133,7 @@ function outageAfter(pass: Pass): Outage | undefined {
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  // A controller that takes a change over has had one probe already.
+  // True if writes resumed unobserved. A controller that inherits a change has probed once, so `justResumed` misses it.
   const isUnseen =
     promotedAt === undefined &&
     (justResumed(pass) ||

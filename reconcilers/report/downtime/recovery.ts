@@ -9,7 +9,7 @@ import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
-/** Updates an outage once writes work and programs run. It ends with the last heartbeat due, or else with their start. */
+/** Ends an outage whose writes and programs are back: when all expected heartbeats have come, else at the last start. */
 export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;
@@ -35,12 +35,13 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const programs = wantedPrograms(pass);
   const started = programs.filter(({ name }) => startOf(name) >= began);
   const affectsAll = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
+  // The heartbeat time (ms) of each affected program, or NaN while its heartbeat is still awaited.
   const beats = (affectsAll ? programs : started).flatMap(({ name, heartbeat }) => {
     const known = memory.heartbeats?.[name];
     // A heartbeat that has never worked, or cannot be read, may never come.
     if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];
     if (known !== undefined && isUnreadable(known, heartbeat, began)) return [];
-    // A source that failed with the writes gets its time to answer from their return.
+    // A heartbeat source may have failed together with the writes, so count its timeout from when they resumed.
     const goodAt = Math.max(known?.goodAt ?? now, resumed);
     if (isUnreadable({ goodAt }, heartbeat, now)) return [];
     const view = reports.heartbeats?.find(({ unit }) => unit === name);
@@ -53,7 +54,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const starts = started.map(({ name }) => startOf(name));
   if (outage.unitsStartTime !== undefined) starts.push(latestStart);
   const recorded = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
-  // A unit may take long to start, and a hold ends an outage only from now on.
+  // Count downtime until now if a unit was slow to start, or an operator has just stopped one on purpose (`hold`).
   const wasStarting = started.some(({ name }) =>
     recorded.some((one) => one.name === name && one.state === 'starting'),
   );
@@ -72,6 +73,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   });
   if (beats.some(Number.isNaN)) return running;
   const end = isJustHeld ? now : Math.max(resumed, ...starts, ...seenBeats);
+  // `relapsed` means that a program exited again soon after its start. A heartbeat or `recoveryMs` of uptime clears it.
   const { relapsed: _relapsed, ...proven } = running;
   return {
     ...(beats.length > 0 || now - end >= recoveryMs ? proven : running),

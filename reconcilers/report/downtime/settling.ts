@@ -1,4 +1,4 @@
-/** Whether an unsettled group should settle by itself, and by when. Argo CD has no timer, so the deadlines are kept here. */
+/** Sets `status.settling`: an unhealthy group is Waiting until a deadline, then Stuck. Argo CD has no timer of its own. */
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Settling } from '../../../crd/status/settling-status.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -20,14 +20,14 @@ const processSeconds = 120;
 /** For work whose length depends on the size of the data. */
 const dataSeconds = 900;
 
-/** For work that ends by itself, by the reason that it is reported with. */
+/** Returns the time allowed for the work that `reason` reports, or undefined if it is no start or data transfer. */
 function workSeconds(reason: string): number | undefined {
   const { waitsFor } = traitsOf(reason);
   if (waitsFor === 'start') return startSeconds;
   return waitsFor === 'data' ? dataSeconds : undefined;
 }
 
-/** Neither a past event nor an obstacle to some later failover holds the group up. */
+/** True if only an operator can clear the finding. Past events and obstacles to a later failover do not count. */
 const needsPerson = ({ reason, until, condition }: ReportedFinding): boolean =>
   traitsOf(reason).waitsFor === 'person' && until === undefined && condition !== 'FailoverReady';
 
@@ -35,10 +35,9 @@ type Deadline = Settling['awaited'][number];
 type Need = Omit<Deadline, 'until'>;
 
 interface Reported {
-  /** With the status that this pass reports. */
+  /** `group.status` is the new status of this pass, and `before` the stored one. */
   readonly group: GroupFacts;
   readonly verdict: PrimaryVerdict;
-  /** The status on record. */
   readonly before: Status;
 }
 
@@ -67,9 +66,10 @@ function secondsFor({ group, before }: Reported, node: NodeFacts): number {
   const { status, reports } = group;
   if (isMovingData(group, node) || status.restores?.open !== undefined) return dataSeconds;
   const recorded = before.nodes?.find(({ name }) => name === node.name);
+  // A new node, a shutdown, a missing pod or a switchover gets more time than a crash.
   const isExpected =
     recorded === undefined ||
-    // Such as turning TLS on, after which no node answers until it has restarted.
+    // A spec edit can make a node unreachable: after TLS is turned on, none answers until it has restarted.
     (recorded.reachable && isNewSpec(before, status)) ||
     node.isLeaving ||
     reports.pods?.[node.name]?.state === 'absent' ||
@@ -94,13 +94,13 @@ function isMovingData({ nodes, status }: GroupFacts, { name, redis, replica, fol
   );
 }
 
-/** A spec that the controller could not connect with is still new when it can. */
+/** True if the spec was just edited, or the controller has only now been able to connect with it. */
 const isNewSpec = (before: Status, status: Status): boolean =>
   before.observedGeneration !== status.observedGeneration ||
   (conditionOf(before, 'Ready')?.reason === Reason.Unconnected &&
     conditionOf(status, 'Ready')?.reason !== Reason.Unconnected);
 
-/** Reasons without a deadline. No wait ends a drain. An outdated CRD drops `settling`, which would keep CrdTooOld alive. */
+/** Waiting does not end a drain. An outdated CRD drops `settling`, so writing that field would keep CrdTooOld alive. */
 const notAwaited: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
 
 function needOfGroup(status: Status): Need[] {
@@ -128,7 +128,7 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
   return { ...status, settling: { state: isStuck ? 'Stuck' : 'Waiting', awaited } };
 }
 
-/** A deadline moves only for a longer kind of wait, which bounds the whole, or for an edit, which may be the fix. */
+/** Keeps the recorded deadline, to bound the total wait. A longer kind of wait, or an edit (maybe a fix), extends it. */
 function deadlineFor(
   { now, wall }: Clocks,
   need: Need,

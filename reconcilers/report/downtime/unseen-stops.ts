@@ -1,16 +1,16 @@
-/** What the primary's host knows of stops that no probe saw (docs/design/status.md#outages). */
+/** Reconstructs write downtime that no probe saw from the primary's host report (docs/design/status.md#outages). */
 import type { Internal } from '../../../crd/status/internal-status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { Reason } from '../../reasons.ts';
 import type { Fault, Pass } from './faults.ts';
 
-/** Writes were stopped at least between these times (ms). */
+/** Writes were stopped at least from `since` to `until` (ms). */
 interface UnseenStop extends Fault {
   readonly until: number;
 }
 
-/** The primary's present boot, Redis process and last write refusal. Status keeps them so that each stop counts once. */
+/** Returns the primary's boot ID, `run_id` and last write refusal. Status stores them so that each stop counts once. */
 export function primaryRun(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
@@ -22,7 +22,7 @@ export function primaryRun(
   return { node: name, bootId: host.bootId, since, runId, refusedFrom: host.refusal?.from ?? 0 };
 }
 
-/** The boot, refusal by the watchdog or start of Redis that status has no record of. */
+/** Returns the downtime from a reboot, a write refusal by the watchdog or a Redis restart that status does not have yet. */
 export function unseenStop(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,

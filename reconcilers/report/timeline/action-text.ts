@@ -1,7 +1,7 @@
 import type { Action } from '../../action.ts';
 import { isDormant } from '../../facts/closed-to-writes.ts';
 
-/** An action as a sentence for an operator. Settings are named; their values are left out. */
+/** Describes an action in a sentence for the operator. Settings are named, but their values are left out. */
 export function actionText(action: Action): string {
   switch (action.kind) {
     case 'record':

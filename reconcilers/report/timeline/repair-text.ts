@@ -1,7 +1,6 @@
 import type { RepairKind, RepairRecord } from '../../../crd/spec/repair-spec.ts';
 import type { Notice } from '../../../crd/status/notice-status.ts';
 
-/** The announcement of a repair: what was wrong, and what the controller does. */
 type RepairText = Pick<Notice, 'title' | 'text'>;
 
 const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairText>>> = {
@@ -39,6 +38,7 @@ const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairTex
   }),
 } satisfies Partial<Record<RepairKind, (repair: RepairRecord) => RepairText>>;
 
+/** Describes an automatic repair (`spec.repair`): `title` says what was wrong, and `text` what the controller does. */
 export function repairText(repair: RepairRecord): RepairText {
   const { kind, node } = repair;
   const { title, text } = texts[kind]?.(repair) ?? {

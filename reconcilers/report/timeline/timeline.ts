@@ -19,7 +19,7 @@ export const [observed, decided, done] = [eventOf('observed'), eventOf('decided'
 /** Status is written on the failover's path and held in memory for every group, so the timeline is small. */
 export const timelineLimits = { events: 100, bytes: 24_576, message: 1_000 } as const;
 
-/** The newest of each list outlast all other events. */
+/** Events about changes of primary. When the timeline is trimmed, the newest of each list are dropped last. */
 const milestones: readonly (readonly string[])[] = [
   [Reason.FailoverStarted, Reason.FailoverCompleted, Reason.LossRecounted, Reason.PrimaryRestartedStale],
   [Reason.SwitchoverCompleted, Reason.FailbackCompleted, Reason.AdoptionCompleted, Reason.ChangeRolledBack],
@@ -28,7 +28,7 @@ const keptMilestones = 8;
 const isMilestone = ({ reason }: RecordedEvent): boolean =>
   milestones.some((reasons) => reasons.includes(reason));
 
-/** The timeline with these events, in the order in which they happened. `now` (ms) is the time of those without one. */
+/** Appends events to `status.events` in time order, merges repeats and trims the list. `now` (ms) is the default time. */
 export function withEvents(
   timeline: readonly RecordedEvent[],
   events: readonly GroupEvent[],
@@ -46,10 +46,7 @@ export function withEvents(
   return withinLimits(all);
 }
 
-/**
- * The entry that a repeated event replaces. The first occurrence stays where it is, beside its cause, and so does everything
- * before the last milestone.
- */
+/** Returns the entry that a repeated event replaces, if any. Entries up to the last milestone are never replaced. */
 export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent): RecordedEvent | undefined {
   const { kind, severity, reason, subject } = event;
   const from = timeline.findLastIndex(isMilestone);
@@ -59,6 +56,7 @@ export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent
     .slice(from + 1)
     .filter((old) => old.reason === reason && old.subject === subject && old.severity === severity)
     .filter((old) => isFault || old.message === storable(event.message));
+  // The first occurrence stays in place, next to its cause.
   return same.length < 2 ? undefined : same.at(-1);
 }
 
@@ -87,7 +85,7 @@ function withinLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   return [...kept];
 }
 
-/** The time after which the timeline lacks no event. undefined: nothing shows that it lacks any. */
+/** Returns the time after which the timeline is complete, or undefined if no event is known to be missing. */
 export function completeAfter({ events = [], history = [] }: Status): string | undefined {
   const [first] = events;
   if (first === undefined) return undefined;
@@ -105,7 +103,6 @@ export function completeAfter({ events = [], history = [] }: Status): string | u
   return oldest.findLast(({ id }, at) => events[at - 1]?.id !== id - 1)?.time;
 }
 
-/** An event as one sentence, for `understudy events` and the log. */
 export function eventText({ reason, subject, message }: GroupEvent): string {
   if (reason === Reason.ActionDone) return message;
   return `${reason}${subject === undefined ? '' : ` (${subject})`}: ${message}`;
