@@ -5,7 +5,7 @@ import type { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
-/** What each CLI command gets. `ended` sets the exit code; `choice` reads the global flags that select a group. */
+/** The context of every CLI command. `ended` sets the exit code; `choice` reads the global flags that select a group. */
 export interface Frame {
   readonly terminal: Terminal;
   readonly ended: (code: ExitCode) => void;
@@ -74,7 +74,7 @@ const durationWithin =
 export const milliseconds = durationWithin('ms', '10ms', '1m', '500ms or 2s');
 export const seconds = durationWithin('s', '0', '24h', '90s, 5m or 1h30m');
 const expirySeconds = durationWithin('s', '1s', '9999d', '90s, 1h30m or 3d');
-/** The value of --for, in milliseconds. */
+/** Parses the value of --for into milliseconds. */
 export const timeSpan = (text: string): number => Math.round(expirySeconds(text) * 1000);
 
 export const durationHelp = `A duration is written as 500ms, 90s, 5m, 1h30m or 2d.

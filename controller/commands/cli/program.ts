@@ -99,7 +99,7 @@ function printFailureJson(terminal: Terminal, exitCode: ExitCode, reason: string
   terminal.out(`${JSON.stringify({ ok: false, exitCode, outcome: 'error', reason, message })}\n`);
 }
 
-/** All commands with their options. */
+/** Builds the Commander program with all commands and their options. */
 export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => void): Command {
   const program = new Command('understudy')
     .description(

@@ -4,7 +4,7 @@ import { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
-/** Runs `apply`, which makes the edit. Warns first if the next sync will undo it. */
+/** Runs `apply`, which edits the spec. Warns first if the next GitOps sync or `understudy apply` will undo the edit. */
 export async function withGitWarning(
   terminal: Terminal,
   access: GroupAccess,
@@ -29,7 +29,6 @@ type SpecRequest =
   | { readonly kind: 'failback' }
   | { readonly kind: 'paused'; readonly paused: boolean };
 
-/** The outcome of a command that does not wait. */
 export const requested = (access: GroupAccess, request: SpecRequest): CommandOutcome => ({
   code: ExitCode.done,
   text: `Requested. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,

@@ -14,10 +14,10 @@ import { LiveProgress } from './live-progress.ts';
 import { type CommandOutcome, refused } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
-/** How long the controller may take to begin or refuse, in seconds. */
+/** How long the controller may take to start or refuse a request. */
 const answerSeconds = 10;
 
-/** How long (s) a command waits for a scheduled backup, which is often over in a moment, before it is refused. */
+/** How long a command waits for a running scheduled backup, which often ends quickly, before it is refused. */
 const backupSeconds = 30;
 
 type Kind = 'drill' | 'rollout';
@@ -26,7 +26,7 @@ interface Submission {
   readonly kind: Kind;
   readonly annotation: string;
   readonly request: string;
-  /** How long to follow the work. */
+  /** How long to wait for the drill or rollout to end. */
   readonly seconds: number;
   /** Explains a request that the controller has left waiting. */
   readonly obstacle?: (status: Status) => RequestRefusal | undefined;
@@ -45,6 +45,7 @@ export function recordedNow({ commandOptions }: GroupAccess, status: Status): Re
   return { status, commandOptions, now: Date.now(), wall: agreedWall };
 }
 
+/** Like `recordedNow`, but first waits briefly for a running scheduled backup to end. */
 export async function recordedAfterBackup(terminal: Terminal, access: GroupAccess): Promise<Recorded> {
   const isOver = ({ backups }: Status): boolean => backups?.open === undefined;
   if (!isOver((await access.record()).status)) {
@@ -57,7 +58,7 @@ export async function recordedAfterBackup(terminal: Terminal, access: GroupAcces
 export const refusedRequest = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome =>
   refused(`The ${kind} was refused: ${message}`, { reason, message });
 
-/** Submits a request and follows it to its end. The controller decides whether it begins, and carries it out. */
+/** Requests a drill or rollout with an annotation, and prints its progress until it ends. The controller runs it. */
 export async function submitAndFollow(
   terminal: Terminal,
   access: GroupAccess,
@@ -75,7 +76,7 @@ export async function submitAndFollow(
   return { code: ExitCode.timeout, text, document: { outcome: result } };
 }
 
-/** Resolves with undefined once the work has begun. A request without an answer is withdrawn. */
+/** Writes the request, and returns its refusal, or undefined once it has begun. Withdraws it if there is no response. */
 async function submit(
   terminal: Terminal,
   access: GroupAccess,

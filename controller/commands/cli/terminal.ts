@@ -19,9 +19,7 @@ export interface Terminal {
   readonly isInteractive: boolean;
   /** stderr is a TTY. */
   readonly showsProgress: boolean;
-  /** For stdout. */
   readonly paint: Paint;
-  /** For stderr. */
   readonly errPaint: Paint;
 }
 

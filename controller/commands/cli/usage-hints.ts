@@ -16,7 +16,7 @@ const selectors = {
   context: { type: 'string' },
 } as const;
 
-/** What the user probably meant by a command line that Commander has rejected with this error code. */
+/** Suggests what the user probably meant by a command line that Commander has rejected with this error code. */
 export function usageHint(program: Command, argv: readonly string[], code: string): string | undefined {
   const [name] = program.args;
   const target = targetOf(argv);
@@ -29,7 +29,7 @@ export function usageHint(program: Command, argv: readonly string[], code: strin
   return undefined;
 }
 
-/** Commander does not parse the options of an unknown command, but a hint must select the same group. */
+/** Extracts the options that select a group, for use in a hint. Commander does not parse those of an unknown command. */
 function targetOf(argv: readonly string[]): Target {
   const { values } = parseArgs({ args: [...argv], options: selectors, strict: false });
   const commandOptions = Object.keys(selectors).flatMap((name) => {

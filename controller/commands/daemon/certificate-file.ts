@@ -15,11 +15,10 @@ import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 interface FileOptions {
-  /** The option that names the file. */
+  /** The CLI option that names the file, for messages. */
   readonly option: string;
   /** Called when a changed file cannot be used. */
   readonly warn: (detail: string) => void;
-  /** How often (ms) to check whether the file has changed. */
   readonly pollMs?: number;
 }
 
@@ -28,7 +27,7 @@ export const certificateLog =
   (detail: string): void =>
     log.write('warn', 'certificate problem', { detail });
 
-/** Why a server cannot use this file, with the command that helps. */
+/** Says why a TLS server cannot use this PEM file, and how to fix it. Undefined if it is usable. */
 function problemOf(file: string, pem: string): string | undefined {
   const certificate = attempt(() => new X509Certificate(pem));
   const key: KeyObject | undefined = attempt(() => createPrivateKey(pem));
@@ -48,7 +47,7 @@ async function usablePem(file: string, option: string): Promise<string> {
   return pem;
 }
 
-/** The certificate and its key in a file. A renewed one is used without a restart. Throws UnderstudyError. */
+/** Reads a TLS certificate and key, and watches the file, so that a renewal needs no restart. Throws UnderstudyError. */
 export async function certificateIn(
   file: string,
   { option, warn, pollMs = 60_000 }: FileOptions,
@@ -116,7 +115,7 @@ function chainCache(): (id: string, read: ReadPem) => readonly Validity[] {
     for (const [other, { dueAt }] of known) if (now > dueAt + forgetMs) known.delete(other);
     read()
       .then((pem) => {
-        // Parsing the system's authorities blocks the thread.
+        // Parse only after a change, because parsing the system's CA certificates blocks the thread.
         if (pem.join() !== entry.text) entry.chain = chainOf(...pem);
         entry.text = pem.join();
       })

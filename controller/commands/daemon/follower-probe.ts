@@ -10,7 +10,7 @@ import { Prober } from '../operations/probe.ts';
 /** The connections that a controller probed over while it was a follower. */
 export interface FollowerNodes {
   readonly nodes: readonly GroupNode[];
-  /** Whether they were made for this spec and the current secrets. */
+  /** True if the connections were made for this spec and the current secrets. */
   readonly fit: (group: FailoverGroup) => boolean;
 }
 
@@ -33,7 +33,7 @@ export class FollowerProbe {
     this.#options = options;
   }
 
-  /** One call at a time. Throws UnderstudyError. */
+  /** Probes the group once. Calls must not overlap. Throws UnderstudyError. */
   async probe(document: GroupDocument, stored: StoredGroup, hasLeader: boolean): Promise<GroupView> {
     const { group } = stored;
     [this.#stored, this.#hasLeader] = [stored, hasLeader];

@@ -16,13 +16,12 @@ interface InheritedSocket {
   readonly socket: Socket;
 }
 
-/** The number of the system call sendmsg. */
 const sendmsg: Partial<Record<string, string>> = { x64: '46', arm64: '211' };
 
 export class HeldPorts {
   readonly #log: Log;
   readonly #notifySocket = process.env.NOTIFY_SOCKET;
-  /** The sockets that no server has taken yet, by the value of their option. */
+  /** Inherited sockets on which no server listens yet, by the HOST:PORT of --http or --sentinel. */
   readonly #waiting = new Map<string, InheritedSocket>();
 
   private constructor(log: Log) {
@@ -94,7 +93,7 @@ export class HeldPorts {
   }
 }
 
-/** See sd_listen_fds(3). They are not read from, so their connections stay in the kernel's queue. */
+/** Returns the sockets from systemd; see sd_listen_fds(3). Nothing reads them, so connections stay in the kernel's queue. */
 function inheritedSockets(): InheritedSocket[] {
   const { LISTEN_PID, LISTEN_FDS } = process.env;
   const length = Number(LISTEN_PID) === process.pid ? Number(LISTEN_FDS) : 0;

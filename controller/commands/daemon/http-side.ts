@@ -42,7 +42,7 @@ export interface HttpSide {
   close(): Promise<void>;
 }
 
-/** Everything that the controller serves by HTTP. Its modules are loaded on demand. */
+/** Sets up the HTTP port: the web UI, metrics and health checks. Its modules are loaded on demand. */
 export async function httpSide(options: HttpOptions, context: HttpContext): Promise<HttpSide> {
   const { serveHttp } = await import('../../serve/telemetry/http-endpoint.ts');
   const { GroupFeed } = await import('../../serve/page/group-feed.ts');

@@ -32,12 +32,12 @@ interface PortContext {
 /** The HTTP and Sentinel ports of a controller outside Kubernetes. */
 export interface Ports {
   note(event: ControllerEvent): void;
-  /** Shows a follower's own probe. */
+  /** Shows in the web UI a probe that this controller made while another one leads. */
   show(key: string, view: GroupView): void;
   setLeading(isLeading: boolean): void;
   /** The ports that could not be opened, for status. */
   unserved(): readonly Finding[];
-  /** For doctor. */
+  /** Findings about the Sentinel port, for `doctor`. */
   findings(): readonly Finding[];
   close(): Promise<void>;
 }
@@ -113,7 +113,7 @@ async function httpFor(
   return { side, metrics, address: http, what: 'page and metrics' };
 }
 
-/** `shared`: the web UI keeps the last probe of each group already. */
+/** Sets up the Sentinel port, if there is one. Reuses `webFeed`, the web UI's cache of each group's last probe. */
 async function sentinelFor(
   options: PortOptions,
   context: PortContext,

@@ -20,7 +20,7 @@ export function endSignal(log: Log): Promise<void> {
   return promise;
 }
 
-/** An unexpected fault leaves this process in an unknown state, so it exits. The next one starts from the record. */
+/** Exits on an uncaught error, which leaves the process in an unknown state. The next process starts from stored status. */
 export function exitOnFault(log: Log): void {
   const die = (cause: unknown) => {
     log.write('fatal', 'unexpected fault', { reason: 'Unexpected', detail: describeFault(cause) });

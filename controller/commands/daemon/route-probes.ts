@@ -19,7 +19,7 @@ export async function keepProbingRoutes(
   while (!signal.aborted) {
     for (const stored of directory.needingProbe()) {
       if (signal.aborted) return;
-      // A secret that cannot be read is reported elsewhere, and the last answer stands.
+      // Keep the last result if the probe fails. An unreadable secret is reported elsewhere.
       const probe = await probeRedis(stored, secrets).catch(() => undefined);
       if (probe !== undefined) directory.probed(stored, probe);
     }

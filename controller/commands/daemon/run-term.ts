@@ -19,7 +19,7 @@ interface TermOptions extends Omit<ControllerOptions, 'clock' | 'notifier' | 're
 /** Work still running when a term ends must finish within this (ms), or the process exits. */
 const stopTimeoutMs = 30_000;
 
-/** Runs the loop for one term. Everything that acts is created here and ends with the term. */
+/** Runs the reconcile loop for one term (period as leader). Everything that acts is created here and ends with the term. */
 export async function runTerm(term: Term, { log, onEnd, ...options }: TermOptions): Promise<void> {
   const { secrets, connect, findingSources = [] } = options;
   const heartbeats = heartbeatsFrom(secrets);

@@ -161,7 +161,6 @@ async function createGitFolder({ file, stateDir }: RunOptions): Promise<string> 
   return folder;
 }
 
-/** Finds a folder's group by its key, for the web UI. */
 const documentsIn =
   (store: FileStore): FindDocument =>
   (key) => {

@@ -31,7 +31,7 @@ interface SentinelContext {
 export interface SentinelSide {
   /** Starts listening, and resolves with the port. Throws UnderstudyError, after which it may be retried. */
   open(): Promise<number>;
-  /** For doctor. */
+  /** Reports to `doctor` that no other controller's Sentinel port answers. */
   findings(): readonly Finding[];
   close(): Promise<void>;
 }

@@ -9,13 +9,13 @@ interface StandbyOptions {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   readonly secrets: Pick<SecretsPort, 'read' | 'version'>;
   readonly find: FindDocument;
-  /** While the store is reachable, a standby implies a leader. */
+  /** True while the store is reachable. This standby then assumes that another replica leads. */
   readonly isStoreReachable: () => boolean;
 }
 
 const everyMs = 1_000;
 
-/** Feeds the web UI of a standby replica. Like `status --watch` it probes read-only, and only while the UI is open. */
+/** Feeds the web UI of a controller pod that is not the leader. It probes read-only, and only while the UI is open. */
 export class StandbyPage {
   readonly #options: StandbyOptions;
   readonly #probes = new Map<string, FollowerProbe>();
@@ -64,7 +64,7 @@ export class StandbyPage {
       feed.note({ kind: 'fault', key, cause });
     } finally {
       this.#busy.delete(probe);
-      // It may have been dropped while it was still connecting.
+      // Close a probe that was dropped while it was still connecting.
       if (this.#probes.get(key) !== probe) probe.close();
     }
   }

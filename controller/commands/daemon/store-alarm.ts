@@ -34,11 +34,11 @@ interface AlarmState {
   programs?: Programs | undefined;
   sinks?: readonly StoreNotices[] | undefined;
   secretsRead?: { readonly at: number; readonly generation: number | undefined };
-  /** The sinks' secrets, which may be in the store too. */
+  /** A cache of the sinks' secrets, because they may be in the unreachable store too. */
   readonly secrets: Map<string, SecretValue>;
 }
 
-/** Notifies a group's sinks while status cannot be saved. It has its own timer: a leader without a store runs no passes. */
+/** Alerts the sinks in `spec.notify` while status cannot be saved. It has its own timer: no passes run without a store. */
 export class StoreAlarm {
   readonly #options: StoreAlarmOptions;
   readonly #groups = new Map<string, AlarmState>();
@@ -60,13 +60,13 @@ export class StoreAlarm {
       alarm.failedWrite = outcome.message;
   }
 
-  /** A probe that this controller made without leading. */
+  /** Updates the programs' state for the alert, from a probe that this controller made as a follower. */
   noteProbe(key: string, situation: Situation): void {
     const alarm = this.#groups.get(key);
     if (alarm !== undefined) alarm.programs = programsAfter(alarm.programs, situation);
   }
 
-  /** This replica no longer leads, so it will not retry its failed writes. */
+  /** Forgets failed status writes. Called when this controller no longer leads, and so will not retry them. */
   forgetWrites(): void {
     for (const alarm of this.#groups.values()) alarm.failedWrite = undefined;
   }
@@ -126,14 +126,14 @@ export class StoreAlarm {
   }
 }
 
-/** Tracks whether the watchdog has stopped or restarted the programs. An unreachable primary leaves `known` unchanged. */
+/** Tracks whether the watchdog has stopped or restarted the programs. Returns `previous` if the primary is unreachable. */
 function programsAfter(known: Programs | undefined, situation: Situation): Programs | undefined {
   const { spec, status, observation } = situation;
   const primary = observation.nodes.find(({ name }) => name === status.currentPrimary);
   if (primary?.host.state !== 'answers') return known;
   const { name: node, host } = primary;
   const lease = host.lease?.state;
-  // A leader has renewed the lease, or an operator has taken over.
+  // In any other lease state, a leader has renewed the lease, or an operator has taken over.
   if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
   const wanted = unitsToRun({ spec, held: heldUnits(situation) });
   const units = host.units.filter(({ name }) => wanted.includes(name));
@@ -143,7 +143,7 @@ function programsAfter(known: Programs | undefined, situation: Situation): Progr
   return known !== undefined && isBack ? { node, state: 'startedAgain' } : known;
 }
 
-/** Notices a disk that the kernel has remounted read-only, and lost permissions. */
+/** Says why the state directory is not writable, such as a read-only remount or lost permissions. Undefined if it is. */
 export function whyNotWritable(stateDir: string): string | undefined {
   try {
     accessSync(stateDir, constants.W_OK);
@@ -156,7 +156,7 @@ export function whyNotWritable(stateDir: string): string | undefined {
 /** How long (ms) a fault counts as recent. A failing election tries again within 6 s. */
 const quietMs = 8_000;
 
-/** Terms that end in faults this close together (ms) are one outage, although the lease is won again in between. */
+/** Losses of leadership after faults this close together (ms) are one outage, although the lease is won in between. */
 const flapMs = 30_000;
 
 /** Detects store outages from the events of the leader election, which uses the store all the time. */

@@ -23,7 +23,7 @@ interface StoreLogin {
   readonly signal?: AbortSignal;
 }
 
-/** Starts a loop of fresh logins to the store. The returned function reports expiring certificates and failing logins. */
+/** Regularly tests a new login to the store, since an open connection hides problems. Returns a getter for the findings. */
 export function startStoreLoginChecks(login: StoreLogin): () => readonly Finding[] {
   const { subject, name, connect, isServing = () => false, probeMs, signal } = login;
   let chains: Chains = { server: [], client: [] };

@@ -4,7 +4,7 @@ import type { Endpoint } from '../../ports/redis-node.ts';
 import { longestGap, type Window } from './traffic/gap.ts';
 import { monotonicMs } from './traffic/monotonic.ts';
 
-/** A bot's settings, read from the JSON file that its unit names. */
+/** The settings of a bot (the demo's sample program), read from the JSON file that its unit names. */
 export interface BotSettings {
   readonly bot: string;
   readonly node: string;
@@ -21,11 +21,11 @@ export interface BotRun {
   readonly bot: string;
   readonly node: string;
   readonly pid: number;
-  /** When it had passed its gate: before that it did nothing. */
+  /** When the bot passed its gate, where it waits until its node is primary. */
   readonly start: number;
-  /** Each time that it worked, ascending. */
+  /** The times of its work cycles, ascending. */
   readonly ticks: readonly number[];
-  /** Each write that Redis acknowledged to it, ascending. */
+  /** The times at which Redis acknowledged its writes, ascending. */
   readonly acks: readonly number[];
   /** The time of its last log entry of any kind. */
   readonly last: number;
@@ -49,7 +49,7 @@ export class BotRecord {
   }
 }
 
-/** Every run on record in the folder (of this node only, when one is given), in the order of their starts. */
+/** Reads the bots' logs in the folder, optionally of one node, sorted by start time. */
 export function readBotRuns(folder: string, only?: string): BotRun[] {
   const runs = readdirSync(folder).flatMap((name) => {
     const match = /^(.+)@(.+)\.(\d+)\.log$/.exec(name);
@@ -103,10 +103,7 @@ export function overlapMs(runs: readonly BotRun[], window: Window): number {
   return total;
 }
 
-/**
- * The longest time within the window in which a bot did not work on any node, for the worst bot. Of a bot that moved:
- * from its last tick on the old node to its first on the new one.
- */
+/** Returns the longest time in the window during which some bot worked on no node, such as while it moved. */
 export function unitsGapMs(runs: readonly BotRun[], window: Window): number {
   const gaps = [...Map.groupBy(runs, ({ bot }) => bot).values()].map((own) =>
     longestGap(

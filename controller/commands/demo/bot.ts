@@ -8,7 +8,7 @@ const ticksBetweenChecks = 100;
 /** A stand-in for a trading bot: it works every 10 ms, writes to the primary, and must never run twice. */
 async function run(settingsFile: string): Promise<void> {
   const settings = JSON.parse(readFileSync(settingsFile, 'utf8')) as BotSettings;
-  // It loads all that it needs, and then waits at its gate until its node is primary.
+  // Load everything first. Reading UNDERSTUDY_GATE then blocks until this node is primary.
   const { DEFAULT_BACKOFF_MS, EndpointClient } = await import('./traffic/endpoint-client.ts');
   readFileSync(process.env.UNDERSTUDY_GATE ?? '/dev/null');
   const record = new BotRecord(settings.records, settings.bot, settings.node);

@@ -58,7 +58,7 @@ export async function runDemo(options: DemoOptions): Promise<StepResult[]> {
   return recount(play, measured);
 }
 
-/** Two servers that know nothing of each other become a primary and its replica, with the bots beside it. */
+/** The first step: starts two Redis servers and the controller, and waits until they replicate and the bots run. */
 async function converge({ session, narrator, ...options }: DemoOptions): Promise<AbortSignal> {
   const { stage, status } = session;
   narrator.begin(

@@ -6,7 +6,7 @@ import { type AckedKeys, keysOf } from './traffic/acked-keys.ts';
 
 const batchSize = 1_000;
 
-/** Those of the keys that this Redis does not have. Throws if it cannot be asked. */
+/** Returns the keys that this Redis does not have. Throws if it is unreachable. */
 export async function missingKeys(keys: Iterable<string>, address: RedisAddress): Promise<string[]> {
   const connection = await connectAdmin(address);
   const missing: string[] = [];
@@ -22,7 +22,6 @@ export async function missingKeys(keys: Iterable<string>, address: RedisAddress)
   }
 }
 
-/** The acknowledged writes that the primary does not have. */
 export function lostKeys(acked: readonly AckedKeys[], primary: RedisAddress): Promise<string[]> {
   return missingKeys(keysOf(acked), primary);
 }

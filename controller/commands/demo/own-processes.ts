@@ -3,14 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { allPids } from '../../adapters/hosts/local/process-stat.ts';
 import { attempt } from '../../ports/error-code.ts';
 
-/** The processes that have a path inside the folder among their arguments, this one excepted. Reads /proc. */
+/** Lists the other processes that have a path inside the folder among their arguments. Reads /proc. */
 export function processesOf(folder: string): number[] {
   return allPids().filter(
     (pid) => pid !== process.pid && argumentsOf(pid).some((argument) => argument.includes(`${folder}/`)),
   );
 }
 
-/** Empty if the process is gone meanwhile. */
+/** Returns a process's command line, or nothing if it has exited. */
 const argumentsOf = (pid: number): string[] =>
   attempt(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')) ?? [];
 

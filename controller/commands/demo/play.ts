@@ -10,7 +10,6 @@ import { monotonicMs } from './traffic/monotonic.ts';
 import type { Traffic } from './traffic/traffic.ts';
 import type { Narrator } from './view/narrator.ts';
 
-/** The context that every step of the demo gets. */
 export interface Play {
   readonly stage: Stage;
   readonly status: StatusWatch;
@@ -22,11 +21,11 @@ export interface Play {
   readonly pauseMs: number;
 }
 
-/** One step of the demo that is measured. */
+/** A measured step of the demo, such as a switchover or a crash. */
 export interface Step {
   readonly name: string;
   readonly says: string;
-  /** Does what is to be shown and resolves when the group has dealt with it. */
+  /** Triggers the event, and resolves when the group has recovered from it. */
   readonly act: (play: Play) => Promise<void>;
 }
 
@@ -110,7 +109,7 @@ export function untilClientsWrite(play: Pick<Play, 'traffic' | 'ended'>): Promis
   });
 }
 
-/** Waits until the standby is in sync and its bots wait at their gates. */
+/** Waits until the standby is in sync, and its bots are started and wait for a promotion. */
 export function untilStandbyReady(play: Pick<Play, 'status' | 'ended'>, node: NodeName): Promise<void> {
   return untilStatus(play, `${node} is ready to take over`, (status: Status) => {
     const { units = [], inSync } = status.nodes?.find(({ name }) => name === node) ?? {};

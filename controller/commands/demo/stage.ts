@@ -21,10 +21,10 @@ export interface Stage {
   readonly statusFile: string;
   readonly controllerLog: string;
   readonly records: string;
-  /** Where the controller serves the web UI. */
+  /** The address of the controller's web UI. */
   readonly page: { readonly port: number; readonly url: string };
   readonly address: Readonly<Record<NodeName, Required<RedisAddress>>>;
-  /** Where the unit files of a node are. */
+  /** Returns the folder of a node's unit files. */
   units(node: NodeName): string;
 }
 

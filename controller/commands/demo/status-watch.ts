@@ -19,7 +19,7 @@ export class StatusWatch {
 
   constructor(file: string) {
     this.#file = file;
-    // The folder, not the file: the file is replaced by rename.
+    // Watch the folder, because the file is replaced by rename.
     const watcher = watch(dirname(file), (_, name) => {
       if (name === null || name === basename(file)) this.#read();
     });
@@ -34,7 +34,6 @@ export class StatusWatch {
     return this.#latest;
   }
 
-  /** Called with each new status. */
   onChange(listener: (status: Status) => void): void {
     this.#changes.on('status', listener);
   }

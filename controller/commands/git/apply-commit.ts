@@ -14,10 +14,10 @@ import { type CommittedGroup, storedCopy } from './commit-groups.ts';
 import type { Destination } from './destinations.ts';
 import type { Repository } from './repository.ts';
 
-/** The groups in force before a fetch, by name. */
+/** The groups in the store before a fetch, by name. */
 export type InForce = ReadonlyMap<string, StoredGroup>;
 
-/** A commit in force that the branch no longer has. One from another repository or branch was left on purpose. */
+/** Detects a force-push: returns an applied commit that the branch has lost. A change of URL or branch does not count. */
 export async function lostCommit(
   repository: Repository,
   groups: readonly CommittedGroup[],
@@ -80,7 +80,7 @@ async function checkNewSecrets(
   }
 }
 
-/** Throws if another commit was stored since the fetch: a controller that was frozen must not put back an older one. */
+/** Returns the YAML to store. Throws if another commit was stored since the fetch, so a frozen controller cannot undo it. */
 function newCopy(document: string, committed: CommittedGroup, expected: FailoverGroup | undefined): string {
   const parsed = parseFailoverGroup(document, '');
   const live = parsed.ok ? parsed.group : expected;

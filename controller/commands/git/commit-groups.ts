@@ -17,7 +17,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type ParsedFile, problemsOfFiles } from '../access/file-checks.ts';
 import type { Head, Repository, TreeEntry } from './repository.ts';
 
-/** A group as a commit defines it. */
 export interface CommittedGroup {
   readonly group: FailoverGroup;
   readonly text: string;
@@ -30,10 +29,10 @@ const maxProblems = 3;
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
-/** Unlike an invalid file, this rejection can be resolved without a new commit, by changing the signers. */
+/** Rejects a commit without a trusted signature. Unlike an invalid file, a change of the signers can resolve it. */
 export class UnsignedCommit extends UnderstudyError {}
 
-/** Every group of a commit. Throws UnderstudyError, with GroupInvalid if the fault is the commit's. */
+/** Reads and validates every group of a commit. Throws UnderstudyError, with GroupInvalid if the commit is at fault. */
 export async function groupsOfCommit(
   repository: Repository,
   { otherDefault: _other, ...head }: Head,
@@ -62,7 +61,7 @@ export async function groupsOfCommit(
   return groups;
 }
 
-/** The groups of a commit that lie under --git-path and are not read. Never rejects. */
+/** Finds FailoverGroup files under --git-path that the controller does not read, to warn of them. Never rejects. */
 export async function ignoredInCommit(repository: Repository, commit: string): Promise<IgnoredGroup[]> {
   const { path = '' } = repository.source.place;
   const paths = await repository
@@ -82,10 +81,10 @@ async function filesAt(
   return entries.filter(({ file }) => isGroupFileName(basename(file)));
 }
 
-/** The document to store in place of `live`: Git's, with its origin and with the edits that outlive it. */
+/** Builds the YAML to store: the file from Git, its origin, and the edits by commands to `live` that still apply. */
 export function storedCopy({ group, text, origin }: CommittedGroup, live: FailoverGroup | undefined): string {
   const reading = readYaml(text);
-  // As written, since `group` also has defaults and derived units.
+  // Use the YAML as written, since `group` also has defaults and derived units.
   const { apiVersion, kind, metadata, spec } = (reading.ok ? reading.source.value : group) as FailoverGroup;
   const annotations = { ...metadata.annotations, [originAnnotation]: JSON.stringify(origin) };
   const copy = {

@@ -34,7 +34,7 @@ export const folderDestination = (store: FileStore, folder: string): Destination
   },
 });
 
-/** A file that holds no other group. */
+/** Returns the first of STEM.yaml, STEM_.yaml, … that holds no other group. */
 async function freeFile(stem: string, name: string): Promise<string> {
   const parsed = await readGroupFile(`${stem}.yaml`);
   return parsed.ok && parsed.group.metadata.name !== name ? freeFile(`${stem}_`, name) : `${stem}.yaml`;
@@ -44,7 +44,7 @@ export const databaseDestination = (store: Destination['store'], shared: Table):
   store,
   check: checkPortable,
   update: async (name, change) => {
-    // Its own connection, so that no status write waits for it.
+    // Use a separate connection, so that no status write waits for this one.
     const table = shared.another();
     await changeSpec(table, name, ({ applied: _byApply, ...value }) => {
       const document = change(value.document ?? '');

@@ -37,8 +37,8 @@ const lastFetch = z.object({
 type LastFetch = z.infer<typeof lastFetch>;
 
 /**
- * The branch to follow without --git-branch: the default one of the first fetch, under its present name.
- * The origins in force outrank `file`, since another controller may have led since. Throws UnderstudyError.
+ * Chooses the branch to follow without --git-branch: the default branch of the first fetch, even after a rename. `file`
+ * remembers it, but the stored groups (`inForce`) win, since another controller may have led. Throws UnderstudyError.
  */
 export async function followedBranch(
   remote: Remote,
@@ -74,7 +74,7 @@ function firstBranch({ tips, defaultBranch }: Remote): string {
   return only !== undefined && other === undefined ? only[0] : detached;
 }
 
-/** Guesses a rename, which Git does not publish, from two of: new name, same head, default branch. One is too ambiguous. */
+/** Guesses a branch's new name, which Git does not publish. Needs two of three clues: new, same head, default branch. */
 function guessRename({ tips, defaultBranch }: Remote, last: LastFetch): string {
   const before = new Set(last.names);
   const withSigns = (count: number): string[] =>

@@ -39,7 +39,7 @@ const firstCommitSeconds = 5;
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
-/** A group that has left the repository keeps an outdated origin, so it counts only if all have left. */
+/** Returns the commits that the stored groups come from. Ignores outdated groups deleted from Git, unless all are. */
 function originsOf(inForce: InForce): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
   const current = all.filter(
@@ -64,7 +64,7 @@ interface Content {
   readonly warnings: readonly string[];
 }
 
-/** Keeps a store at the newest good commit of a branch. It works beside the loop, which never waits for it. */
+/** Polls a Git branch, and stores the groups of its newest valid commit. The reconcile loop never waits for it. */
 export class GitFollower implements SpecSource {
   readonly #options: FollowerOptions;
   readonly #repository: Repository;
@@ -113,7 +113,7 @@ export class GitFollower implements SpecSource {
   sync(request: SyncRequest): Promise<SyncResult> {
     return this.#syncs.add(async () => {
       let result = await this.#attempt(request);
-      // A damaged clone may also seem to lack the commit in force.
+      // Check the clone at the first failure or apparent force-push: a damaged one may seem to lack the applied commit.
       const mayBeDamaged =
         result.kind === 'failed'
           ? this.#state.failure === undefined
@@ -134,7 +134,7 @@ export class GitFollower implements SpecSource {
 
   async #attempt({ commit, force = false }: SyncRequest): Promise<SyncResult> {
     const { store } = this.#options.destination;
-    // Before the fetch, so that no commit in force can be newer than the head.
+    // Read the store before the fetch, so that no stored commit can be newer than the fetched head.
     const inForce = new Map(
       store
         .keys()
@@ -178,7 +178,7 @@ export class GitFollower implements SpecSource {
     }
   }
 
-  /** The files of a commit are parsed once, whether or not they are valid. */
+  /** Parses a commit's files. Caches the result, even if they are invalid. */
   #contentOf(head: Head): Promise<Content> {
     const key = `${head.commit} ${head.fixedBranch}`;
     const read = async (): Promise<Content> => ({
@@ -195,7 +195,7 @@ export class GitFollower implements SpecSource {
   #note(result: SyncResult): void {
     if (result.kind === 'failed') {
       const { failure: last = { ...result, count: 0 } } = this.#state;
-      // Git's errors have durations and temporary names, and each new message would cost a status write.
+      // Ignore durations and temporary names in Git's errors, because each new message would cost a status write.
       const [before, now] = [last, result].map(({ detail }) => detail.replace(/\w*[\d_]\w*/g, ''));
       this.#state = {
         ...this.#state,

@@ -3,7 +3,7 @@ import type { SourceStatus } from '../../../crd/git-source.ts';
 import { flagOf } from '../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** The flags of `withGitFlags`. */
+/** The --git… flags of `run` and `setup`. */
 export interface GitOptions {
   readonly git?: string | undefined;
   readonly gitBranch?: string | undefined;
@@ -16,19 +16,19 @@ export interface GitOptions {
   readonly gitSignersFrom?: string | undefined;
 }
 
-/** A repository to follow. */
+/** Validated Git options, with defaults. */
 export interface GitSource extends GitOptions {
   readonly git: string;
   readonly gitInterval: number;
-  /** As status names it. The URL has no HTTP user. */
+  /** The repository as status shows it. The URL has no HTTP user. */
   readonly place: Pick<SourceStatus, 'url' | 'branch' | 'path'>;
 }
 
-/** As Git reads a URL: a colon before the first slash means SSH. */
+/** Returns a URL's scheme, or 'path'. As in Git, a colon before the first slash means SSH. */
 export const transportOf = (url: string): string =>
   /^([\w+.-]+):(?:\/\/|:)/.exec(url)?.[1] ?? (/^[^/]+:/.test(url) ? 'ssh' : 'path');
 
-/** git-check-ref-format(1) */
+/** Matches invalid branch names; see git-check-ref-format(1). */
 const badBranch = /^$|^[-/.]|[/.]$|\.lock$|\.\.|\/[/.]|@\{|[\p{Cc} ~^:?*[\\]/u;
 
 /** Validates the Git flags, and returns the repository to follow; undefined without --git. Throws UnderstudyError. */

@@ -27,11 +27,11 @@ export interface TreeEntry {
 }
 
 export interface Head extends Commit, Pick<Origin, 'fixedBranch'> {
-  /** The repository's default branch, if that is no longer the fixed one. */
+  /** The repository's default branch, if it differs from `fixedBranch`, which is followed without --git-branch. */
   readonly otherDefault?: string;
 }
 
-/** Housekeeping prints no progress, so this limits its whole run (ms). */
+/** The time limit (ms) for a whole `git gc`, which prints no progress. */
 const repackMs = 6 * 3_600_000;
 /** What a killed git leaves in the clone. */
 const leftover = /\.(lock|keep)$|^(gc\.(pid|log)|packed-refs\.new)$|\/(tmp_|\.tmp-)/;
@@ -39,7 +39,7 @@ const fetchedRef = 'refs/heads/fetched';
 // With unpackLimit, every download reports progress.
 const settings = ['fetch.unpackLimit=1', 'gc.autoDetach=false', 'pack.threads=1', 'log.showSignature=false'];
 const noHousekeeping = ['gc.auto=0', 'maintenance.auto=false'];
-/** The rest of the controller's environment may hold secrets, or point git at another repository. */
+/** The variables that git inherits. Others may hold secrets, or point it at another repository. */
 const allowedEnv = /^(PATH|HOME|TMPDIR|SSH_AUTH_SOCK|SSL_CERT_\w+|\w+_proxy)$/i;
 
 const remedies: readonly (readonly [RegExp, string])[] = [
@@ -81,7 +81,7 @@ export class Repository {
     this.#signal = signal;
   }
 
-  /** The head of the branch. `inForce`: where the stored groups come from. */
+  /** Fetches the branch and returns its head. `inForce`: the commits that the stored groups come from. */
   async fetch(inForce: readonly Origin[] = []): Promise<Head> {
     await this.#create('sha1');
     await this.#removeLeftovers();
@@ -150,7 +150,7 @@ export class Repository {
     );
   }
 
-  /** Why the commit's signature is not enough, if one is required. */
+  /** Says why `git verify-commit` rejects the commit. Undefined if it passes, or without --git-signers-from. */
   async signatureProblem(commit: string): Promise<string | undefined> {
     if (this.source.gitSignersFrom === undefined) return undefined;
     const { code, complaint } = await this.#credentials.during('verify', (setup) =>
@@ -190,7 +190,7 @@ export class Repository {
     return this.#output(['cat-file', 'blob', blob]);
   }
 
-  /** The clone is only a cache, so one that a power loss has damaged is fetched anew. Resolves with whether it was. */
+  /** Deletes the clone and returns true if `git fsck` fails, as after a power loss. The clone is only a cache. */
   async discardIfDamaged(): Promise<boolean> {
     await this.#stopTidying();
     if ((await this.#git(['fsck', '--progress', '--no-dangling'])).code === 0) return false;
@@ -218,7 +218,7 @@ export class Repository {
     await this.#create(isSha256 ? 'sha1' : 'sha256');
   }
 
-  /** Only this object runs git in the clone, so every lock is stale unless housekeeping holds it. */
+  /** Deletes locks and temporary files. Only this object runs git here, so they are stale unless `git gc` is running. */
   async #removeLeftovers(): Promise<void> {
     const files =
       this.#tidying === undefined ? await readdir(this.#dir, { recursive: true }) : [`${fetchedRef}.lock`];

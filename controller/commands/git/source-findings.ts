@@ -13,7 +13,7 @@ import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import type { GitSource } from './git-options.ts';
 
-/** What became of the head of the branch. */
+/** The result of applying the branch's head. `rewritten`: a force-push has removed the applied commit, `lost`. */
 export type Verdict =
   | {
       readonly kind: 'applied';
@@ -31,7 +31,7 @@ interface Failure {
 
 export type SyncResult = Verdict | Failure;
 
-/** Why the head is not in force. */
+/** Builds the finding that says why the branch's head was not applied. */
 export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, target: Target): Finding {
   const subject = 'git';
   switch (result.kind) {
@@ -70,7 +70,7 @@ const verdictReasons: readonly Reason[] = [
   Reason.SourceMissing,
 ];
 
-/** What a group's status says about the repository. */
+/** Computes a group's `status.source`, and its findings about Git: rejected commits, failed fetches and drift. */
 export function sourceReport(
   state: SourceState,
   stored: StoredGroup,
@@ -85,7 +85,7 @@ export function sourceReport(
   };
 }
 
-/** Until a fetch says otherwise, the recorded findings stand: a restart resolves none. */
+/** Lists the findings of the last sync. Until a fetch succeeds, those in status are kept: a restart resolves none. */
 function sourceFindings(
   { verdict, failure }: SourceState,
   stored: StoredGroup,

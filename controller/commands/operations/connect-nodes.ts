@@ -26,7 +26,7 @@ export async function connectNodes(
     group: source.group,
     status: status ?? (await source.record?.())?.status ?? {},
   });
-  // This machine says nothing about where a remote controller runs.
+  // For a remote controller, `hasPeers` turns off the check whether it runs on a node: this machine cannot tell.
   const options = { secrets, commandTimeoutMs, hasPeers: hasPeers ?? isRemote, stateDir: await stateDir?.() };
   return connectGroups({ ...options, databaseFolder, connectionPrefix: 'understudy-look' })(group, recorded);
 }
@@ -35,7 +35,6 @@ export function closeNodes(nodes: readonly GroupNode[]): void {
   for (const node of nodes) closeNode(node);
 }
 
-/** Connects for the duration of `use`. */
 export async function withNodes<T>(
   source: Source,
   use: (nodes: readonly GroupNode[]) => Promise<T>,

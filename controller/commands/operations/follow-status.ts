@@ -43,7 +43,7 @@ export async function followStatus<T>(
   }
 }
 
-/** Whether status meets the condition within this time. Ctrl-C is left to the caller. */
+/** Waits up to `seconds` for status to meet the condition, and returns whether it did. Does not handle Ctrl-C. */
 export async function untilTrue(
   access: StatusSource,
   seconds: number,
@@ -88,6 +88,7 @@ async function firstResult<T>(
   }
 }
 
+/** Returns a check that throws if the controller is frozen, and no standby controller has taken over in time. */
 function freezeCheck(access: StatusSource): () => Promise<void> {
   let checkedAt = performance.now();
   let workedAt = checkedAt;

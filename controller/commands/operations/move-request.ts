@@ -11,16 +11,15 @@ import type { GroupAccess } from '../../ports/group-access.ts';
 import { controllerFindings } from '../../serve/render/conditions.ts';
 import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 
-/** The reason why a request would not be carried out now. */
 export interface RequestRefusal {
   readonly reason: string;
   readonly message: string;
 }
 
-/** A change of primary that an operator requests. */
+/** An operator's request for a switchover or failback. */
 export interface MoveRequest {
   readonly to: string;
-  /** Set when the record says that the request was already met: only a failback in this epoch moves the primary there. */
+  /** Set if the primary has left `to` since it was last requested. Only a failback request for this epoch moves it back. */
   readonly failbackEpoch?: number;
 }
 
@@ -30,7 +29,7 @@ export function moveRequest(recorded: Status, to: string, current: string | unde
   return isMet ? { to, failbackEpoch: recorded.epoch ?? 0 } : { to };
 }
 
-/** Resolves with whether the request is new. The spec comes first, or the failback could go to another node. */
+/** Stores the request, and returns true if it is new. Edits `spec.primary` first, or a failback could go to another node. */
 export async function submitMove(access: GroupAccess, { to, failbackEpoch }: MoveRequest): Promise<boolean> {
   let isNew = await access.editSpec({ primary: to });
   if (failbackEpoch !== undefined)
@@ -41,7 +40,7 @@ export async function submitMove(access: GroupAccess, { to, failbackEpoch }: Mov
   return isNew;
 }
 
-/** The refusals that need no probe. */
+/** Returns a refusal if no controller is running or the group is paused. Needs no probe. */
 export function whyInactive(document: GroupDocument, controllerRunning: boolean): RequestRefusal | undefined {
   const { absent, start } = document.controllerAdvice;
   if (!controllerRunning)
@@ -66,7 +65,7 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
   if (view.situation.problem?.reason === Reason.OtherController) return view.situation.problem;
   const inactive = whyInactive(view.document, view.controllerRunning);
   if (inactive !== undefined) return inactive;
-  // Which node may take over from a failing primary depends on what the controller remembers of that primary.
+  // If the primary is failing, check only that the target answers. The rest depends on the controller's memory.
   if (view.decision.verdict.analysis !== undefined && view.decision.verdict.analysis.verdict !== 'alive')
     return refusalIfUnreachable(view.situation, request.to);
   return plannersRefusal(withRequest(view.situation, request), request.to);

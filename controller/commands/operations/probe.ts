@@ -46,7 +46,7 @@ const retryDelayMs = 200;
 const unreachableHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
   situation.observation.nodes.filter(({ host }) => host.state === 'silent');
 
-/** A Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
+/** True if a Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one. */
 const hasUnconfirmedTimeout = ({ situation, recorded }: GroupView): boolean =>
   situation.observation.nodes.some(
     ({ name, redis }) =>
@@ -64,7 +64,7 @@ const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
     .map(({ name }) => name)
     .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
 
-/** The running controller reaches a host, or every node, and this process does not. */
+/** True if the running controller reaches a host, or every node, and this process does not. */
 const contradictsController = (view: GroupView): boolean =>
   view.controllerRunning &&
   (hostsStillLoggingIn(view).length > 0 ||
@@ -72,7 +72,7 @@ const contradictsController = (view: GroupView): boolean =>
       isStandbyReady(view.situation.spec, view.recorded) &&
       isProbablySlow(view)));
 
-/** Probes a group's nodes and changes nothing there: it makes no call that needs a claimed epoch. */
+/** Probes a group's nodes read-only, and computes what the controller would decide. For commands and standby controllers. */
 export class Prober {
   readonly #access: ProbeSource;
   readonly #nodes: readonly GroupNode[];
@@ -229,7 +229,7 @@ export async function probeBeforeChange(access: GroupAccess, isSlow = isProbably
   return whileOpen(await Prober.connect(access), (prober) => prober.probeBeforeChange(isSlow));
 }
 
-/** The running controller reaches a node that this process does not, so its record is the better view. */
+/** Thrown when the running controller reaches a node that this process does not. Recorded status is more reliable then. */
 export class HiddenNodesError extends UnderstudyError {
   constructor(message: string) {
     super('NotSupported', message);
@@ -266,7 +266,7 @@ export function whyUnreliable(view: GroupView, isRemote = false): string | undef
   return lines.length === 0 ? undefined : lines.join('\n');
 }
 
-/** Whether a refusal could come from this process's own connections. A closed port is closed for the controller too. */
+/** True if this probe missed a node that the controller reaches. A closed port does not count: it is closed for both. */
 export function knowsLessThanController(view: GroupView): boolean {
   const { problem, observation } = view.situation;
   if (!isRecordCurrent(view) || problem?.reason === Reason.OtherController) return false;
@@ -276,7 +276,7 @@ export function knowsLessThanController(view: GroupView): boolean {
   );
 }
 
-/** Whether a controller keeps status current. One that does is connected to every Redis that answers. */
+/** True if a controller keeps status current. Such a controller is connected to every Redis that answers. */
 const isRecordCurrent = ({ controllerRunning, controllers, situation }: GroupView): boolean =>
   controllerRunning &&
   (controllers.length > 0 || situation.observation.nodes.every(({ redis }) => redis.state !== 'answers'));

@@ -33,7 +33,7 @@ interface ClientEntry {
   readonly age: number;
 }
 
-/** Programs that are connected to any node, with their service where a node's host knows it. */
+/** Lists the programs in every node's CLIENT LIST, with their systemd service where a node's host knows it. */
 export async function connectedClients(nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> {
   const programs = await programsByAddress(nodes);
   const found = await clientsOf(nodes, async (client) => {
@@ -48,7 +48,7 @@ export async function connectedClients(nodes: readonly GroupNode[]): Promise<rea
   });
 }
 
-/** Programs whose password a node has refused lately. */
+/** Lists the programs whose password a node has refused recently, from ACL LOG. */
 export const refusedClients = (nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> =>
   clientsOf(nodes, async (client) => {
     const entries = (await client.callBuffer('ACL', 'LOG')) as readonly (readonly unknown[])[];

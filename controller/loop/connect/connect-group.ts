@@ -25,7 +25,6 @@ import type { ConnectGroup } from '../pass/connected-groups.ts';
 import { isOwnNode } from '../pass/own-machine.ts';
 import { pulledSnapshots } from './connect-snapshots.ts';
 
-/** The options that all connections of a group share. */
 type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
 
 /** The prefix of a controller's connection names; a colon and the group's name follow. */
@@ -39,7 +38,7 @@ export interface ConnectOptions {
   readonly commandTimeoutMs: number;
   /** The prefix of connection names; a colon and the group's name follow. */
   readonly connectionPrefix: string;
-  /** Another controller can take over, so it does not matter on which node's machine this one runs. */
+  /** True if another controller can take over, so it does not matter whether this one runs on a node's machine. */
   readonly hasPeers?: boolean | undefined;
   /** Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the database. */
   readonly stateDir?: string | undefined;
@@ -47,8 +46,8 @@ export interface ConnectOptions {
 }
 
 /**
- * Connects groups without a cluster: Redis over its port, hosts by SSH or on this machine. Throws UnderstudyError when
- * something that the spec names is unavailable. An unreachable host does not throw: its probe reports it.
+ * Returns a function that builds the clients for each node of a group: its Redis, host (SSH or local) and power fence.
+ * That throws UnderstudyError if something that the spec names is unavailable. An unreachable host only shows in probes.
  */
 export function connectGroups(options: ConnectOptions): ConnectGroup {
   return async (group, status) => {
@@ -66,7 +65,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
   };
 }
 
-/** SSH is loaded only for groups that use it, since it costs time and memory. */
+/** Builds the SSH clients. Their code is loaded only for groups that use it, since it costs time and memory. */
 async function sshReach(
   group: FailoverGroup,
   { username, password, tls, membership }: Common,
@@ -103,6 +102,7 @@ async function commonOptions(group: FailoverGroup, status: Status, options: Conn
           },
         }),
   };
+  // The password may differ from the secret in white space or a byte order mark. Use the variant that Redis accepts.
   const spellings = source === undefined ? [] : spellingsOf(source);
   if (spellings.length < 2) return common;
   const password = await acceptedSpelling(
@@ -171,7 +171,7 @@ async function connectNode(
     presence: presenceAt(redis, { ...common, host, port }),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
-    // It must not have a controller's connection name: those connections are killed at a takeover.
+    // A drill's client must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
     ...keys,
     compareWith: async (primary, request) => {

@@ -13,7 +13,7 @@ interface PullOptions extends PlaceOptions {
   readonly isController: boolean;
 }
 
-/** Where the controller keeps the snapshots that it takes through a node's Redis port. undefined: nowhere. */
+/** Returns the store for snapshots that the controller pulls over a node's Redis port. Undefined if there is none. */
 export function pulledSnapshots(
   keys: Pick<GroupNode, 'direct' | 'bulk'>,
   options: PullOptions,

@@ -10,16 +10,15 @@ import { loadBackup, promoteRestored } from './restore.ts';
 import { admitReplicas, applyConfig, persistRole, promote, repoint, setGuard } from './roles.ts';
 import { fence, moveAddress, noFence, noHost, startUnits, stopUnits } from './units.ts';
 
-/** The plan that an action is part of. */
 export interface PlanContext {
   readonly epoch: number;
   /** The earlier actions of the same plan. */
   readonly done?: readonly Effect[];
-  /** From `recheckAhead`. */
+  /** A probe that `recheckAhead` started early, with which a promotion rechecks its node. */
   readonly recheck?: Promise<RedisView> | undefined;
 }
 
-/** Executes one action. Never rejects: a failure is returned as an outcome. */
+/** Executes one action of a plan on its node. Never rejects: a failure is returned as an outcome. */
 export async function executeAction(
   reach: Reach,
   action: Effect,

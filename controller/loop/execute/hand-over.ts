@@ -17,8 +17,8 @@ const writePauseMs = 3_000;
 type Options = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
 
 /**
- * Swaps the roles of two healthy nodes without losing a write. Both connections claim the epoch first: if one node
- * refuses, no writes have been paused yet.
+ * Swaps the roles of primary `from` and replica `to` without losing a write, by running the commands that
+ * `advanceHandOver` chooses. Both connections claim the epoch first: if one node refuses, no writes are paused yet.
  */
 export async function handOver(
   reach: Reach,
@@ -30,7 +30,7 @@ export async function handOver(
     () => from.redis.claim(options.epoch),
     () => to.redis.claim(options.epoch),
     () => prepareCandidate(to, options),
-    // A replaced controller may have paused the new primary's writes earlier: they are resumed first.
+    // Unpause the new primary first, because a replaced controller may have paused its writes.
     () => to.redis.resumeWrites() /* safeguard: resume-new-primary */,
   ]);
   if (claimed.kind !== 'done') return claimed;
@@ -90,7 +90,7 @@ async function awaitPartialResync(
 /** Raises the backlog and lifts the write fence. Refuses if maxmemory fell since the probe: a new primary evicts at once. */
 async function prepareCandidate(to: GroupNode, options: Options): Promise<Outcome> {
   const { backlogBytes, knownMaxMemoryBytes: knownLimit = Number.POSITIVE_INFINITY } = options;
-  // A refusal costs at most a full resync.
+  // Ignore a failure to raise `repl-backlog-size`: it costs at most a full resync.
   const raise = backlogBytes && to.redis.setConfig({ [backlogSize]: String(backlogBytes) });
   const [view] = await Promise.all([to.redis.observe(), raise]);
   if (view.state === 'answers' && (view.maxMemoryBytes ?? knownLimit) < knownLimit)
@@ -98,6 +98,7 @@ async function prepareCandidate(to: GroupNode, options: Options): Promise<Outcom
   return openToWrites(to, view);
 }
 
+/** The extra time that a command to this node gets for network round trips. */
 const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
 
 type Details = NonNullable<Extract<Outcome, { kind: 'done' }>['detail']>;
@@ -149,7 +150,10 @@ async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
   };
 }
 
-/** Redis may have refused only the pause. Taking that for a refused promotion would make a second primary. */
+/**
+ * Promotes the node. A refusal is `unknown` unless it is still a replica: Redis may have refused only CLIENT PAUSE, and a
+ * rollback would then make a second primary.
+ */
 async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promise<Outcome> {
   const outcome = await redis.promote(pauseMs);
   if (pauseMs === undefined || outcome.kind !== 'refused') return outcome;

@@ -15,6 +15,7 @@ export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoc
   ]);
 }
 
+/** Adds or removes a password by its hash, and saves that for the node's next start. */
 export async function setPasswordHash(
   node: GroupNode,
   { hash, isAccepted }: EffectOf<'setPasswordHash'>,
@@ -30,7 +31,7 @@ export async function setPasswordHash(
   if (changed.kind !== 'done') return changed;
   const saved = await persist(node, epoch);
   const isSkipped = saved.kind === 'done' && saved.detail?.[skippedDetail] !== undefined;
-  // A restart would bring back the old password and lock the controller out.
+  // Refuse a new password that cannot be saved: a restart would bring back the old one and lock the controller out.
   return isSkipped && isAccepted && !changed.detail?.aclFile
     ? refused(RedisReason.CommandRefused, `it cannot be saved. ${saved.detail?.[unsavedDetail]}`)
     : saved;

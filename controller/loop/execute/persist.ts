@@ -21,8 +21,8 @@ import type { Reply } from '../../ports/redis-node.ts';
 import { done } from './outcomes.ts';
 
 /**
- * Saves to the host's start record, and only without a start hook to the config file. If that fails, the server still has
- * its new role: the change of primary goes on, and the outcome's detail says why nothing was saved.
+ * Saves to the start record, a file on the host that the start hook applies when Redis starts. Without a hook, runs CONFIG
+ * REWRITE. If saving fails, the server still has its new role: the plan goes on, and the outcome's detail says why.
  */
 export async function persist(node: GroupNode, epoch: number): Promise<Outcome> {
   const hook = node.host?.startHook?.();
@@ -42,7 +42,7 @@ async function currentRecord({ redis, startRecord }: GroupNode): Promise<StartRe
   return view.state === 'answers' ? startRecord(view) : undefined;
 }
 
-/** Updates the host's start record now: once the guard is off, there may be no further pass to send it. */
+/** Updates the host's start record now: once the resync guard is off, there may be no further pass to send it. */
 export async function recordAfterRelease(node: GroupNode, epoch: number): Promise<Outcome> {
   const record = node.host?.recordStart && (await currentRecord(node));
   if (record !== undefined) await node.host?.recordStart?.(record, epoch);
@@ -97,15 +97,15 @@ async function checkRoleAtStart(node: GroupNode): Promise<Outcome> {
   return { kind: 'done', detail: { [unsavedDetail]: directive, [includedDetail]: start.file } };
 }
 
-/** Each host's last report. It stands in while the host is unreachable. */
+/** What each host last reported about its config files. Used while the host is unreachable. */
 const lastDeclared = new WeakMap<GroupNode, readonly Declaration[]>();
 
 interface InspectedConfig extends StartupConfig {
-  /** The host answered, and did not rule out included files. */
+  /** True if the host answered, and did not rule out `include` directives. */
   readonly mayInclude: boolean;
 }
 
-/** Asks Redis and its host what `rewriteHazard` needs. undefined: this kind of node has no config files. */
+/** Reads how Redis is configured at start, to decide whether CONFIG REWRITE is safe. Undefined for a node without files. */
 export async function startupConfig(node: GroupNode): Promise<Reply<InspectedConfig> | undefined> {
   const reply = await node.loadedConfig?.();
   if (reply?.kind !== 'done') return reply;

@@ -15,8 +15,8 @@ type Preserve = EffectOf<'preserve'>;
 export const probeAgeMs = 5_000;
 
 /**
- * One step towards a preserved snapshot of a node. No step waits for Redis or the disk: later probes show the progress. The
- * node's writes stay paused from the first step until its demotion, so that it gets no data that the snapshot lacks.
+ * Runs one step of saving a node's diverged data as an RDB, before a full resync. No step waits for Redis or the disk:
+ * later probes show the progress. Writes stay paused until the node's demotion, so it gets no data that the RDB lacks.
  */
 export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
   const { host, redis } = node;

@@ -6,7 +6,7 @@ import { done, inOrder } from './outcomes.ts';
 
 type Options = Pick<EffectOf<'reconnectReplica'>, 'maxLagBytes'> & { readonly epoch: number };
 
-/** Closes both ends of a replication link, if it is still stalled and the primary can still continue the stream. */
+/** Closes both ends of a stalled replication link, so that the replica reconnects, if a partial resync is still possible. */
 export async function reconnectReplica(
   node: GroupNode,
   to: GroupNode,
@@ -29,7 +29,7 @@ export async function reconnectReplica(
   return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
 }
 
-/** Forces a full resync, if the replica is still linked to the checked primary, and that accepts writes without it. */
+/** Forces a full resync of `node`, if it still replicates from `to`, and `to` would accept writes without it. */
 export async function resyncReplica(
   node: GroupNode,
   to: GroupNode,
@@ -64,6 +64,6 @@ export async function resumeWrites(
   return view.writeBlock === heldBy ? redis.resumeWrites(heldBy) : done;
 }
 
-/** Begins a snapshot. Later probes show whether it succeeded. */
+/** Starts BGSAVE. Later probes show whether it succeeded. */
 export const saveSnapshot = ({ redis }: GroupNode, epoch: number): Promise<Outcome> =>
   inOrder([() => redis.claim(epoch), () => redis.startSave()]);

@@ -4,7 +4,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import { inOrder } from './outcomes.ts';
 
-/** Makes the node replicate from the backup's source, which is temporary and so not saved. Readers reconnect elsewhere. */
+/** Points the node at the temporary server of the backup, without saving that role. Its readers must reconnect elsewhere. */
 export function loadBackup(
   { redis }: GroupNode,
   { source }: EffectOf<'loadBackup'>,
@@ -12,14 +12,15 @@ export function loadBackup(
 ): Promise<Outcome> {
   return inOrder([
     () => redis.claim(epoch),
-    // Its writes were paused if a snapshot of it was preserved, and a paused replica applies nothing. It comes first,
-    // because nothing repeats this action once the node replicates from the source.
+    // Unpause first: preserving a snapshot may have paused the node, and a paused replica applies nothing. It cannot
+    // come later, because nothing repeats this action once the node replicates from the source.
     () => redis.resumeWrites(),
     () => redis.follow(source),
     () => redis.dropClients(),
   ]);
 }
 
+/** Promotes the replica that has loaded the backup, and leaves it refusing writes. */
 export async function promoteRestored(
   { name, redis }: GroupNode,
   { replicationId }: EffectOf<'promoteRestored'>,

@@ -59,7 +59,7 @@ export async function promote(
   return rescued.kind === 'done' ? promoted : rescued;
 }
 
-/** Begins the probe that a promotion rechecks with, if it can share its round trip with the admission just before. */
+/** Starts the probe for `promote` early if `admitReplicas` precedes it on the same node, so that they share a round trip. */
 export function recheckAhead(
   { nodes }: Reach,
   [action, next]: readonly Action[],
@@ -96,7 +96,7 @@ function hearsItsPrimary(view: RedisView): boolean {
 const primaryAlive = (node: GroupNode): Outcome =>
   refused(Reason.PrimaryNotAnswering, `${node.name} is connected to its primary, so the primary is alive.`);
 
-/** Lifts the write fence. A newly promoted node has no replicas, so it would refuse all writes. */
+/** Lifts the write fence (`min-replicas-to-write`). A newly promoted node has no replicas, so it would refuse all writes. */
 export async function openToWrites(node: GroupNode, view: RedisView): Promise<Outcome> {
   const isFenced = view.state === 'answers' && hasWriteFence(view);
   return isFenced ? node.redis.setConfig(fenceOff) : done;
@@ -157,7 +157,7 @@ export async function repoint(
     : saved;
 }
 
-/** Paused writers would get READONLY, so they are dropped first. The pause is lifted either way: it blocks replication. */
+/** Disconnects the clients, which would get READONLY, then unpauses even if that failed: a pause blocks replication. */
 async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
   const dropped = await redis.dropClients('demoted');
   const resumed = await redis.resumeWrites();
@@ -188,7 +188,7 @@ async function pauseAndRecheck(
   if (replicationId === target?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, probeAgeMs)) return done;
   if (await hasAcceptedNoWrite(node, options)) return done;
-  // A closed node's snapshot was preserved, so its writes stay paused: new ones would not be in the snapshot.
+  // `closed`: the node was made to refuse writes for a snapshot. Keep it paused, as the snapshot would lack new writes.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
 }
@@ -219,7 +219,7 @@ export function applyConfig(
   ]);
 }
 
-/** A server stops at the first value that it refuses. The settings are then sent one by one, so that the others apply. */
+/** Runs CONFIG SET. Redis stops at the first invalid value, so they are then sent one by one, to let the others apply. */
 async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
   const isInvalid = (outcome: Outcome): outcome is Refused =>
     outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;
@@ -240,6 +240,7 @@ async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, s
   return { ...all, message, settings: [...refusals.keys()], startOnly };
 }
 
+/** Sets which replicas may resync from this node. `setGuard` turns that restriction, the resync guard, on or off. */
 export function admitReplicas(
   { redis }: GroupNode,
   { replicas, runId }: EffectOf<'admitReplicas'>,

@@ -26,7 +26,7 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
 /** How long (s) the controller gets to notice a fix, such as a check that passes now. */
 const catchUpSeconds = 10;
 
-/** The group's health after the checks. If they ran and only this command's probe failed, it comes from status. */
+/** Returns the group's health after the checks. Falls back to status if they ran, and only this command's probe failed. */
 async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Promise<GroupHealth> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {
@@ -42,7 +42,7 @@ async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Pro
   return recordedHealth({ ...access, controllerRunning: true, status }, Date.now());
 }
 
-/** What keeps a failover from succeeding. The checks have just been run, so their absence is no obstacle. */
+/** Lists what keeps a failover from succeeding. Ignores `CheckNotRun`, because the checks have just been run. */
 function obstaclesIn(account: Partial<GroupHealth> | Status, skipsFailedChecks: boolean): readonly Advice[] {
   const { findings = [], conditions = [] } = account;
   const own = findings.filter(({ condition }) => condition === 'FailoverReady');
@@ -56,7 +56,6 @@ function obstaclesIn(account: Partial<GroupHealth> | Status, skipsFailedChecks: 
   );
 }
 
-/** One message for each file that differs between a standby and the primary. */
 function fileDifferences(primaryResult: Result | undefined, { node, files = {} }: Result): string[] {
   const primaryFiles = primaryResult?.files ?? {};
   return Object.keys(primaryFiles)
@@ -117,11 +116,10 @@ interface Result {
 
 interface Rehearsal {
   readonly results: readonly Result[];
-  /** The primary's files, which the standbys must match. */
+  /** The primary's result, whose files the standbys must match. */
   readonly model: Result | undefined;
 }
 
-/** Runs the checks of all programs on every standby, for at most `seconds`. */
 async function rehearseStandbys(access: GroupAccess, seconds: number): Promise<Rehearsal> {
   const { status } = await access.record();
   const run = async (nodes: readonly GroupNode[]): Promise<Rehearsal> => {

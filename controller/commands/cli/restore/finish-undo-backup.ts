@@ -7,13 +7,13 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Joins the parts of the backup for --undo, in the process that stored it, so that scripts find one RDB afterwards. */
+/** Joins the two parts of the backup for --undo into one RDB, for scripts. The process that stored it does the work. */
 export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,
   { ahead, bytes, supplied, directory }: Restore,
 ): Promise<void> {
-  // A controller of 0.4.0 records no `ahead`, and splits only large backups.
+  // `ahead` names the first part. A controller of 0.4.0 does not record it, and splits only large backups.
   if (ahead === undefined && !isLarge(bytes)) return;
   const { group, secrets } = access;
   const joined =

@@ -19,7 +19,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { closeNodes, connectNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 
-/** Longer than a request stays valid. The command also waits this long for a controller to restart. */
+/** How long to wait for the controller to take the request, or to restart. It exceeds the lifetime of a request. */
 const waitSeconds = 65;
 /** How long (ms) a store that hangs can keep a second signal from ending the command. */
 const storeTimeoutMs = 5_000;
@@ -28,13 +28,13 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export interface FollowedRestore extends RestoreResult {
   /** The last observed state of the restore while it ran. */
   readonly running?: Restore | undefined;
-  /** It ran after the only copy of an earlier restore's data was lost, so it stopped no program and took no backup. */
+  /** True if an earlier restore had lost the only copy of its data, so this one stopped no program and took no backup. */
   readonly isSecondAttempt: boolean;
 }
 
 /**
- * Submits the request and reports its steps. A signal cancels it; a second one kills only this command.
- * undefined: the restore has begun, and no controller is running.
+ * Submits a restore request and prints its steps until it ends. A signal cancels it; a second one kills only this command.
+ * Returns undefined if the restore has begun and no controller is running.
  */
 export async function followRestore(
   access: GroupAccess,

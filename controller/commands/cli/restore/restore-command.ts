@@ -26,7 +26,7 @@ import { finishUndoBackup } from './finish-undo-backup.ts';
 import { type FollowedRestore, followRestore } from './follow-restore.ts';
 import { restoreKeysCommand } from './restore-keys-command.ts';
 
-/** Copies single keys back while everything runs, or replaces all data by that of a backup. */
+/** Runs `restore`: copies single keys back without downtime (--keys), or replaces all data with a backup. */
 export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
   const { id: wanted, keys: pattern } = options;
   const mistake = mistakeIn(options);
@@ -54,7 +54,6 @@ interface RestoreOptions extends Omit<CopyOptions, 'id'> {
   readonly yes?: boolean | undefined;
 }
 
-/** How long the command waits for the programs after the restore. */
 const settleSeconds = 120;
 
 /** Asks the controller to replace all data by that of a backup, and waits for the result. */
@@ -74,7 +73,7 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   });
 }
 
-/** With --to, this command supplies the backup. Otherwise it does so only if the controller cannot use the store. */
+/** Runs the restore. This command supplies (reads and serves) the backup with --to, or if the controller cannot use it. */
 async function runRestore(
   access: GroupAccess,
   request: RestoreRequest,
@@ -93,14 +92,14 @@ async function runRestore(
 
 const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
 
-/** The refusals that 0.2.0 had keep their exit code 2. New ones exit with 3, as those of other commands do. */
+/** Builds the error for a refused restore. Refusals that 0.2.0 had keep exit code 2; new ones use 3, like other commands. */
 const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
   new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
 
 const riskWarning =
   'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
 
-/** Explains what a restore risks and keeps. A group that lost the only copy of the last restore is already closed. */
+/** Explains what a restore risks and keeps. A group that lost the only copy of the last restore already refuses writes. */
 function consequences(status: Status, undo: string): string {
   const lost = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
   return lost === undefined
@@ -108,6 +107,7 @@ function consequences(status: Status, undo: string): string {
     : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lost) ? `that ${lost.backup} lacks` : 'since the last restore'} are lost, unless ${lost.node} has them on its disk.`;
 }
 
+/** Checks that a restore can start, asks for confirmation, and builds the request. Throws UnderstudyError. */
 async function confirmRequest(
   terminal: Terminal,
   options: RestoreOptions,
@@ -116,7 +116,7 @@ async function confirmRequest(
   const { id, undo, node, to, yes } = options;
   const { status } = await access.record();
   const open = status.restores?.open;
-  // A rollback that has lost its supplier may need the backup of today's data.
+  // Take over from a command that exited while it supplied a failed restore: the rollback may need the backup for --undo.
   if (open?.supplied === true && open.failure !== undefined && open.directory === (to && resolve(to)))
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
   const idleReason = await whyCannotStart(access);
@@ -141,7 +141,7 @@ async function confirmRequest(
   };
 }
 
-/** A line that says how old the data is that an undo brings back. Throws UnderstudyError if there is nothing to undo. */
+/** Says how old the data is that --undo brings back. Throws UnderstudyError if there is nothing to undo. */
 async function undoAge(access: GroupAccess, status: Status, to: string | undefined): Promise<string> {
   const { group, secrets } = access;
   const isOutOfReach =
@@ -195,6 +195,7 @@ const isSettled = (status: Status): boolean =>
   (isTrue(status, 'UnitsPlaced') &&
     (status.nodes ?? []).some(({ reachable, reason }) => !reachable && reason !== 'loading'));
 
+/** Waits for the group to recover from the restore, and builds the command's result. Throws if the restore failed. */
 async function outcomeOf(
   access: GroupAccess,
   result: FollowedRestore,
@@ -241,6 +242,6 @@ async function outcomeOf(
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
-/** Whether the primary's config is saved, or 3 s have passed (it may be unwritable). The result precedes the first write. */
+/** True once the primary's config is saved, or after 3 s (it may be unwritable). A restore ends before writes resume. */
 const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
   !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

@@ -22,7 +22,7 @@ export function rolloutCommand(
     seconds,
     follow: ({ rollouts: { open, last } = {}, currentPrimary, failedAttempt }, step) => {
       if (open?.request === request) step(stepText(open));
-      // After a failed trial the primary is still on its way back.
+      // If a program crashed after the switchover, the primary is still moving to `failedAttempt.back`.
       return last?.request === request
         ? outcomeOf(access, last, failedAttempt?.back ?? currentPrimary)
         : undefined;

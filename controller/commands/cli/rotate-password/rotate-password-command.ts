@@ -25,7 +25,6 @@ interface RotateOptions {
   readonly finish?: boolean | undefined;
   /** Revoke it even if programs still use it. */
   readonly yes?: boolean | undefined;
-  /** How long to wait for the nodes (s). */
   readonly timeout: number;
 }
 
@@ -71,7 +70,7 @@ async function startRotation(terminal: Terminal, options: RotateOptions, target:
 
 const userOf = ({ group }: GroupAccess): string => group.spec.redis.auth?.username ?? 'default';
 
-/** Clients that connected before the rotation. They used the previous password, whatever their settings say now. */
+/** Lists clients that connected before the rotation. They used the previous password, whatever their settings say now. */
 async function outdatedClients(
   target: GroupAccess,
   { startTime }: Rotation,
@@ -190,8 +189,8 @@ async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
 }
 
 /**
- * The controller adds the new password to every node, and only then does the secret change. The controller cannot write
- * its secrets, so this command does. Throws UnderstudyError.
+ * Generates a password, has the controller add it to every node, and only then writes it to the secret. The controller
+ * cannot write its own secrets. Throws UnderstudyError.
  */
 async function renewPassword(terminal: Terminal, access: GroupAccess, seconds: number): Promise<void> {
   const secret = await passwordSecret(access);

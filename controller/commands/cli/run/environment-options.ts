@@ -11,7 +11,7 @@ import { variableOf } from '../option-variable.ts';
 /** Configuration mistakes by variable name: what is wrong, and what the controller does about it. */
 type Mistakes = Map<string, string>;
 
-/** Variables that are read where they are used. */
+/** Valid variables that are not options of `run`. They are read where they are used. */
 const otherVariables = ['file', 'state-dir', 'database-from', 'restore-address'].map(variableOf);
 /** Variables meant for programs. They must not be reported as misspellings of UNDERSTUDY_GIT. */
 const unitVariables = ['gate', 'unit'].map(variableOf);
@@ -58,7 +58,7 @@ export function applyEnvironment(command: Command): Mistakes {
   );
 }
 
-/** The text of the service's options. Empty if this process is not the service, or cannot read them. */
+/** Reads /etc/default/understudy. Returns '' if this process is not the service, or cannot read the file. */
 function serviceOptions(): string {
   try {
     const isService = /\/understudy\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
@@ -69,7 +69,7 @@ function serviceOptions(): string {
   }
 }
 
-/** The lines that name a variable which systemd has not passed on. */
+/** Reports each line of the options file that sets a variable which systemd has not passed on to this process. */
 export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Mistakes {
   const mistakes: Mistakes = new Map();
   for (const [at, line] of text.split('\n').entries()) {

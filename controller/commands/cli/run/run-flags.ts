@@ -9,10 +9,10 @@ import { type Frame, milliseconds } from '../program-frame.ts';
 
 interface RunFlags extends Omit<ClusterRunOptions, 'over'>, Partial<HttpOptions>, GitOptions {
   readonly kubernetes?: boolean;
+  /** Warnings about mistakes in the UNDERSTUDY_* variables, by variable name. */
   readonly slips: ReadonlyMap<string, string>;
 }
 
-/** Adds `run`, which starts the controller. */
 export function addRunCommand(program: Command, { terminal, choice }: Frame): void {
   withGitFlags(program.command('run'))
     .description('run the controller until it is stopped (SIGTERM); it logs to stderr')
@@ -96,7 +96,7 @@ const localAddress = (text: string): string => parseAddress(text, '127.0.0.1');
 const wildcardAddress = (text: string): string => parseAddress(text, '0.0.0.0');
 const addresses = (text: string): readonly string[] => text.split(',').map((one) => localAddress(one.trim()));
 
-/** The API server checks the syntax. An unset shell variable must not select every group. */
+/** Rejects an empty selector, so that an unset shell variable cannot select every group. The API server checks the rest. */
 function selector(text: string): string {
   if (text.trim() !== '') return text;
   throw new InvalidArgumentError('must be a label selector, such as shard=a.');

@@ -28,8 +28,8 @@ import { choiceOf } from './service-group.ts';
 import { type SetupRecord, writeRecord } from './setup-record.ts';
 
 /**
- * Resumes a new group, and waits until it is protected.
- * Undefined: the nodes need another round, since the spec has changed or a removed primary has handed over.
+ * Ends a setup: waits for the controller, resumes a new group, waits until a failover would succeed, and runs `doctor`.
+ * Returns undefined if setup must run again, because the spec has changed or a removed primary has handed over.
  */
 export function activate(
   session: Session,
@@ -109,7 +109,7 @@ const unreachableIn = ({ situation }: GroupView): string[] =>
     .filter(({ redis, host }) => redis.state !== 'answers' || host.state !== 'answers')
     .map(({ name }) => name);
 
-/** A plan says nothing about the programs of a node that timed out, so the probe is repeated. */
+/** Probes until all nodes answer or the attempts run out, because a plan omits the programs of a node that timed out. */
 async function completeProbe(access: GroupAccess): Promise<GroupView> {
   for (let attempt = 1; ; attempt += 1) {
     const view = await probeBeforeChange(access);
@@ -144,7 +144,6 @@ async function resumeAfterPlan(
   return undefined;
 }
 
-/** Waits until a failover would succeed. */
 async function awaitProtection({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
   const { metadata, spec } = await access.read();
   if (spec.paused) {

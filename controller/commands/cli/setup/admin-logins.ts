@@ -33,7 +33,6 @@ export interface Destination {
   readonly config: SshConfig;
 }
 
-/** What setup and teardown work with. */
 export interface Session {
   readonly terminal: Terminal;
   readonly flags: SetupFlags;
@@ -65,7 +64,7 @@ export async function destinationOf(place: string, options: readonly string[] = 
 
 const showKeyCommand = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
-/** Asks the operator to confirm new and changed host keys, and tests every login. */
+/** Logs in to each host as the operator, who confirms new and changed host keys. `controllerKeys` is a known_hosts path. */
 export async function logIn(
   session: Session,
   destinations: readonly Destination[],
@@ -92,7 +91,7 @@ export async function logIn(
   return checked;
 }
 
-/** Has a changed host key confirmed, then logs in. --yes is not enough: an impostor would get the password and all data. */
+/** Asks to trust a changed host key, then logs in. --yes is not enough: an impostor would get the password and all data. */
 async function confirmChangedKey(
   session: Session,
   { destination, hostKeys: old }: AdminLogin,
@@ -182,7 +181,7 @@ async function pinnedLogin(
   return { host, port, user, place, destination, options, hostKeys, run };
 }
 
-/** What ssh has printed, if the login fails. */
+/** Tries the login. Returns the stderr of `ssh` if it fails. */
 async function loginFailure({ place, options }: AdminLogin): Promise<string | undefined> {
   const { code, stderr } = await ssh([...options, '--', place, 'true']);
   return code === 0 ? undefined : stderr;
@@ -220,13 +219,13 @@ export interface HostKeys {
   readonly host: string;
   readonly port: number;
   readonly keys: readonly Buffer[];
-  /** The file that has them; undefined for a key that only the host itself vouches for. */
+  /** The known_hosts file that lists the keys. Undefined if the key was fetched from the host itself. */
   readonly knownFrom: string | undefined;
-  /** The operator has confirmed them in place of those that the controller trusts. */
+  /** True if the operator has confirmed these keys in place of those that the controller trusts. */
   readonly isReplacement?: boolean;
 }
 
-/** The keys that the controller trusts, else those that the operator's ssh trusts, else the one that the host shows. */
+/** Finds a host's keys in the controller's known_hosts, else in the operator's, else (or with 'shown') by asking it. */
 export async function hostKeysOf(
   config: SshConfig,
   controllerFile: string | undefined,

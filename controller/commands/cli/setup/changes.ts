@@ -37,7 +37,7 @@ export interface Change {
   readonly details?: readonly string[];
   /** How to undo the change, for the manual (docs/reference/changes.md). */
   readonly undo?: string;
-  /** It may move the primary or stop a program. */
+  /** True if the step may move the primary or stop a program. */
   readonly isDisruptive?: boolean;
   apply(report: (line: string) => void): Promise<unknown>;
 }
@@ -49,7 +49,7 @@ export const thisMachine = 'this machine';
 export const changeDocuments = (changes: readonly Listed[]): object[] =>
   changes.map(({ on, summary, details = [] }) => ({ on, summary, details }));
 
-/** Adds what is left for the operator to do. */
+/** Appends advice, which says what is left for the operator to do, to the outcome's text and JSON. */
 export function withAdvice(outcome: CommandOutcome, more: string | undefined): CommandOutcome {
   if (!more) return outcome;
   const advice = [outcome.document.advice ?? [], more].flat().join('\n');
@@ -60,7 +60,7 @@ export function withAdvice(outcome: CommandOutcome, more: string | undefined): C
 export const textTerminal = (terminal: Terminal, { json }: ChangeFlags): Terminal =>
   json === true ? { ...terminal, out: terminal.err } : terminal;
 
-/** Lists the changes and asks. Returns the outcome if the command must stop here. */
+/** Prints the changes and asks for confirmation. Returns an outcome if the command must stop here. */
 export async function review(
   terminal: Terminal,
   changes: readonly Listed[],

@@ -7,8 +7,8 @@ import { isProgram, type NodeState, programsOf } from './node-changes.ts';
 import type { SetupRecord } from './setup-record.ts';
 
 /**
- * Prints the earlier units and jobs that run or are enabled. Skips one that the spec still has under an alias or as a job,
- * one that another group has taken over, and one that waits at its gate, which the installer stops.
+ * Prints `stop UNIT` or `disable UNIT` for each dropped unit that runs or is enabled. Skips aliases and timer jobs of units
+ * in the spec, and units of other groups. A warm program that waits at its gate is left for the installer to stop.
  */
 const inspectScript = (group: FailoverGroup, recorded: readonly string[]): string => `set -f
   group=${shellWord(group.metadata.name)}

@@ -16,20 +16,20 @@ import { switchoverCommand } from '../switchover/switchover-command.ts';
 import type { Terminal } from '../terminal.ts';
 import { type ChangeFlags, withAdvice } from './changes.ts';
 
-/** The arguments of a command. */
+/** The arguments of an `understudy` command. */
 type DrillStep = readonly ['drill', 'power-off'] | readonly ['switchover', string];
 
 export interface FenceOffer extends Target {
   readonly spec: Pick<FailoverGroupSpec, 'nodes'>;
   readonly status: Pick<Status, 'powerFences' | 'currentPrimary'>;
-  /** What doctor has just found, whether acknowledged or not. */
+  /** The findings of `doctor`, whether acknowledged or not. */
   readonly found: readonly DoctorFinding[];
   /** Shows the text, and returns whether the operator agrees. undefined: there is nobody to ask. */
   readonly agrees: (text: string) => Promise<boolean | undefined>;
   readonly run: (step: DrillStep) => Promise<CommandOutcome>;
 }
 
-/** Adds the state of the fences to a successful setup, and offers the power-off drills that they have not passed. */
+/** After a successful setup, reports faulty power fences, or offers `drill power-off` for those that are untested. */
 export async function offerFenceDrills(outcome: CommandOutcome, offer: FenceOffer): Promise<CommandOutcome> {
   const { spec, status, found } = offer;
   if (found.some(isFenceFault))
@@ -53,7 +53,7 @@ export async function offerFenceDrills(outcome: CommandOutcome, offer: FenceOffe
 const untestedText = (nodes: readonly string[]): string =>
   `No power-off drill has shown yet that the fence of ${nodes.join(' and that of ')} switches the right machine.`;
 
-/** A drill powers off only the primary, so each standby is made primary first. */
+/** Lists the commands that test these nodes' fences. A drill powers off only the primary, so standbys are promoted first. */
 function stepsFor(nodes: readonly string[], primary: string): DrillStep[] {
   const drill = ['drill', 'power-off'] as const;
   const standbys = nodes.filter((node) => node !== primary);
@@ -89,7 +89,7 @@ async function offerDrills(
   return outcome;
 }
 
-/** Only a person starts a drill: --yes agrees to the changes of the setup alone. */
+/** Asks whether to run the drills. Only a person may start one: --yes covers only the changes of the setup. */
 export const askOperator =
   (terminal: Terminal, { yes }: ChangeFlags): FenceOffer['agrees'] =>
   async (text) =>
@@ -100,7 +100,7 @@ export const askOperator =
 const settleSeconds = 90;
 const switchoverSeconds = 120;
 
-/** Opens the group anew for each step, because a switchover edits it. */
+/** Runs one drill or switchover. Reopens the group each time, because a switchover edits the spec. */
 export const runStep =
   (terminal: Terminal, choice: GroupChoice): FenceOffer['run'] =>
   ([command, argument]) =>

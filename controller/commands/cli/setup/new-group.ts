@@ -43,7 +43,7 @@ export async function surveyOptions(
 export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...flags, yes: undefined });
 
 export interface DraftedGroup extends ServiceGroup {
-  /** The content of the file, if it does not exist yet. */
+  /** The YAML of a new group. Absent if the group is already stored. */
   readonly draft?: string;
 }
 

@@ -20,7 +20,7 @@ import type { Change } from './changes.ts';
 import { choiceOf, type ServiceGroup } from './service-group.ts';
 import type { RecordedNode, SetupRecord } from './setup-record.ts';
 
-/** A node as setup or teardown finds it. */
+/** What is installed and enabled on a node. Setup and teardown plan their changes from this. */
 export interface NodeState {
   readonly name: string;
   readonly ssh: SshTarget;
@@ -28,7 +28,7 @@ export interface NodeState {
   readonly login: AdminLogin;
   /** Equal for two logins only if they lead to the same machine. */
   readonly identity: string;
-  /** No setup has been completed on it: it is new to the group, or was rebuilt. */
+  /** True if no setup has been completed on the node: it is new to the group, or was rebuilt. */
   readonly isNew: boolean;
   readonly isInstalled: boolean;
   /** Other groups that are installed on its Redis unit, as after a change of `metadata.name`. */
@@ -38,14 +38,14 @@ export interface NodeState {
   readonly restartsRedis: boolean;
   readonly hasRestartDropIn: boolean;
   readonly enabledUnits: readonly string[];
-  /** Running, or trying to, but not enabled at boot. */
+  /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
 const restartDropIn = (group: FailoverGroup): string => `${dropInFolder(group)}/understudy-restart.conf`;
-/** Without retries, Redis has to wait for the network at boot. */
+/** The drop-in that turns off systemd's restarts of Redis. Without retries, Redis has to wait for the network at boot. */
 const restartSettings = [
   '[Unit]',
   'Wants=network-online.target',
@@ -119,7 +119,7 @@ export async function inspectNode(
   };
 }
 
-/** False if the controller uses an ordinary login: the script is then piped to the node. */
+/** True if the controller logs in as the restricted user. With an ordinary login, the node script is piped over SSH. */
 const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
 export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
@@ -175,7 +175,7 @@ function changesOf(result: Installed): string[] {
   return result.lines.filter((line) => !line.startsWith('unchanged: '));
 }
 
-/** The installation in use goes first, before its lease expires. An outdated start record must not correct redis.conf. */
+/** Lists the groups to uninstall: the active one first, before its lease expires. Outdated ones must not edit redis.conf. */
 export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
   const { redis: _access, ...filesOnly } = own;
   return isInstalled
@@ -183,7 +183,7 @@ export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Install
     : [...otherGroups.map((group) => ({ ...own, group })), own];
 }
 
-/** The Redis settings that a node gets back when it is no longer managed. */
+/** Returns the uninstaller's arguments that reset Redis settings to their values from before the setup. */
 export const resetArguments = ({ settings }: SetupRecord, node: string): string[] =>
   Object.entries({ ...fenceOff, ...settings[node] }).map(([name, value]) => `reset=${name}:${value}`);
 

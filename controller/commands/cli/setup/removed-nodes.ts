@@ -38,14 +38,14 @@ import {
 } from './service-group.ts';
 import { emptyRecord, type RecordedNode, type SetupRecord } from './setup-record.ts';
 
-/** The cleanup of machines that have left `spec.nodes`. */
+/** The plan for cleaning up machines that an earlier setup installed, and that are no longer in `spec.nodes`. */
 export interface NodeRemovals {
   readonly changes: readonly Change[];
-  /** Those that cannot be reached. The next setup tries again. */
+  /** Removed nodes that cannot be reached over SSH. The next setup tries again. */
   readonly pending: readonly RecordedNode[];
-  /** Those that are still in the group, since the controller has yet to hand over. */
+  /** Removed nodes that the controller keeps in the group until another node has taken over as primary. */
   readonly needed: readonly RecordedNode[];
-  /** Says what is pending. */
+  /** Tells the operator what to do about the `pending` nodes. */
   readonly advice: string;
 }
 
@@ -53,7 +53,7 @@ type Endpoint = RecordedNode['redis'];
 const isSame = (one: Endpoint, other: Endpoint | undefined): boolean =>
   one.host === other?.host && one.port === other.port;
 
-/** Recorded nodes that have left the spec. Compares addresses, since a node may have been renamed or its name reused. */
+/** Lists the nodes of the last setup that have left the spec. Compares addresses, since names may be changed or reused. */
 async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupRecord): Promise<RecordedNode[]> {
   const fromLogin = async ([name, place]: [string, string]): Promise<RecordedNode> => {
     const {
@@ -70,6 +70,7 @@ async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupReco
     };
   };
   const oldLogins = Object.entries(logins).filter(([name]) => !spec.nodes.some((node) => node.name === name));
+  // An older record has no `nodes`, so the addresses are derived from its SSH logins.
   return (nodes ?? (await Promise.all(oldLogins.map(fromLogin)))).filter(
     ({ ssh, redis }) => !spec.nodes.some((node) => isSame(ssh, node.ssh) || isSame(redis, node.redis)),
   );
@@ -104,7 +105,7 @@ export async function nodeRemovals(
       continue;
     }
     const state = await inspectNode(group, { ...node, login });
-    // It may be a member under another address.
+    // Skip a machine that is still in the spec under another address.
     if (!members.some(({ identity }) => identity === state.identity)) reached.push(state);
   }
   if (reached.length > 0) await checkIndependent(choice, reached);
@@ -125,7 +126,7 @@ async function stillNeeded(access: GroupAccess, removed: readonly RecordedNode[]
   return removed.filter(({ redis }) => nodes.some((node) => isSame(redis, node.redis)));
 }
 
-/** How long setup waits for a removed primary to hand over (s). That may take a full resync, and the programs' trial. */
+/** How long setup waits for a removed primary to hand over. That may take a full resync, plus `trialSeconds`. */
 const handOverSeconds = 180;
 
 /** Waits until the removed nodes have left the group. Returns the outcome if one of them stays. */
@@ -173,6 +174,7 @@ async function checkIndependent(choice: GroupChoice, removed: readonly NodeState
   );
 }
 
+/** Plans to uninstall Understudy from a removed node and to stop its Redis. `check` runs again just before that. */
 function retirement(
   found: ServiceGroup,
   node: NodeState,
@@ -199,7 +201,7 @@ function retirement(
   };
 }
 
-/** With a database, the node also runs a controller, which stays if another group needs it. */
+/** Plans to remove the controller that the node runs if the store is a database, unless another group uses the node. */
 async function controllerRemoval(
   { flags }: Session,
   { group, database }: ServiceGroup,
@@ -222,7 +224,7 @@ async function controllerRemoval(
   ];
 }
 
-/** Refuses while a removed node still replicates, since it would let an isolated primary accept writes. */
+/** Returns a refusal while a removed node replicates: it would satisfy `min-replicas-to-write` on an isolated primary. */
 export async function refuseAttached(
   access: GroupAccess,
   record: SetupRecord,

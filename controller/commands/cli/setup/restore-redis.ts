@@ -9,8 +9,8 @@ import type { SetupRecord } from './setup-record.ts';
 type Settings = SetupRecord['settings'];
 
 /**
- * Restores the settings of a group whose controller has stopped. `found`: what setup found on each node, in case status
- * does not know. `resets`: the earlier values that the uninstaller repeats, and corrects in a rewritten redis.conf.
+ * Undoes the stopped controller's CONFIG SETs, for teardown. `atSetup` has the original values, in case status lacks them.
+ * Returns `resets`, which the uninstaller sets again and corrects in redis.conf, and `left`, what could not be restored.
  */
 export function restoreRedis(
   choice: GroupChoice,

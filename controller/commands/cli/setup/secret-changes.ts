@@ -67,7 +67,7 @@ export async function passwordChanges(
   ];
 }
 
-/** The text of a known_hosts file, with no key for that host. A line that serves other hosts too stays valid for them. */
+/** Removes a host's keys from the text of a known_hosts file. A line that also serves other hosts stays valid for them. */
 export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' | 'port'>): string {
   const lines = text.split('\n').flatMap((line) => {
     if (new KnownHosts(line).keysOf(host, port).accepted.length === 0) return line;
@@ -76,7 +76,7 @@ export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' 
   return lines.join('\n');
 }
 
-/** Adds the missing host keys of the nodes, their fences and the backup server. */
+/** Plans to add the missing host keys of the nodes, their fences and the backup server to the controller's known_hosts. */
 export async function hostKeyChanges(
   spec: FailoverGroupSpec,
   logins: readonly AdminLogin[],

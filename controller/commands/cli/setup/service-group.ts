@@ -18,9 +18,9 @@ import type { ChangeFlags, SetupFlags } from './changes.ts';
 import { secretsFolder } from './local-files.ts';
 import { readRecord } from './setup-record.ts';
 
-/** A group of understudy.service. */
+/** A group that understudy.service manages, and where it is stored. */
 export interface ServiceGroup {
-  /** Its file, or the one that it would have. */
+  /** The group's YAML file. For a group in a database, the path that it would have. */
   readonly file: string;
   readonly group: FailoverGroup;
   /** The file with the connection string, if the group is in a database. */
@@ -92,7 +92,7 @@ export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
 const leadsTo = ({ host, addresses, port }: SshConfig, { ssh }: Pick<NodeSpec, 'ssh'>): boolean =>
   ssh?.port === port && [host, ...addresses].includes(ssh.host);
 
-/** The existing group of these hosts; undefined if they need a new one. */
+/** Finds the existing group of these hosts. Returns undefined if they need a new one. */
 export async function groupOfHosts(
   destinations: readonly Destination[],
   flags: SetupFlags,
@@ -119,13 +119,13 @@ export async function groupOfHosts(
   );
 }
 
-/** A name from ssh_config is used only if it leads to the node's address. */
+/** Returns the SSH destination of a node: `place` if ssh_config resolves it to the node's address, else that address. */
 export async function destinationAt(place: string, ssh: NonNullable<NodeSpec['ssh']>): Promise<Destination> {
   const config = await sshConfigOf(place);
   return leadsTo(config, { ssh }) ? { place, config } : destinationOf(ssh.host, [`-oPort=${ssh.port}`]);
 }
 
-/** One login per node, in the order of the spec. */
+/** Logs in to every node as the operator. Returns the logins in the order of `spec.nodes`. */
 export async function logInToNodes(
   session: Session,
   { group }: ServiceGroup,
@@ -144,7 +144,7 @@ export async function logInToNodes(
   return logIn(session, await Promise.all(destinations), await secretFile(group.spec.ssh?.knownHostsFrom));
 }
 
-/** The file that root edits; undefined if the secret is not in a file. */
+/** Returns a secret's path, with a systemd credential traced to its source file. Undefined if the secret is not a file. */
 export async function secretFile(source: SecretSource | undefined): Promise<string | undefined> {
   if (source?.file === undefined) return undefined;
   const file = resolve(serviceFolder, source.file);

@@ -7,6 +7,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type Change, thisMachine } from './changes.ts';
 import { putFile, textOf } from './local-files.ts';
 
+/** The systemd service that runs the controller on this machine. This file plans its installation and removal. */
 export const service = 'understudy.service';
 export const optionsFile = '/etc/default/understudy';
 const units = ['understudy-secrets.service', service];
@@ -49,7 +50,7 @@ async function unitChanges(): Promise<Change[]> {
   for (const unit of units) {
     const file = unitPath(unit);
     const current = await textOf(file);
-    // With both units installed, the mirror replaces LoadCredential=.
+    // Drop LoadCredential=, because understudy-secrets.service copies the secrets for the service.
     const shipped = await textOf(shippedFile('deploy/systemd', unit));
     const text = shipped.replaceAll('/opt/understudy', root).replaceAll(/^(# )?LoadCredential=.*\n/gm, '');
     if (current === text) continue;
@@ -68,7 +69,7 @@ async function unitChanges(): Promise<Change[]> {
   return changes;
 }
 
-/** Whether the program or its options have changed since the service started. */
+/** True if Understudy's code, options or unit files have changed since the service started. */
 async function isOutdated(): Promise<boolean> {
   const started = Date.parse(await property('ExecMainStartTimestamp'));
   const files = [entryPoint('main'), shippedFile('.git/logs/HEAD'), optionsFile, ...units.map(unitPath)];

@@ -40,7 +40,7 @@ import {
 } from './service-group.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
-/** Compares the machines with what the group needs, lists the differences, asks, and applies them. */
+/** Runs `setup`: compares the machines with what the group needs, lists the changes, asks, and applies them. */
 export async function setupCommand(
   terminal: Terminal,
   places: readonly string[],
@@ -85,6 +85,7 @@ async function setUp(
   return withAdvice(await install(session, git), git.advice);
 }
 
+/** Plans every step of the setup, has them confirmed, applies them, and activates the group. */
 async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
   const [{ terminal, flags }, { found, logins }] = [session, git];
   const { metadata, spec } = found.group;
@@ -176,7 +177,7 @@ async function primaryLast(
   return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
 }
 
-/** A second round, for what a commit, an edit or a handover has changed during the first. */
+/** Runs the setup again, because a commit, an edit or a handover has changed the group during the first run. */
 async function setUpAgain(first: Session, group: string, made: readonly Listed[]): Promise<CommandOutcome> {
   first.terminal.err('The group has changed. Inspecting the hosts again.\n');
   const session = {
@@ -195,6 +196,7 @@ const resumption = {
   details: overrides.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
 };
 
+/** Builds the record for a later setup or teardown. Original settings in the previous record are never overwritten. */
 async function nextRecord(
   { group, draft }: DraftedGroup,
   nodes: readonly NodeState[],

@@ -12,11 +12,11 @@ const node = z.object({
 export type RecordedNode = z.infer<typeof node>;
 
 const schema = z.object({
-  /** The first setup has not resumed the group yet. Any later pause is the operator's. */
+  /** True until the first setup has resumed the group. Any later pause is the operator's. */
   isUnfinished: z.boolean(),
   /** By node: USER@HOST, as the operator's ssh knows it. */
   logins: z.record(z.string(), z.string()),
-  /** By node: the Redis settings that the controller overwrites. */
+  /** By node: the original values of the Redis settings that the controller overwrites. */
   settings: z.record(z.string(), z.record(z.string(), z.string())),
   /** Programs that were enabled at boot. */
   enabled: z.array(z.string()),
@@ -30,7 +30,7 @@ const schema = z.object({
   lastPrimary: z.string().optional(),
 });
 
-/** What a repeated setup and teardown cannot learn from the machines. Written before the changes that it describes. */
+/** What setup saves for a later setup or teardown, which cannot learn it from the machines. Written before the changes. */
 export type SetupRecord = z.infer<typeof schema>;
 
 export const emptyRecord: SetupRecord = {
@@ -44,7 +44,7 @@ export const emptyRecord: SetupRecord = {
 
 export const recordFile = (group: string): string => `${secretsFolder}/${group}.setup.json`;
 
-/** Undefined for a group that was installed by hand. `copy`: the text of another machine's record. */
+/** Reads the record, or parses `copy`, the text of another machine's. Undefined for a group that was installed by hand. */
 export async function readRecord(group: string, copy?: string): Promise<SetupRecord | undefined> {
   const text = copy ?? (await textOf(recordFile(group)));
   try {
@@ -58,7 +58,7 @@ export async function readRecord(group: string, copy?: string): Promise<SetupRec
 export const writeRecord = (group: string, record: SetupRecord): Promise<void> =>
   putFile(recordFile(group), `${JSON.stringify(record, null, 2)}\n`, 0o600);
 
-/** Joins the records of a renamed group, the latest first. A later setup found what an earlier one had already changed. */
+/** Merges a renamed group's records, given newest first. The oldest settings win: later setups saw changed values. */
 export function joinedRecord(records: readonly (SetupRecord | undefined)[]): SetupRecord {
   const [latest = emptyRecord, ...earlier] = records.filter((one) => one !== undefined);
   const all = [latest, ...earlier];

@@ -61,7 +61,7 @@ interface Removal extends ServiceGroup {
   readonly stateDir: string | undefined;
   readonly record: SetupRecord;
   readonly primary: string;
-  /** The groups that stay. */
+  /** The service's other groups, which stay. */
   readonly others: readonly ServiceGroup[];
 }
 
@@ -74,7 +74,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   const { group, primary, others } = found;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
     const logins = await logInToNodes(session, found, []);
-    // A group on the same Redis unit that the service does not have is this one under a previous name.
+    // Another group on the same Redis unit that the service does not know is this group under a previous name.
     const isPrevious = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
     const nodes = (await inspectNodes(group, logins)).map((node) => ({
       ...node,
@@ -85,7 +85,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...found,
       record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
     };
-    // The primary's watchdog has to go before its lease expires.
+    // Uninstall the primary first, or its watchdog would stop the programs when the lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
     // An interrupted teardown has already handled the removed nodes, before it renamed the file.
     const removed = await nodeRemovals(
@@ -123,7 +123,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   return printOutcome(terminal, flags, outcome);
 }
 
-/** The service follows its repository until the last group goes. */
+/** Plans to stop following Git if this is the last group. Otherwise checks that the repository no longer has the group. */
 async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
   const { group, database, others, stateDir } = removal;
   if (others.length === 0) {
@@ -134,7 +134,7 @@ async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promis
   return [];
 }
 
-/** A group in a database first becomes a group in a file on this machine. */
+/** Plans to move a group from the database to a file on this machine, since the later steps work on that file. */
 async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
   const { group, database, others } = removal;
   if (database === undefined && (others.length > 0 || !usesDatabase())) return [];

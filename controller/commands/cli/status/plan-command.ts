@@ -24,7 +24,7 @@ export async function planCommand(
   return ExitCode.done;
 }
 
-/** A paused group has no plan; this gives the plan that starts when it is resumed. */
+/** Returns the view with the plan that would run after `resume`, since a paused group has no plan. */
 export function asResumed(view: GroupView): GroupView {
   const { situation } = view;
   if (!situation.spec.paused) return view;

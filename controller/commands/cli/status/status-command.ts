@@ -40,7 +40,7 @@ export async function statusCommand(
 
 /** What `status` shows, once or with --watch. */
 interface StatusReport extends CommandOutcome {
-  /** Why the nodes were not probed. `text` then has the record, and is empty if there is none. */
+  /** Why the nodes were not probed. `text` then shows the recorded status, and is empty if there is none. */
   readonly error?: UnderstudyError;
 }
 
@@ -86,7 +86,7 @@ export async function recordReport(
   const now = Date.now();
   const text = records.map((record) => `${recordText(record, now, page)}\n`).join('');
   const [record] = records;
-  // The record answers the question if the controller is remote, or sees more than this command.
+  // Recorded status decides the exit code if the controller is remote, or reaches nodes that this command cannot.
   if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {
     const account = recordedHealth(record, now);
     const document = { ...groupDocument(access, record, account, now), probeProblem: error.message };

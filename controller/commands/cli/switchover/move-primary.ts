@@ -30,11 +30,12 @@ interface CheckedMove {
   readonly recorded: Status;
   readonly from: string | undefined;
   readonly request: MoveRequest;
+  /** True if the target is already the primary. */
   readonly isThere: boolean;
   readonly refusal: RequestRefusal | undefined;
 }
 
-/** Runs the planner on a fresh probe. A caller that sees less than the running controller leaves the decision to it. */
+/** Predicts from a fresh probe whether a switchover would be refused. If the controller sees more nodes, it decides. */
 export async function checkMove(access: GroupAccess, to: string): Promise<CheckedMove> {
   try {
     const view = await (access.isRemote === true ? reliableProbe(access) : probeBeforeChange(access));
@@ -63,7 +64,7 @@ async function checkByRecord(access: GroupAccess, to: string): Promise<CheckedMo
   };
 }
 
-/** Submits a request unless it was refused, and follows the record until the move has ended. */
+/** Requests the switchover unless `checkMove` refused it, and prints its progress from status until it has ended. */
 export async function movePrimary(
   terminal: Terminal,
   access: GroupAccess,

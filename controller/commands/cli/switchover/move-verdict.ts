@@ -5,7 +5,6 @@ import { hasMoved } from '../../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../../reconcilers/transition/failed-attempt.ts';
 
-/** How a requested change of primary ended. */
 export type MoveVerdict =
   | { readonly kind: 'done'; readonly record?: TransitionRecord }
   /** The switchover could not finish and was rolled back. */
@@ -13,7 +12,7 @@ export type MoveVerdict =
       readonly kind: 'rolledBack';
       readonly reason: string;
       readonly message: string;
-      /** undefined: not before an operator requests it again. */
+      /** When the controller tries again. Undefined if an operator must repeat the request. */
       readonly retryTime: string | undefined;
     }
   /** The controller has read the request and does not carry it out now. */
@@ -21,11 +20,11 @@ export type MoveVerdict =
   /** Another change moved the primary in the meantime. */
   | { readonly kind: 'superseded'; readonly reason: string; readonly message: string };
 
-/** How the move to `to` ended, or undefined while it runs. `before` is the status at the time of the request. */
+/** Reads from status how the switchover to `to` ended; undefined while it runs. `before` is the status at the request. */
 export function moveVerdict(before: Status, status: Status, to: string): MoveVerdict | undefined {
   if (status.transition !== undefined) return undefined;
   const { currentPrimary, lastRequestedPrimary, lastTransition, failedAttempt, history = [] } = status;
-  // The same move may have been asked for before, and be under way already.
+  // Count a transition that was already open at the request: the same switchover may have been requested before.
   const first = before.transition?.epoch ?? (before.epoch ?? 0) + 1;
   const record = lastTransition !== undefined && lastTransition.epoch >= first ? lastTransition : undefined;
   if (failedAttempt?.to === to && failedAttempt.time !== before.failedAttempt?.time) {
@@ -46,6 +45,7 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
   return refusalOf(before, status);
 }
 
+/** Returns the refusal that the `PrimaryAsRequested` condition shows, once the controller has read the edited spec. */
 function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   if ((status.observedGeneration ?? 0) <= (before.observedGeneration ?? 0)) return undefined;
   const asRequested = conditionOf(status, 'PrimaryAsRequested');
@@ -60,7 +60,7 @@ function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   return { kind: 'refused', reason, message };
 }
 
-/** Whether a rollback has started the units again. A unit that is slow to stop starts only after it has ended. */
+/** True once a rollback has started the programs again. A program that is slow to stop delays that. */
 function areUnitsStarted(status: Status): boolean {
   return conditionOf(status, 'UnitsPlaced')?.reason !== 'UnitsNotRunning';
 }

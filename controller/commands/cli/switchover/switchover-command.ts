@@ -30,7 +30,7 @@ async function submit(access: GroupAccess, node: string): Promise<CommandOutcome
   return requested(access, { kind: 'switchover', node });
 }
 
-/** The node is primary already. A request for another node is cancelled, or the primary would move after all. */
+/** Handles a switchover to the current primary. Resets `spec.primary`, or a pending request would still move it. */
 async function alreadyThere(access: GroupAccess, node: string): Promise<CommandOutcome> {
   const before = access.group.spec.primary;
   const edited = before !== node && (await access.editSpec({ primary: node }));

@@ -23,7 +23,7 @@ export interface SyncFlags extends Pick<TimeoutFlags, 'timeout' | 'json'> {
 
 type Say = (step: string) => void;
 
-/** Has the controller fetch, and then follows each group until it has acted on the commit. */
+/** Runs `sync`: asks the controller to fetch from Git, and waits until the commit has taken effect in each group. */
 export async function syncCommand(
   terminal: Terminal,
   options: GroupChoice & SyncFlags,
@@ -31,7 +31,7 @@ export async function syncCommand(
   const progress = new LiveProgress(terminal);
   const say: Say = (step) => progress.step(step);
   try {
-    // Any group can carry the request.
+    // A request is stored on a group, and any group will do.
     const group = await firstGroup(options, say);
     return await withGroup({ ...options, group }, async (access) => {
       const result = await fetchNow(access, options, say);
@@ -68,7 +68,7 @@ async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<s
   );
 }
 
-/** The arguments that select the groups of this command again, not only the one that has carried the request. */
+/** Returns the CLI arguments that select all groups of this command, not only the group that stored the request. */
 function selectorArgs(
   { commandOptions: args = [] }: GroupAccess,
   { file, group }: GroupChoice,
@@ -134,7 +134,7 @@ export async function followGroup(access: GroupAccess, seconds: number, say: Say
     group = await access.read();
     return access.record();
   };
-  // A copy would not see `controllerAdvice` change when the controller freezes.
+  // Inherit from `access`, because a copy would not see `controllerAdvice` change when the controller freezes.
   const followed: GroupAccess = Object.create(access, { record: { value: record } });
   const end = await followStatus(followed, seconds, (status) => {
     say(moveStep(status, group.spec.primary) ?? 'waiting for the controller');

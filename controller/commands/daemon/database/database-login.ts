@@ -5,7 +5,7 @@ import type { Chains } from '../store-logins.ts';
 
 const limitMs = 10_000;
 
-/** Logs in as the store does, and out again. Rejects if that fails. */
+/** Tests a new login to PostgreSQL, and returns its TLS certificate chains for the expiry check. Rejects if it fails. */
 export async function tryDatabaseLogin(connectionString: string): Promise<Chains> {
   const { client, config } = await connectPostgres(connectionString, limitMs, { mustWrite: true });
   const { stream } = client.connection;

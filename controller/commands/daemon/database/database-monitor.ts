@@ -8,7 +8,7 @@ const repeatMs = 60_000;
 
 const isLocal = (host: string): boolean => /^(\/|localhost$|127\.|::1$)/.test(host);
 
-/** Whether the server runs on this machine. A local PgBouncer in front of a remote one does not count. */
+/** True if PostgreSQL runs on this machine. A local PgBouncer in front of a remote server does not count. */
 export async function isDatabaseHere(database: Database): Promise<boolean> {
   const [row] = await database.run<{ address: string | null }>(
     () => 'SELECT host(inet_server_addr()) AS address',
@@ -19,7 +19,7 @@ export async function isDatabaseHere(database: Database): Promise<boolean> {
   return isLocal(host) || isOwnMachine(host);
 }
 
-/** Logs outages, and finds out where the database runs whenever it has come back. */
+/** Logs database outages. After each one, checks again whether PostgreSQL runs on this machine (`isHere`). */
 export class DatabaseMonitor {
   isHere = false;
   readonly #database: Database;
@@ -34,7 +34,6 @@ export class DatabaseMonitor {
     this.#log = log;
   }
 
-  /** Takes the result of a poll. */
   note(fault: DatabaseFault | undefined): void {
     const wasUp = this.#isUp;
     this.#isUp = fault === undefined;

@@ -54,7 +54,7 @@ export interface ContenderOptions {
   readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
   readonly flapping: () => string | undefined;
-  /** Gets the events of the loop, and `waiting` when a term has ended. */
+  /** Receives the events of the reconcile loop, and `waiting` when this controller stops leading. */
   readonly note: (event: ControllerEvent) => void;
   readonly onView: (key: string, view: GroupView) => void;
   readonly onElection: (event: ElectionEvent<DatabaseFault>) => void;
@@ -65,12 +65,14 @@ const secretCheckMs = 4_000;
 const successionMs = 100;
 const noReach: Reach = { redis: [], hosts: [] };
 
-/** This process's part in one group: as a follower it probes and reports, and as the leader it runs the loop. */
+/**
+ * Competes for the leadership of one group in the database. As the leader it runs the reconcile loop. As a follower it
+ * only probes, so that its faults show before it is needed. Both report the nodes they reach to their peers (`Roster`).
+ */
 export class GroupContender {
   readonly #key: string;
   readonly #options: ContenderOptions;
   readonly #secrets: FileSecrets;
-  /** A follower probes too, so that a broken one is known before it is needed. */
   readonly #probe: FollowerProbe;
   readonly #lastSeen = new LastObservations();
   readonly #roster: Roster;
@@ -166,6 +168,7 @@ export class GroupContender {
     this.#member = { ...this.#member, reach, problem };
   }
 
+  /** Runs the reconcile loop for one term as leader, and hands over to a peer when `Succession` prefers it. */
   async #lead(term: Term): Promise<void> {
     const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
@@ -183,7 +186,7 @@ export class GroupContender {
       peers: this.#roster.peers(identity),
       now: performance.now(),
     });
-    // While a foreign controller has the servers, a peer could not probe them either.
+    // Hand over only after a probe. While a foreign controller owns the servers, a peer could not probe them either.
     let probe: 'pending' | 'made' | 'impossible' = 'pending';
     const timer = setInterval(() => {
       const stored = this.#options.store.get(key);

@@ -20,8 +20,8 @@ export const withoutLocalHosts =
   };
 
 /**
- * A new leader keeps its SSH logins to the nodes that answered: the primary's lease is running out, and a new login can
- * take seconds. It owns the follower's connections from here on, and `close` ends those that no term has taken.
+ * Wraps `connect` so that a new leader reuses its SSH logins from its time as a follower: the primary's lease is running
+ * out, and a new login can take seconds. Only logins to nodes that answered are reused. `close` ends the unused ones.
  */
 export function reuseSshLogins(
   connect: ConnectGroup,
@@ -57,8 +57,8 @@ export function reuseSshLogins(
 }
 
 /**
- * A new leader does not wait for a machine that was unreachable a moment ago: the primary may be refusing writes until
- * the first pass. Later probes treat an unreachable node in the same way.
+ * Wraps `connect` so that a new leader's first probe waits only `firstProbeMs` for a node that was just unreachable, as
+ * later probes also wait briefly. The primary may be refusing writes until the first pass.
  */
 export function expectUnreachable(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
   const unreachable = new Set(

@@ -21,9 +21,9 @@ const patienceMs = 15_000;
 
 const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
 
-/** The leader's findings about the set-up with several controllers, for one term. */
+/** The leader's warnings that no peer controller could take over, or that the database or backups depend on one machine. */
 export class PeerFindings {
-  /** When (ms) a peer was last fit to take over. */
+  /** When (ms) a peer was last able to take over: it reached the same nodes and had the same secrets. */
   #fitAt: number | undefined;
   #hasSeenFit = false;
 
@@ -44,6 +44,7 @@ export class PeerFindings {
     const isHostLost = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
     this.#fitAt = Math.max(isHostLost ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
     this.#hasSeenFit ||= fit.length > 0;
+    // During the grace period, keep the previous leader's findings, unless a peer was ready or a host is unreachable.
     if (now - this.#fitAt < patienceMs)
       return this.#hasSeenFit || isHostLost
         ? []
@@ -119,8 +120,8 @@ function fenceProblemOf(
 }
 
 /**
- * What a controller may report to its peers about its secrets. The tag is keyed with the SSH key, so it reveals nothing
- * to a reader of the database. Its first part shows whether two tags have the same key.
+ * Describes this controller's secrets for its peers. `passwordTag` is an HMAC of the Redis password, keyed with the SSH
+ * key, so it reveals nothing to a reader of the database. Its first part shows whether two tags have the same key.
  */
 export async function secretReport({ spec }: FailoverGroup): Promise<SecretReport> {
   const sources = secretSourcesIn(spec);
@@ -137,7 +138,7 @@ export async function secretReport({ spec }: FailoverGroup): Promise<SecretRepor
   return { ...report, passwordTag: [tag(''), tag(password)] };
 }
 
-/** Why a peer would lead with other secrets than this controller has. */
+/** Says how a peer's secrets differ from this controller's. Undefined if no difference is known. */
 export function secretMismatch(own: SecretReport, peer: SecretReport): string | undefined {
   const missing = (peer.unreadable ?? []).filter((field) => !own.unreadable?.includes(field));
   if (missing.length > 0) return `It cannot read ${missing.join(', ')}.`;

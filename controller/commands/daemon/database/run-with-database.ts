@@ -42,7 +42,7 @@ export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
 /** How long (ms) clients wait for the first read of the database. */
 const firstPollMs = 500;
 
-/** Contends for every group of a database until SIGTERM. It starts without the database, too. Throws UnderstudyError. */
+/** Runs the controller on a PostgreSQL store until SIGTERM, even if that is down at the start. Throws UnderstudyError. */
 export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
   checkPortOptions(options);
   const source = checkGitOptions(options);
@@ -67,7 +67,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
       destination: (await import('../../git/destinations.ts')).databaseDestination(store, mirror.table),
       stateDir: stateDirOf(copyFile),
       log,
-      // An empty database has no leader.
+      // An empty database has no leader, so any controller may apply the first commit.
       isLeading: () =>
         leadsAny() || (contenders.size === 0 && mirror.staleMs < nodeElectionTimes.renewDeadlineMs),
     });
@@ -142,7 +142,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     firstRead.resolve();
     if (!ending.signal.aborted) monitor.note(fault);
   });
-  // The database may be slow to fail. The copy on disk will do then, but it lacks a failover during the restart.
+  // If the database hangs, route clients from the rows cached on disk. Wait first: they may lack a recent failover.
   if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
@@ -174,7 +174,7 @@ interface RunningContender {
   stop(): Promise<void>;
 }
 
-/** Keeps one contender for each group of the database. */
+/** Starts a `GroupContender`, which competes to lead a group, for each new group, and stops those of deleted groups. */
 function syncContenders(contenders: Map<string, RunningContender>, options: ContenderOptions): void {
   const names = groupNamesIn(options.mirror.rows());
   for (const [key, { stop }] of contenders) {

@@ -8,7 +8,7 @@ import type { Chains } from '../store-logins.ts';
 
 const limitMs = 10_000;
 
-/** The certificates of the API server and of a kubeconfig's user. Rejects if the server cannot be asked. */
+/** Returns the certificate chains of the API server and the kubeconfig's user. Rejects if the TLS connection fails. */
 export async function apiCertificates(cluster: Cluster | null, user: User | null): Promise<Chains> {
   const [ca, cert] = await Promise.all([
     pemOf(cluster?.caFile, cluster?.caData),

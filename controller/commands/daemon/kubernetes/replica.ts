@@ -30,9 +30,9 @@ import { type ShardStore, shardStore } from './shard-store.ts';
 export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
-  /** Absent: all groups, without claims. */
+  /** The groups that --selector assigns to this controller. Absent: all groups, without claims. */
   readonly shard?: Shard | undefined;
-  /** Where passwords are kept for the next leader. Absent: they are not. */
+  /** The namespace in which Redis passwords are saved for the next leader. Absent: they are not saved. */
   readonly ownNamespace?: string;
   readonly identity: string;
   readonly probeMs: number;
@@ -50,8 +50,8 @@ export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
 const flushMs = 1_000;
 
 /**
- * One replica of the controller in a cluster. Its mirrors last as long as the process, so that a standby is warm.
- * Everything that acts is created for one term of leading and ends with it.
+ * One pod of the controller in Kubernetes. Its mirrors (watch caches) last as long as the process, so that a standby pod
+ * can take over at once. Everything that acts is created for one term (period as leader) and ends with it.
  */
 export class Replica {
   readonly store: KubernetesStore;
@@ -66,7 +66,6 @@ export class Replica {
   readonly #rejection = Promise.withResolvers<ApiFault>();
   readonly #sweep: NodeJS.Timeout;
   #events: GroupEvents;
-  /** The shard's store for the current or last term. */
   #shardStore: ShardStore | undefined;
 
   constructor(access: KubeAccess, options: ReplicaOptions) {
@@ -105,7 +104,7 @@ export class Replica {
     });
   }
 
-  /** Resolves when the groups were listed. Throws UnderstudyError. */
+  /** Starts the watches, and resolves when the groups have been listed. Throws UnderstudyError. */
   async mirror(): Promise<void> {
     // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The log says so.
     void this.#publisher.start();

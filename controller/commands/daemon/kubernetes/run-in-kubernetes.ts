@@ -186,7 +186,6 @@ async function openSentinel(
 
 const controllerAdvice = clusterAdvice();
 
-/** Finds a cluster's group by its key, for the web UI. */
 const documentIn =
   (store: Replica['store']): FindDocument =>
   (key) => {

@@ -7,9 +7,9 @@ import type { StorePort } from '../../../ports/store.ts';
 
 const noHold: Leadership = { leftMs: () => 0 };
 
-/** The store as a shard's leader may use it: it has only the groups that the shard holds. */
+/** The store as the leader of a shard (--selector) sees it: only the groups that the shard has claimed. */
 export interface ShardStore extends Required<StorePort> {
-  /** Wraps connections so that they refuse changes once the shard's hold on the group has ended. */
+  /** Wraps connections so that they refuse changes once the shard's claim on the group has ended. */
   guard(connect: ConnectGroup): ConnectGroup;
 }
 

@@ -4,12 +4,11 @@ export interface AckedKeys {
   ranges: readonly (readonly [first: number, last: number])[];
 }
 
-/** The key of a writer's write number `seq`. Each is written once. */
+/** Returns the Redis key of a writer's write number `seq`. Each key is written once. */
 export function keyOf(writer: number, seq: number): string {
   return `w:${writer}:${seq}`;
 }
 
-/** Packs ascending numbers into ranges. */
 export function toRanges(numbers: readonly number[]): [number, number][] {
   const ranges: [number, number][] = [];
   for (const seq of numbers) {

@@ -9,13 +9,10 @@ export interface SentinelDiscovery {
   endpoints: readonly Endpoint[];
 }
 
-/** How a writer's client behaves: one set of values for all contenders of a bench. */
+/** The settings of a writer's Redis client. A benchmark uses the same ones for every tool that it compares. */
 export interface ClientSettings {
   endpoints: readonly Endpoint[];
-  /**
-   * Present: each new connection asks the Sentinels for the primary instead of taking the next endpoint, and
-   * +switch-master closes it (ioredis's failoverDetector). Everything else stays the same.
-   */
+  /** If set, each new connection asks these Sentinels for the primary, and +switch-master closes it. */
   sentinels?: SentinelDiscovery;
   password?: string;
   /** Delay before the next endpoint is tried, by the number of consecutive failures. The last value repeats. */
@@ -33,13 +30,10 @@ const warmUpRounds = 20;
 
 export const DEFAULT_BACKOFF_MS: readonly number[] = [1, 2, 4, 7, 10];
 
-/** What became of a write. `unknown`: it was sent and no answer came; it may have been applied, or yet be. */
+/** The result of a write. `unknown`: it was sent and got no reply, so it may have been applied, or still be. */
 export type WriteOutcome = { kind: 'acked' } | { kind: 'refused' | 'unsent' | 'unknown'; error: string };
 
-/**
- * A client as an ordinary application would have it: one connection to one endpoint at a time; when that fails or
- * says it is not the primary, the next endpoint of the list after a short wait.
- */
+/** A Redis client like an application's. It writes to one endpoint, and after any error backs off and tries the next. */
 export class EndpointClient {
   readonly #settings: ClientSettings;
   #connection: Redis | undefined;
@@ -88,7 +82,7 @@ export class EndpointClient {
     } catch (error) {
       return { kind: 'unsent', error: errorKind(error) };
     }
-    // Closed since the last write, by a failover detector perhaps: nothing was sent.
+    // The connection was closed since the last write, perhaps by +switch-master, so nothing was sent.
     if (connection.status !== 'ready') return { kind: 'unsent', error: 'closed' };
     try {
       await connection.set(key, value);

@@ -5,11 +5,11 @@ export interface Window {
 }
 
 export interface Gap {
-  /** From the last acknowledgement before to the first after, not cut to the window; 0 if there is none. */
+  /** The time between two consecutive acknowledgements, not clipped to the window. 0 if there is no gap. */
   gapMs: number;
   from: number;
   to: number;
-  /** No acknowledgement followed: the gap is at least this long. */
+  /** True if no acknowledgement followed, so `gapMs` is a lower bound. */
   open: boolean;
 }
 

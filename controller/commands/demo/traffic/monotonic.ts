@@ -1,7 +1,4 @@
-/**
- * Milliseconds on CLOCK_MONOTONIC, which Linux counts from boot for all processes alike: times taken in the writer
- * process and in its parent on one machine can be compared and subtracted. Never across machines.
- */
+/** Returns CLOCK_MONOTONIC in ms. Linux counts it from boot, so it is comparable between processes, but not machines. */
 export function monotonicMs(): number {
   return Number(process.hrtime.bigint()) / 1e6;
 }

@@ -43,7 +43,7 @@ export interface TrafficOptions
     Partial<Omit<TrafficSettings, 'client'>> {
   /** A command prefix for the writer process, such as `nsenter --net=…` to run it in another network namespace. */
   behind?: readonly string[];
-  /** Overrides of how the clients reconnect; give every contender the same. */
+  /** Overrides how the clients reconnect. A benchmark must use the same values for every tool. */
   client?: Partial<Omit<ClientSettings, 'endpoints' | 'sentinels' | 'password'>>;
 }
 
@@ -56,8 +56,8 @@ type Question =
 const YOUNG_GENERATION = '--max-semi-space-size=64';
 
 /**
- * Concurrent writers in a process of their own. Every time is monotonicMs(), in both processes: to mark a moment,
- * the caller takes the time itself, and asks for a report over a window afterwards.
+ * Generates write load from a child process, and reports its downtime and acknowledged writes. Both processes use
+ * `monotonicMs`, so the caller can take times itself, and later ask for a report on that window.
  */
 export class Traffic {
   readonly #child: ChildProcess;

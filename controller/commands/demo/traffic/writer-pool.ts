@@ -5,9 +5,8 @@ import { longestGap, type Window } from './gap.ts';
 import { monotonicMs } from './monotonic.ts';
 import type { TrafficReport, TrafficSettings } from './traffic.ts';
 
-/** The concurrent writers of one process. */
+/** Runs concurrent writers against Redis, and records when each write was acknowledged, to measure downtime and loss. */
 export class WriterPool {
-  /** One for each writer. */
   readonly #logs: AckLog[];
   readonly #errors: Record<string, number> = {};
   readonly #stop = new AbortController();
@@ -29,7 +28,7 @@ export class WriterPool {
     this.#notify();
   }
 
-  /** Without `from`: since the first acknowledgement. Without `to`: until now, or the stop. */
+  /** Reports on a time window. By default it runs from the first acknowledgement until now, or until `stop`. */
   report(asked: Partial<Window>): TrafficReport {
     const times = this.#ackTimes();
     const now = monotonicMs();

@@ -27,13 +27,12 @@ export interface Scene {
 export interface NodeScene {
   readonly name: string;
   readonly port: number;
-  /** The bots whose own records grew a moment ago on this node. */
+  /** The bots that are working on this node, judged by the growth of their logs. */
   readonly working: readonly string[];
 }
 
 export interface DemoEvent {
   readonly elapsedMs: number;
-  /** The source of the event. */
   readonly by: 'demo' | 'understudy';
   readonly text: string;
 }

@@ -137,7 +137,6 @@ export class Narrator {
   }
 }
 
-/** Describes the changes between two statuses, one line each. */
 function describeChanges(before: Status, after: Status): string[] {
   return [
     ...transitionEvents(before, after),

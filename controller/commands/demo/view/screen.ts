@@ -64,7 +64,7 @@ export class CastRecorder {
     this.#event('o', text);
   }
 
-  /** A named moment, for players that jump to it and for the renderer that makes a picture of it. */
+  /** Adds a named marker. Players can jump to it, and the renderer takes a screenshot there. */
   marker(label: string): void {
     this.#event('m', label);
   }

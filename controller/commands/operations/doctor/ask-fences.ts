@@ -8,7 +8,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 /** Caps the wait, since `fence.timeoutSeconds` may exceed the time limit of the whole task. */
 const limitSeconds = 30;
 
-/** Asks every fence for the power state. A node may go off or boot meanwhile, so an "off" triggers another probe. */
+/** Asks each power fence if its node is off, for `doctor`. An "off" triggers a new probe: the node may just have stopped. */
 export async function askFences(
   nodes: readonly Pick<GroupNode, 'name' | 'fence'>[],
   before: GroupFacts,

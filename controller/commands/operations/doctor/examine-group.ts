@@ -34,7 +34,7 @@ import { machineExam } from './machine-exam.ts';
 
 type Context = Omit<TaskContext, 'say' | 'signal'>;
 
-/** Probes a group and runs the checks that are too costly for every pass. Changes nothing. */
+/** Runs `doctor`: probes a group, and runs the checks that are too costly for every pass. Changes nothing. */
 export async function examineGroup(
   context: Context,
   isControllerRunning: boolean = context.runBy === 'controller',
@@ -83,7 +83,7 @@ export async function examineGroup(
     checkSecrets(document, context.secrets),
     context.runBy === 'controller' ? backupStoreFindings(document, context.secrets) : [],
   ]);
-  // The controller has probed again in the meantime.
+  // Use the latest status, because the controller has probed again in the meantime.
   const { findings } = healthOf({ ...view, recorded: context.latestStatus?.() ?? status });
   return examine(examinedGroup, findings, [...secretFindings, ...storeFindings, ...portFindings]);
 }

@@ -73,7 +73,7 @@ async function ask(
 
 const surveyScript = (): Promise<NodeScript> => NodeScript.read('understudy-survey');
 
-/** The password of Redis on one of the machines, from its own settings. */
+/** Reads the Redis password from the config of the host `places[index]`. */
 export async function passwordAt(inspection: SurveyOptions, index: number): Promise<string> {
   const place = inspection.places[index] ?? '';
   const output = await ask(inspection, place, await surveyScript(), {
@@ -85,7 +85,7 @@ export async function passwordAt(inspection: SurveyOptions, index: number): Prom
 
 const portArg = ({ port }: SurveyOptions): string => (port === undefined ? '-' : String(port));
 
-/** The current values of Redis settings on one of the machines. Those that it does not reveal are absent. */
+/** Reads Redis settings on the host `places[index]`. Omits those that Redis does not reveal. */
 export async function settingsAt(
   inspection: SurveyOptions,
   index: number,
@@ -103,7 +103,7 @@ const redisCall = (inspection: SurveyOptions, salt: string, settings: readonly s
 
 const newSalt = (): string => randomBytes(16).toString('hex');
 
-/** Asks machines that no group knows yet about their Redis and its programs. Changes nothing there. */
+/** Inspects unmanaged hosts over SSH for `adopt` and `setup`: their Redis, and the programs that use it. Changes nothing. */
 export async function survey(inspection: SurveyOptions): Promise<readonly SurveyedHost[]> {
   const [script, node] = await Promise.all([surveyScript(), NodeScript.read()]);
   // One salt for all hosts, so that their password hashes can be compared without revealing a password.
@@ -155,7 +155,7 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   }));
 }
 
-/** The round trips from each of the surveyed machines to the Redis of every other. */
+/** Measures the round-trip time from each host to the Redis of every other. */
 export async function linksBetween(
   inspection: SurveyOptions,
   hosts: readonly SurveyedHost[],
@@ -174,7 +174,7 @@ export async function linksBetween(
   return (await Promise.all(byHost)).flat();
 }
 
-/** The round trips from this machine to the Redis of each. */
+/** Measures the round-trip time from this machine to each host's Redis. */
 export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly Link[]> {
   return Promise.all(
     hosts.map(async ({ name, address, redis }) => ({
@@ -187,7 +187,7 @@ export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly 
 
 const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);
 
-/** The controller ignores ssh_config, so it gets the host's own address, unless SSH reaches that by port forwarding. */
+/** Sets the SSH address for the controller, which ignores ssh_config: the host's own, unless a port is forwarded to it. */
 async function withSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
   const config = await sshConfigOf(place);
   const isOwn = config.proxy !== undefined || config.addresses.includes(host.address);
@@ -231,7 +231,7 @@ const redisOf = (output: ScriptOutput, port: number): SurveyedRedis => ({
   lacksStartHook: output.one('start-hook') === 'impossible',
 });
 
-/** Without the port; IPv6 without its brackets. */
+/** Strips the port from HOST:PORT, and the brackets from an IPv6 address. */
 function addressOf(endpoint: string): string {
   const address = endpoint.slice(0, endpoint.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1');
   return isIPv6(address) ? address.replace(/^::ffff:/, '') : address;

@@ -14,14 +14,14 @@ import type { TaskContext } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { untilTrue } from '../follow-status.ts';
 
-/** Timeout (ms) for accepting a request. It is the only reliable sign of an earlier release, which ignores requests. */
+/** How long (ms) a controller has to accept a task. Only this timeout reveals an earlier release, which ignores tasks. */
 const acceptMs = 10_000;
 /** How often (s) a waiting command checks that the controller still runs. */
 const aliveSeconds = 5;
 
 type Control = Pick<TaskContext, 'say' | 'signal'>;
 
-/** Submits a task, and returns its result or why no controller took it (a clause). Throws the task's UnderstudyError. */
+/** Has the controller run a task, such as a backup. Returns its result, or why none took it. Throws the task's error. */
 export async function askController(
   access: GroupAccess,
   task: Task,
@@ -64,7 +64,7 @@ async function awaitTask(
     signal.throwIfAborted();
     const entry = tasks.find((one) => one.id === id);
     if (entry?.progress !== undefined) say(entry.progress);
-    // While other tasks run, this one may be waiting for a free place.
+    // While other tasks run, this one may be queued behind them.
     if (tasks.some(({ endTime }) => endTime === undefined)) seen.lastSign = performance.now();
     seen.entry = entry ?? seen.entry;
     return entry?.endTime !== undefined;
@@ -81,7 +81,7 @@ async function awaitTask(
   return seen.entry;
 }
 
-/** A request that cannot be withdrawn expires. */
+/** Removes the task's annotation. A failure is harmless, because the request expires. */
 const withdraw = (access: GroupAccess, id: string): Promise<void> =>
   access.request(taskAnnotationPrefix + id, () => '').catch(() => undefined);
 

@@ -10,7 +10,7 @@ import { closeNodes, connectNodes } from '../connect-nodes.ts';
 
 /** Options that the performing process sets, and a request cannot. */
 export interface LocalOptions extends Pick<GroupAccess, 'stateDir' | 'databaseFolder'> {
-  /** A directory of the caller's for the backup. */
+  /** The directory of `backup --to`. */
   readonly to?: string | undefined;
   readonly isControllerRunning?: boolean;
   readonly controllerAdvice?: ControllerAdvice;
@@ -41,7 +41,7 @@ const performers = {
     const { testSinks } = await import('../../../adapters/notify/test-sinks.ts');
     return testSinks(context, sink);
   },
-  /** A controller that follows a repository hands this one to its `SpecSource`. */
+  /** Reached only without --git. Otherwise the controller hands `sync` to its `SpecSource`. */
   async sync(): Promise<never> {
     throw new UnderstudyError(
       'NotSupported',

@@ -6,13 +6,13 @@ import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { type AdminLogin, asRoot } from '../admin-logins.ts';
 import { thisMachine } from '../changes.ts';
 
-/** A machine on which setup is root. Scripts travel on stdin, so they may hold secrets. */
+/** A root shell on a machine, for setup and teardown. Scripts are passed on stdin, so they may contain secrets. */
 export interface Machine {
   readonly name: string;
   run(script: string): Promise<string>;
 }
 
-/** `own` is one of `nodes` if the command runs on a node. */
+/** `own` is the machine on which this command runs. It may be one of `nodes`. */
 export interface Machines {
   readonly own: Machine;
   readonly nodes: readonly Machine[];
@@ -29,7 +29,7 @@ async function runHere(script: string): Promise<string> {
   throw new UnderstudyError('EditFailed', stderr.trim() || `exit code ${status}`);
 }
 
-/** Root shells on this machine and on the group's nodes. `logins` are in the order of the spec. */
+/** Returns root shells on this machine and on the group's nodes. `logins` are in the order of `spec.nodes`. */
 export async function machinesOf(group: FailoverGroup, logins: readonly AdminLogin[]): Promise<Machines> {
   const own = { name: (await ownNode(group))?.name ?? thisMachine, run: runHere };
   const nodes = group.spec.nodes.flatMap(({ name }, index): Machine | never[] => {
@@ -40,7 +40,7 @@ export async function machinesOf(group: FailoverGroup, logins: readonly AdminLog
   return { own, nodes };
 }
 
-/** The base64 contents of those files that exist, by path. */
+/** Returns the base64 contents of the files by path. Omits missing files. */
 export async function readFiles(
   machine: Machine,
   files: readonly string[],
@@ -54,7 +54,7 @@ export async function readFiles(
   );
 }
 
-/** Replaces each file atomically. Only root can read it. */
+/** Writes base64 contents to their paths atomically, readable only by root. */
 export async function writeFiles(machine: Machine, files: ReadonlyMap<string, string>): Promise<void> {
   const steps = [...files].map(
     ([file, content]) => `file=${shellWord(file)}

@@ -55,7 +55,7 @@ export const storeDraft = (draft: string, database: string): Promise<void> =>
     importGroup(table, { document: draft, generation: 1, status: {}, requests: {} }),
   );
 
-/** The step that moves a group into the database. It renames the file, so the group is never managed from both. */
+/** Plans to move a group from its file into the database. The file is renamed, so the group is never managed from both. */
 export function moveIn(
   { file, group }: ServiceGroup,
   database: string,
@@ -109,7 +109,7 @@ export const retireService = (): Change => ({
   apply: () => systemctl('disable', '--now', service),
 });
 
-/** Deletes the connection string, and the copy of the rows, which the controller would write into the next database. */
+/** Deletes the connection string, and the cached rows, which the controller would write into the next database. */
 const forgetDatabase = `rm -rf ${serviceDatabaseFile} /var/lib/understudy-controller/.state/store-url-* /var/lib/understudy-state/.state/store-url-*`;
 
 export const forgetDatabaseHere = (own: Machine): Change => ({
@@ -130,11 +130,11 @@ export const retireController = (node: Machine, credentials: readonly string[]):
 interface LeavingGroup extends ServiceGroup {
   readonly database: string;
   readonly stateDir: string | undefined;
-  /** The database has other groups, so the nodes' services go on. */
+  /** True if the database has other groups, so the nodes' services are started again. */
   readonly hasOthers: boolean;
 }
 
-/** Leaves the group in its file on this machine, with history and requests, and no controller working on it. */
+/** Plans to move a group from the database to a local file, with status and requests. No controller manages it then. */
 export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): Promise<Change[]> {
   const { file, group, database, hasOthers } = leaving;
   await checkSettled(choiceOf(leaving));

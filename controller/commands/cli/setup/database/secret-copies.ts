@@ -16,7 +16,7 @@ async function inSecretsFolder(sources: readonly Parameters<typeof secretFile>[0
   return files.flatMap((file) => (file?.startsWith(`${secretsFolder}/`) ? file : []));
 }
 
-/** What setup itself creates for a controller. */
+/** Lists the files that setup creates for a controller: SSH keys, known hosts, the Redis password and the setup record. */
 export async function credentialFiles({ metadata, spec: { ssh, redis } }: FailoverGroup): Promise<string[]> {
   const publicKey = (await inSecretsFolder([ssh?.privateKeyFrom])).map((file) => `${file}.pub`);
   const secrets = await inSecretsFolder([ssh?.privateKeyFrom, ssh?.knownHostsFrom, redis.auth?.passwordFrom]);
@@ -28,7 +28,7 @@ async function sharedFiles(group: FailoverGroup): Promise<string[]> {
   return [...new Set([...(await credentialFiles(group)), ...named])];
 }
 
-/** The nodes' files that this machine lacks. A machine without a controller may have outdated ones, too. */
+/** Reads from the nodes the secret files that this machine lacks or, if it is not a node, has in another version. */
 export async function filesToFetch(
   group: FailoverGroup,
   { own, nodes }: Machines,
@@ -56,11 +56,11 @@ export const fetchChanges = ({ own }: Machines, files: ReadonlyMap<string, strin
 interface Sharing {
   readonly group: FailoverGroup;
   readonly choice: GroupChoice;
-  /** Earlier steps change this machine's files. */
+  /** True if earlier steps of this setup change this machine's secret files. */
   readonly isChanging: boolean;
 }
 
-/** Gives the other nodes this machine's secrets. */
+/** Plans to copy this machine's secret files to the other nodes. With a database, each node runs a controller. */
 export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): Promise<Change[]> {
   const files = await sharedFiles(sharing.group);
   const differing = async (node: Machine): Promise<Map<string, string>> => {

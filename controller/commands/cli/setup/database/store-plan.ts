@@ -13,19 +13,19 @@ import { checkMoveIn, forgetDatabaseHere, moveIn, moveOut, retireService, storeD
 import { awaitControllers, nodeServiceChanges } from './node-services.ts';
 import { fetchChanges, filesToFetch, shareChanges } from './secret-copies.ts';
 
-/** The steps of a setup that depend on the group's current store and its target store. */
+/** The steps of a setup that depend on where the group is stored (a file or the database), now and afterwards. */
 export interface StorePlan {
   /** Secrets that come from the nodes, in base64, and the steps that save them. */
   readonly fetched: ReadonlyMap<string, string>;
   readonly fetch: readonly Change[];
   /** Stores a new group. */
   readonly draft: readonly Change[];
-  /** The group while the nodes are installed, and afterwards. */
+  /** Where the group is stored while the nodes are being installed, and after the setup. */
   readonly during: ServiceGroup;
   readonly after: ServiceGroup;
-  /** Moves the group, and starts its controllers. */
+  /** Plans the steps that move the group to its target store and start its controllers. */
   services(earlier: { readonly hasNewSecrets: boolean; readonly hasNewRecord: boolean }): Promise<Change[]>;
-  /** Waits until all controllers run. */
+  /** Waits until all of the group's controllers run. */
   settle(): Promise<void>;
 }
 

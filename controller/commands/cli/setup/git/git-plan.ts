@@ -28,15 +28,15 @@ import {
 import { commitEffects, type Subject, withCommittedDraft } from './take-over.ts';
 import { createDeployKey, type Fetched, trialFetch } from './trial-fetch.ts';
 
-/** The steps of a setup that concern the repository. */
+/** The steps of a setup that make the service follow a Git repository (--git), or stop following it. */
 export interface GitPlan extends Subject {
-  /** Before the services start. */
+  /** Writes the Git options and credentials, before the services start. */
   readonly configure: readonly Change[];
-  /** After the group has moved to other machines. */
+  /** Removes them from machines that no longer run the group's controller. */
   readonly retire: readonly Change[];
-  /** What the controller then does by itself. */
+  /** What the controller will change when it applies the fetched commit. Setup only lists these. */
   readonly effects: readonly Listed[];
-  /** Set if the repository lacks the group. */
+  /** Says what to commit, if the repository lacks the group. */
   readonly advice: string | undefined;
 }
 

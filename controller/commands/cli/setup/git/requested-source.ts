@@ -28,12 +28,13 @@ export const givenGitFlags = (flags: SetupFlags): (keyof GitOptions)[] =>
 export const withoutGitFlags = (flags: SetupFlags): SetupFlags =>
   Object.fromEntries(Object.entries(flags).filter(([name]) => !optionKeys.some((key) => key === name)));
 
+/** Parses a Git URL, including the scp-like form USER@HOST:PATH. */
 function serverOf(url = ''): URL | null {
   const [, short] = /^((?:\[.*?\]|[^/:])+):(?!\/\/)/.exec(url) ?? [];
   return URL.parse(short === undefined ? url : `ssh://${short}`);
 }
 
-/** The options that carry over to `url`. Another server gets no credentials; required signatures stay in any case. */
+/** Returns the options that carry over to `url`. Another server gets no credentials; required signatures always stay. */
 function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
   const [before, after] = [current.git, url ?? current.git].map(serverOf);
   if (before?.protocol === after?.protocol && before?.host === after?.host) return current;
@@ -41,7 +42,7 @@ function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
   return { gitBranch, gitPath, gitInterval, gitSignersFrom };
 }
 
-/** The service's source with the flags applied. An empty value removes an option. Throws UnderstudyError. */
+/** Applies the --git… flags to the service's Git options. An empty value removes an option. Throws UnderstudyError. */
 export async function requestedSource(current: ServiceSource, flags: SetupFlags): Promise<ServiceSource> {
   const given = givenGitFlags(flags);
   if (given.length === 0) return current;

@@ -18,16 +18,15 @@ export const fileKeys = [
 ] as const;
 export const optionKeys = ['git', 'gitBranch', 'gitPath', 'gitInterval', ...fileKeys] as const;
 
-/** The repository that a service follows, if any. */
+/** The Git configuration of understudy.service: its options in /etc/default/understudy, and the files that they name. */
 export interface ServiceSource {
   readonly options: GitOptions;
-  /** The texts of its files in /etc/understudy, by path. */
+  /** The contents of the credential files in /etc/understudy, by path. */
   readonly files: ReadonlyMap<string, string>;
 }
 
 export const noSource: ServiceSource = { options: {}, files: new Map() };
 
-/** Where setup puts the file of an option. */
 export const installedFile = (key: (typeof fileKeys)[number]): string =>
   `${secretsFolder}/${flagOf(key).replace(/^--|-from$/g, '')}`;
 
@@ -101,7 +100,7 @@ export async function checkPackages(machine: Machine, { options, files }: Servic
     );
 }
 
-/** Gives the machine's service these options and their files. They take effect when it restarts. */
+/** Plans to write the Git options and credential files on a machine. They take effect when its service restarts. */
 export async function sourceChanges(machine: Machine, { options, files }: ServiceSource): Promise<Change[]> {
   const named = fileKeys.map((key) => options[key]).filter(isMirrored);
   const present = await readTexts(machine, [optionsFile, ...named]);

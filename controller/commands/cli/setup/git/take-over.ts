@@ -21,7 +21,7 @@ export interface Subject {
   readonly logins: readonly AdminLogin[];
 }
 
-/** A new group that the repository already has is installed from there, paused like any draft. */
+/** Replaces the draft of a new group with the repository's version, if it has one. The group is paused like any draft. */
 export function withCommittedDraft({ found, logins }: Subject, { groups }: Fetched): Subject {
   const { metadata, spec } = found.group;
   const committed =
@@ -49,7 +49,7 @@ export function withCommittedDraft({ found, logins }: Subject, { groups }: Fetch
   return { found: { ...found, draft, group: validGroup(draft, origin.file) }, logins: ordered };
 }
 
-/** What the commit does to each group, since the service follows the repository with all of them. */
+/** Lists what the fetched commit would change in each of its groups, since the service applies all of them. */
 export async function commitEffects(
   session: Session,
   found: DraftedGroup,

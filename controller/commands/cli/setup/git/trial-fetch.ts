@@ -33,7 +33,7 @@ export async function createDeployKey(session: Session, file: string): Promise<C
   return refused(message, { message, deployKey, changes: changeDocuments([create]) });
 }
 
-/** Fetches and validates with the credentials that the service will have, and installs nothing. Throws UnderstudyError. */
+/** Fetches and validates the branch with the service's future credentials, and installs nothing. Throws UnderstudyError. */
 export async function trialFetch(
   stateDir: string,
   source: GitSource,
