@@ -14,7 +14,7 @@ export const failbackAnnotation = 'understudy.dev/failback';
 export const confirmFencedAnnotation = 'understudy.dev/confirm-fenced';
 /** `"<node>@<epoch>"`: the operator chooses whose data to keep, when the controller cannot prove which data is right. */
 export const acceptDataOfAnnotation = 'understudy.dev/accept-data-of';
-/** `"<id>"`: the servers with this mark are the group's own. Counts only while the group has no ID on record. */
+/** `"<id>"`: adopt the servers that carry this group ID in `masterauth`. Counts only while status has no `groupId`. */
 export const acceptMarkAnnotation = 'understudy.dev/accept-mark';
 /** `"<time>"`: single keys were restored then, so earlier comparisons of preserved snapshots are out of date. */
 export const keysRestoredAnnotation = 'understudy.dev/keys-restored';
@@ -84,12 +84,12 @@ export function parseTime(value: string): Parsed<number> {
   return { ok: false, problem: `must be a time such as "2026-12-24T18:00:00Z", but is "${value}"` };
 }
 
-/** What is wrong with the value of an annotation. */
+/** Validates an annotation's value. Returns the problem, or undefined. */
 type Check = (value: string, nodes: readonly string[]) => string | undefined;
 
 const problemOf = (parsed: Parsed<unknown>): string | undefined => (parsed.ok ? undefined : parsed.problem);
 
-/** An empty value is a request that was withdrawn. */
+/** Builds a check from a parser. An empty value is valid: it means that the request was withdrawn. */
 const requestCheck =
   (parse: (value: string) => Parsed<unknown>): Check =>
   (value) =>
@@ -148,8 +148,8 @@ function faultOf(name: string, value: string, nodes: readonly string[]): Fault |
 }
 
 /**
- * The mistakes in annotations that the controller reads. For files only: Kubernetes does not check annotations when they
- * are written, and there an invalid one must not make the whole group invalid.
+ * Validates the `understudy.dev/*` annotations. For files only: Kubernetes does not check annotations when they are written,
+ * and there an invalid one must not make the whole group invalid.
  */
 export function annotationFaults(
   annotations: Readonly<Record<string, string>>,

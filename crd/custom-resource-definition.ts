@@ -31,7 +31,7 @@ function integerFormat(node: Schema): Schema {
   };
 }
 
-/** Kubernetes allows only some keywords of JSON Schema (structural schemas). Translates those and drops the others. */
+/** Converts JSON Schema to a Kubernetes structural schema: translates the allowed keywords, and drops the others. */
 function structural(node: Schema, path: readonly string[]): Schema {
   const { additionalProperties, propertyNames: _names, example: _example, ...kept } = node;
   if (openEnums.includes(path.join('.'))) delete kept.enum;
@@ -144,7 +144,7 @@ const printerColumns = [
   },
 ];
 
-/** The CustomResourceDefinition, generated from the schema that also parses: for Kubernetes 1.20 and newer. */
+/** Builds the CustomResourceDefinition, for Kubernetes 1.20 and newer, from the zod schema that also parses groups. */
 export function customResourceDefinition(): unknown {
   const { shape } = failoverGroupSchema;
   const descriptionOf = (field: z.ZodType): string => z.globalRegistry.get(field)?.description ?? '';

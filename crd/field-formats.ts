@@ -56,7 +56,7 @@ export const host = checkText(
       : undefined,
 ).meta({ example: '10.92.3.27' });
 
-/** Not z.int(): when that fails, zod skips the cross-field checks. */
+/** An integer. It avoids `z.int()`, because zod skips the cross-field checks when that fails. */
 const wholeNumber = checkAcross(z.number(), (value) =>
   typeof value === 'number' && !Number.isSafeInteger(value)
     ? [{ path: [], message: `must be a whole number, but is ${value}` }]
@@ -96,7 +96,7 @@ export const plainLine = z
   .max(lineMaxLength)
   .regex(linePattern, 'must be one line without control characters');
 
-/** The same as JSON Schema keywords, for a field that also accepts a number. The keywords apply only to texts. */
+/** `plainLine` as JSON Schema keywords, for a field that also accepts a number. The keywords apply only to strings. */
 export const plainLineOrInteger = {
   'x-kubernetes-int-or-string': true,
   maxLength: lineMaxLength,
@@ -105,7 +105,6 @@ export const plainLineOrInteger = {
 
 const daySeconds = 86_400;
 export const wholeSeconds = wholeNumber.min(0).max(30 * daySeconds);
-/** A timestamp in status. */
 export const utcTime = z.string().describe('Timestamp (RFC 3339, UTC)');
 
 /** Seconds, fractions allowed: for the waits that a person tunes below a second. */

@@ -1,6 +1,6 @@
 /**
- * Fields of status that were renamed, by their old names. Status is stored under both: the version before this one
- * reads the old names after a roll-back, and an older CRD drops the new ones. `--json` prints both, too.
+ * Maps the old name of each renamed status field to its current one. Status is stored under both: the previous version reads
+ * the old names after a rollback, and an older CRD drops the new ones. `--json` prints both, too.
  */
 const renames = {
   handledPrimary: 'lastRequestedPrimary',
@@ -20,7 +20,6 @@ type WithFormerNames<Value> = Value extends readonly (infer Item)[]
     ? { [Name in keyof Value as Name | FormerName<Name>]: WithFormerNames<Value[Name]> }
     : Value;
 
-/** The old name of a field, if it has one. */
 export const formerNames: ReadonlyMap<string, string> = new Map(
   Object.entries(renamed).map(([former, name]) => [name, former]),
 );

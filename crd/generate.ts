@@ -10,13 +10,11 @@ type Generated = readonly [file: string, text: string];
 const inRepository = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const notice = (source: string): string => `Generated from ${source} by \`npm run generate\`. Do not edit.`;
 
-/** The path of the generated CRD, beside this file. */
 export const crdFile = inRepository('crd/failovergroups.understudy.dev.yaml');
 
 /** A second copy for kustomize, which reads no files outside its own folder. */
 export const deployedCrdFile = inRepository('deploy/kubernetes/base/failovergroups.understudy.dev.yaml');
 
-/** The text of the generated CRD, as kubectl applies it. */
 export function crdYaml(): string {
   // kubectl and Helm read YAML 1.1, in which an unquoted `on` is a boolean.
   const options = { lineWidth: 0, aliasDuplicateObjects: false, compat: 'yaml-1.1' };
@@ -27,7 +25,7 @@ const read = (path: string): string => readFileSync(inRepository(`deploy/kuberne
 const chartValues = 'deploy/helm/understudy/values.yaml';
 const copy = (path: string): string => `# ${notice(`deploy/kubernetes/${path}`)}\n${read(path)}`;
 
-/** The chart's inputs. Its templates can read neither values.yaml nor files outside it, and Flux drops symbolic links. */
+/** Copies the manifests into the Helm chart: templates cannot read values.yaml or outside files, and Flux drops symlinks. */
 function chartManifests(crd: string): Generated[] {
   const { resources }: { resources: string[] } = parse(read('base/kustomization.yaml'));
   const separateFiles = ['failovergroups.understudy.dev.yaml', 'user-roles.yaml', 'deployment.yaml'];
@@ -90,6 +88,7 @@ function generatedFiles(): Generated[] {
   ];
 }
 
+/** `npm run generate`: writes the CRD, the JSON Schema and the copied manifests. `--check` only reports stale files. */
 function main(args: readonly string[]): number {
   const check = args[0] === '--check';
   if (args.length > (check ? 1 : 0)) {

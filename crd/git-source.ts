@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { attempt } from './attempt.ts';
 
-/** JSON: where the stored copy of a group comes from. It is in the document, so that both change in one write. */
+/** Records, as JSON, the Git commit that a stored group comes from. It is in the document, so both change in one write. */
 export const originAnnotation = 'source.understudy.dev/git';
 
 const repository = {
@@ -70,7 +70,7 @@ export function commandEdits(live: Group, origin: Origin | undefined): Partial<E
   };
 }
 
-/** The edits that outlive a commit: those of fields that it leaves alone. A switchover ends with the removal of its node. */
+/** Returns the CLI edits that survive a new commit: those of fields that it leaves alone. `primary` must still be a node. */
 export function keptEdits(
   live: Group,
   { spec: next }: { readonly spec: Editable & { readonly nodes: readonly { readonly name: string }[] } },

@@ -21,7 +21,7 @@ function standardize(node: Node): void {
     if (keyword === 'example' || keyword.startsWith('x-kubernetes-')) delete node[keyword];
 }
 
-/** The JSON Schema of a group's file, in draft 7, which every version of yaml-language-server reads. */
+/** Builds the JSON Schema of a group's file, in draft 7, which every version of yaml-language-server reads. */
 export function jsonSchema(): Node {
   const { metadata, status } = failoverGroupSchema.shape;
   // Nobody edits status, but `kubectl get -o yaml` prints it.

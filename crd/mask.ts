@@ -2,7 +2,7 @@
 
 export const redacted = '[redacted]';
 
-// The examples in our own messages are left alone.
+// Matches a URL's scheme, except in the examples of our own messages.
 const scheme = /(?<!such as )(?<![\w+.-])[a-z][\w+.-]*:\/\/?(?!user:password@host\/)/.source;
 const passwordKey = /(?:password|passwd|pwd|secret|token|api[_-]?key|signature|\bsig) ?= ?(?!'…')/.source;
 /** A word, without the quote and punctuation that a sentence puts after it. */
@@ -14,7 +14,7 @@ const webhook =
   /(?<!such as https:\/\/)(?:hooks\.slack\.com|discord(?:app)?\.com\/api\/webhooks|webhook\.office\.com|hc-ping\.com|ntfy\.sh)\/|:\/\/[^\s/]+\/(?:hooks|api\/push)\//
     .source;
 
-/** For running text, where the end of a value is unknown. A path that was made of a URL has only one slash. */
+/** Patterns for running text, where a value's end is unknown. A URL may have one slash, if it was normalized as a path. */
 const inText: readonly RegExp[] = [
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\\n|\s)+[\w+/-]{9}.*?(?=-----END|$))/gs,
   new RegExp(`(${scheme}[^\\s:/[]*:)(${urlPassword})`, 'gi'),
@@ -25,7 +25,7 @@ const inText: readonly RegExp[] = [
   /()((?<!\d)\d{5,}:[A-Z][\w-]{29,}|\b(?:xox[a-z]-|whsec_|tk_|gh[pousr]_|eyJ[\w-]{8,}\.)[\w+/=.-]{16,})/g,
 ];
 
-/** For one whole value, such as a field or an argument. These would match too much in running text. */
+/** Patterns for one whole value, such as a field or an argument. They would match too much in running text. */
 const inValue: readonly RegExp[] = [
   // URL credentials, and user:password@host. A unit name may look like the latter.
   /^([^:]*:\/\/?[^\s:/]*:|[\w./-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
@@ -39,13 +39,13 @@ const inValue: readonly RegExp[] = [
 const redact = (text: string, patterns: readonly RegExp[]): string =>
   patterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redacted}`), text);
 
-/** Most texts have none of these, and need no further search. */
+/** A cheap pre-check: a text that does not match needs no further search. */
 const secretHint = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
 
 /** Redacts the secrets that are recognizable by their form. Idempotent. */
 export const maskText = (text: string): string => (secretHint.test(text) ? redact(text, inText) : text);
 
-/** The same for one whole value. Apply it before the value is cut, split or quoted. */
+/** Like `maskText`, for one whole value. Apply it before the value is truncated, split or quoted. */
 export const maskValue = (value: string): string => maskText(redact(value, inValue));
 
 /** The secret parts of one whole value, such as the password of a URL. */

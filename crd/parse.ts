@@ -40,7 +40,7 @@ function check(document: unknown): Checked {
   const mistyped = pathsOf(issues.filter(({ code }) => code === 'invalid_type'));
   const tooLong = pathsOf(issues.filter((one) => one.code === 'too_big' && one.origin === 'string'));
   const relevant = issues.filter(({ code, path }) => {
-    // zod measures the length of a text that should be a list, too.
+    // Drop follow-up issues: the length of a value of the wrong type, and all others of a string that is too long.
     if (mistyped.has(path.join('\0'))) return !code.startsWith('too_');
     return code === 'too_big' || !tooLong.has(path.join('\0'));
   });
@@ -106,7 +106,7 @@ const emptySources = (document: unknown): Explanation[] =>
     return isRecord(sources) && Object.values(sources).includes(null) ? [{ path, message }] : [];
   });
 
-/** A file may have quoted values and empty sections, and its annotations are checked too. */
+/** Validates by the rules for files: quoted numbers and empty sections are accepted, and annotations are checked too. */
 function checkAsInFile(document: unknown): Checked {
   const strict = check(document);
   const checked = strict.ok ? strict : check(coerce(document, failoverGroupSchema));
@@ -181,7 +181,7 @@ function coerce(document: unknown, schema: z.ZodType): unknown {
   return copy ?? document;
 }
 
-/** A leading zero may mean octal. */
+/** Excludes numbers with a leading zero, which may mean octal. */
 const decimal = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 const quotable: Readonly<Record<string, RegExp>> = {
   number: decimal,

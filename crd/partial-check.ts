@@ -8,7 +8,7 @@ export interface Fault {
 }
 
 /**
- * A check over several fields that also runs when one of the fields is invalid, so that all problems of a file are reported
+ * Adds a cross-field check to a zod schema. It runs even if a field is invalid, so that all problems of a file are reported
  * at once. `find` must therefore accept a value of any shape.
  */
 export function checkAcross<T extends z.ZodType>(schema: T, find: (value: unknown) => readonly Fault[]): T {
@@ -22,7 +22,7 @@ export function checkAcross<T extends z.ZodType>(schema: T, find: (value: unknow
   return schema.check(check) as T;
 }
 
-/** The same for a text. `why` says what is wrong with it. */
+/** Like `checkAcross`, for a string. `why` returns what is wrong with it, or undefined. */
 export const checkText = (schema: z.ZodString, why: (text: string) => string | undefined): z.ZodString =>
   checkAcross(schema, (value) => {
     const message = typeof value === 'string' ? why(value) : undefined;
@@ -54,7 +54,7 @@ export function listAt(value: unknown, ...path: readonly PropertyKey[]): readonl
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** A map must have exactly one of these fields. `listed` names them in the message. */
+/** Returns a fault unless the map has exactly one of these fields. `listed` names them in the message. */
 export function exactlyOneFaults(
   value: unknown,
   fields: readonly string[],

@@ -13,7 +13,7 @@ export interface Problem {
 
 export type Path = readonly PropertyKey[];
 
-/** `spec.nodes[1].redis.port`, `metadata.annotations["understudy.dev/failback"]` */
+/** Formats a path as `spec.nodes[1].redis.port` or `metadata.annotations["understudy.dev/failback"]`. */
 export function formatPath(path: Path): string {
   return path.reduce<string>((text, key) => {
     if (typeof key === 'number') return `${text}[${key}]`;
@@ -23,7 +23,7 @@ export function formatPath(path: Path): string {
   }, '');
 }
 
-/** `group.yaml:12:7 spec.nodes[1].redis.port: must be …; did you mean "…"?` */
+/** Formats a problem as `group.yaml:12:7 spec.nodes[1].redis.port: must be …; did you mean "…"?` */
 export function formatProblem(problem: Problem): string {
   const place = problem.line === 0 ? problem.file : `${problem.file}:${problem.line}:${problem.column}`;
   const meant = problem.suggestion === undefined ? '' : `; did you mean "${problem.suggestion}"?`;

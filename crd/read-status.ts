@@ -2,7 +2,6 @@ import type { z } from 'zod';
 import { withoutFormerNames } from './former-names.ts';
 import { type Status, statusSchema } from './status.ts';
 
-/** A status as another version may have written it. */
 export interface ReadStatus {
   readonly status: Status;
   /** Fields whose value this version does not understand. They are left out of `status`; all others are kept. */
@@ -18,7 +17,7 @@ type Issue = z.core.$ZodIssue;
 export function readStatus(written: unknown): ReadStatus | undefined {
   const kept = withoutFormerNames(written ?? {});
   const leftOut: string[] = [];
-  // Each invalid value is removed together with the smallest part that may be missing: a list entry or a field.
+  // Until the rest is valid, remove the top-level field, or the entry of a top-level list, that has an invalid value.
   for (;;) {
     const read = statusSchema.safeParse(kept);
     if (read.success) return { status: read.data, leftOut };
@@ -30,7 +29,6 @@ export function readStatus(written: unknown): ReadStatus | undefined {
   }
 }
 
-/** The message about values that were left out; undefined: none was. */
 export function leftOutWarning({ leftOut }: ReadStatus): string | undefined {
   return leftOut.length === 0
     ? undefined

@@ -110,7 +110,6 @@ const specFields = z.strictObject({
 
 const uniqueBy = (what: string): string => `self.nodes.all(n, self.nodes.exists_one(m, ${what}))`;
 
-/** The spec of a FailoverGroup, with its cross-field checks. */
 export const specSchema = checkAcross(specFields, specFaults).meta({
   'x-kubernetes-validations': [
     {

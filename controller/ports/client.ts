@@ -1,4 +1,4 @@
-/** An ordinary client of one Redis. Like the group's programs, it is disconnected when the primary changes. */
+/** The drill's test client of one Redis. Like the group's programs, it is disconnected when the primary changes. */
 export interface ClientPort {
   /** Writes a key that soon expires. `refusal`: the server's error. lost: the key may have been written or not. */
   write(key: string): Promise<'done' | 'lost' | { readonly refusal: string }>;

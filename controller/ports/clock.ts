@@ -7,11 +7,10 @@ export interface Clock {
   sleep(milliseconds: number): Promise<void>;
   /** How far (ms) the wall clock is ahead of `now`. It changes only when the wall clock steps. Absent: it never does. */
   wallAheadMs?(): number;
-  /** The latest times in which this process did not run, oldest first. Absent: it always runs. */
+  /** Returns the recent periods in which this process was frozen, oldest first. Not implemented: it never freezes. */
   absences?(): readonly Absence[];
 }
 
-/** The wall clock as it is now, in ms. */
 export const wallNow = (clock: Pick<Clock, 'now' | 'wallAheadMs'>): number =>
   clock.now() + (clock.wallAheadMs?.() ?? 0);
 

@@ -6,7 +6,6 @@ export { attempt } from '../../crd/attempt.ts';
 /** The code of a failed system call, such as ENOENT, for messages. */
 export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoException).code ?? 'unknown error';
 
-/** The message of whatever was thrown. */
 export const errorText = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
 /** Unwraps an AggregateError, which has no message. Connecting to a name with several addresses fails with one. */
@@ -22,7 +21,6 @@ export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
     { cause },
   );
 
-/** Whether it resolves. */
 export const succeeds = (work: Promise<unknown>): Promise<boolean> =>
   work.then(
     () => true,

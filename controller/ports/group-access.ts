@@ -6,7 +6,6 @@ import type { OpenFolder } from './files/file-store.ts';
 import type { Masker } from './secret.ts';
 import type { SecretsPort } from './secrets.ts';
 
-/** The options that select a cluster. */
 export interface KubeChoice {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
@@ -28,7 +27,7 @@ export interface GroupChoice extends KubeChoice {
   readonly warn?: ((warning: string) => void) | undefined;
 }
 
-/** What the controller wrote last. */
+/** The status that the controller last wrote to the store. */
 export interface RecordedStatus {
   readonly generation: number;
   readonly status: Status;
@@ -82,7 +81,7 @@ export interface GroupAccess {
   readonly hasPeers?: boolean;
   /** The controller's state directory, for a group in a file. */
   readonly stateDir?: (() => Promise<string | undefined>) | undefined;
-  /** For the snapshots of a group in a database. */
+  /** Opens the folder for preserved snapshots, if the group is stored in a database. */
   readonly databaseFolder?: OpenFolder | undefined;
   /** The stored spec is invalid, and `group` has the last valid one. */
   readonly specProblem?: string;
@@ -90,7 +89,7 @@ export interface GroupAccess {
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** The current spec and metadata. The annotations include submitted requests. */
   read(): Promise<FailoverGroup>;
-  /** The current record, even while the spec is invalid. */
+  /** Reads the stored status, even while the spec is invalid. */
   record(): Promise<RecordedStatus>;
   /** Calls `onChange` whenever spec, requests or status may have changed. Returns a function that stops it. */
   watch(onChange: () => void): () => void;
@@ -125,9 +124,8 @@ export interface ListedDocument
 export interface Listing {
   readonly location: string;
   readonly documents: readonly ListedDocument[];
-  /** The message for a listing without documents. */
   readonly whenEmpty: string;
 }
 
-/** What undoes the edit of a group that was applied from a file, which need not be in Git. */
+/** The result of `revertedBy` for a group that was applied from a file, which need not be in Git. */
 export const byApply = 'understudy apply';

@@ -11,9 +11,9 @@ import type { PresencePort } from './presence.ts';
 import type { RdbStream, StreamRange } from './rdb-stream.ts';
 import type { Endpoint, RedisNodePort, Reply, UserAccessPort } from './redis-node.ts';
 
-/** A trial of the login, over a connection of its own that changes nothing and is closed afterwards. */
+/** Tests a login over a new connection, which changes nothing and is closed afterwards. */
 export interface NewLogin<Fault> {
-  /** Resolves with what a probe would find without its connection, or undefined if the login works. Never rejects. */
+  /** Resolves with the fault that a probe would get after a reconnect, or undefined if the login works. Never rejects. */
   attempt(): Promise<Fault | undefined>;
   /** Equal for SSH logins of the same user with the same keys, in any group. One attempt answers for them all. */
   readonly id?: string;
@@ -65,31 +65,31 @@ export interface GroupNode {
   readonly direct?: (login?: OtherLogin) => DirectClient;
   /** Connects a pipeline for reading or writing many keys. */
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
-  /** A copy of all of its data, as a new replica gets it. With `range`: those commands of its backlog instead. */
+  /** Streams an RDB of its data, as in a full resync. With `range`: that part of its replication backlog instead. */
   readonly snapshot?: (range?: StreamRange, signal?: AbortSignal) => Promise<RdbStream>;
-  /** Compares the keys of this replica with those of a primary, if the processes are still these. May reject. */
+  /** Compares this replica's keys with a primary's, if both still have the requested run IDs. May reject. */
   readonly compareWith?: (primary: GroupNode, request: ComparisonRequest) => Promise<ContentResult>;
   /** Whether their AOFs prove that a restarted primary has every write of this replica. Absent: no access to its files. */
   readonly hasSameAppends?: (primary: GroupNode, since: SinceInSync) => Promise<boolean>;
-  /** Compares a preserved snapshot with the keys of this primary, if its process is still that one. May reject. */
+  /** Compares a preserved snapshot with this primary's keys, if it still has the requested run ID. May reject. */
   readonly compareSnapshot?: (request: SnapshotRequest) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
-  /** How Redis must start to be as it is in this probe. */
+  /** Builds the record from which the start hook restarts Redis with the role and settings of this probe. */
   readonly startRecord?: (view: ServerView) => StartRecord;
   /** Absent: this kind of node holds no connection that could outlive its login. */
   readonly newLogins?: NewLogins;
   readonly presence?: PresencePort;
   readonly access?: UserAccessPort;
   readonly host?: HostPort;
-  /** Absent: the controller has no place for snapshots. */
+  /** The node's snapshots that the controller stores itself. Absent: it has no place for them. */
   readonly pulled?: PulledSnapshotsPort;
   readonly fence?: FencePort;
   /** The controller runs on this node's machine. */
   readonly hasController?: boolean;
 }
 
-/** Everything that an action may touch. */
+/** The connections, clock and callbacks that an action uses. */
 export interface Reach {
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly clock: Clock;
@@ -101,7 +101,7 @@ export interface Reach {
   readonly promoted?: (node: string) => void;
 }
 
-/** Who can read or delete a snapshot that status lists. */
+/** Returns the port that can read or delete a preserved snapshot: the node's host, or the controller's own storage. */
 export function holderOf(
   nodes: readonly Pick<GroupNode, 'name' | 'host' | 'pulled'>[],
   { node, onController }: PreservedSnapshot,
@@ -117,7 +117,7 @@ export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
   fence?.close();
 }
 
-/** Reads settings over a connection of its own. One that the server does not know is undefined. Rejects if it cannot ask. */
+/** Runs CONFIG GET for each name over a new connection. An unknown setting is undefined. Rejects on failure. */
 export async function settingsOf(
   node: Pick<GroupNode, 'direct'>,
   names: readonly string[],

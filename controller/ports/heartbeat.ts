@@ -3,7 +3,7 @@ import type { GroupNode } from './group-nodes.ts';
 import type { Liveness } from './liveness.ts';
 import type { Reply } from './redis-node.ts';
 
-/** Asks the source of a unit's heartbeat. Never rejects, and takes a limited time. */
+/** Reads a unit's last heartbeat from its source. Never rejects, and has a timeout. */
 export type ReadHeartbeat = (
   group: FailoverGroup,
   unit: UnitSpec,

@@ -9,7 +9,7 @@ import type { Endpoint, Reply } from './redis-node.ts';
 
 export type { LeaseOptions };
 
-/** A program on a host, and its own end of the connection to a Redis. */
+/** A program on a host that is connected to Redis. `own` is the local address of that connection. */
 export interface ConnectedProgram extends SurveyedProgram {
   readonly own: string;
 }
@@ -35,7 +35,7 @@ export interface RoleAtStart {
 export interface StartRecord {
   /** The node's user of the resync guard. Absent: the guard is off. */
   readonly user?: string;
-  /** What precedes its password in `masterauth`. */
+  /** The prefix of the password in `masterauth`, which carries the group's ID. */
   readonly mark?: string;
   /** Absent: the node is the primary. */
   readonly replicaOf?: Endpoint;
@@ -74,9 +74,9 @@ export interface CopiedFile {
 }
 
 /**
- * The machine that a node runs on: its supervisor and its disk. Every call that changes something carries the epoch. The
- * host stores the highest epoch that it has seen, and refuses a lower one with reason EpochTooOld.
- *
+ * Controls a node's machine: its units and its disk. Every call that changes something carries the epoch. The host stores
+ * the highest epoch that it has seen, and refuses a lower one with reason EpochTooOld.
+ * A "gate" is where a warm program waits, loaded but idle, until its node is primary.
  * Test doubles may leave out an optional method. A real adapter implements it, or names it as unsupported.
  */
 export interface HostPort {
@@ -85,24 +85,22 @@ export interface HostPort {
    * the dead-man lease, counted from the moment of this call. Never rejects, and takes a limited time.
    */
   observe(lease?: LeaseOptions): Promise<HostView>;
-  /** done only when every unit runs, its gate open; a unit that does already is left alone. */
+  /** Starts the units and opens their gates. done only when all of them run; one that already runs is left alone. */
   startUnits(units: readonly string[], epoch: number): Promise<Outcome>;
   /**
-   * done only when every unit is proved stopped: main process and children gone. One that waits behind a shut gate is left
-   * there: it has done nothing yet.
+   * Stops the units. done only when every main process and its children are gone. A unit that waits at a closed gate keeps
+   * waiting, since it has done nothing yet.
    */
   stopUnits(units: readonly string[], epoch: number): Promise<Outcome>;
   /** done when the host has begun to stop them: a later probe shows the result. A program may take minutes. */
   beginStop(units: readonly string[], epoch: number): Promise<Outcome>;
-  /**
-   * Starts units behind shut gates, and does not wait until they have loaded. One that has passed its gate is stopped first.
-   */
+  /** Starts units with closed gates, without waiting for them to load. A unit past its gate is stopped first. */
   warmUp(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Stops units that ignore their gates. They are not warmed up again there before `node install` is run. */
   shutOut(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Kills units with SIGKILL, as a crash would. done also if they are not running. */
   kill(units: readonly string[], epoch: number): Promise<Outcome>;
-  /** Begins checks: units that run once. `rehearsal` shows how they end. */
+  /** Starts these oneshot `check` units. `rehearsal` reports their results. */
   runChecks(units: readonly string[], epoch: number): Promise<Outcome>;
   /** The last results of these checks, and hashes of these files. Hosts of older versions lack this call. */
   rehearsal?(asked: RehearsalQuestion): Promise<Reply<Rehearsed>>;
@@ -140,7 +138,7 @@ export interface HostPort {
    * so callers repeat it instead of checking an outcome. Never rejects.
    */
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
-  /** undefined: the host is known to have none. */
+  /** Returns the host's start hook, or undefined if it is known to have none. */
   startHook?(): StartHook | undefined;
   /** When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call. */
   liveness?(source: HostSource): Promise<Reply<Liveness>>;

@@ -1,6 +1,6 @@
 /** A program's last heartbeat, as its source reports it. */
 export interface Liveness {
-  /** undefined: the source has none. */
+  /** Absent: the source has no heartbeat. */
   readonly ageSeconds?: number;
   /** The time as it is stored, in any unit. Unlike the age, it stays the same when a clock steps. */
   readonly stamp?: number;
@@ -8,7 +8,7 @@ export interface Liveness {
   readonly node?: string;
   /** Why newer heartbeats might not reach the source. */
   readonly hindrance?: string;
-  /** The source is a copy, which may lack what was written in this time. */
+  /** The source is a replica, which may lack the writes of this many seconds. */
   readonly lagSeconds?: number;
 }
 

@@ -7,6 +7,6 @@ export interface NotifierPort {
   take(stored: Pick<StoredGroup, 'key' | 'group' | 'status'>): Readonly<Record<string, SinkReport>>;
   /** Notes whether the group's status could last be saved. While it cannot, the controller cannot protect the group. */
   recorded(key: string, isSaved: boolean): void;
-  /** The group is gone. */
+  /** Drops the state of a group that this controller no longer manages. */
   forget(key: string): void;
 }

@@ -16,11 +16,11 @@ export const isLive = ({ idleSeconds }: ControllerConnection): boolean => idleSe
 /** Shows which controllers use a Redis server. Lists are undefined when the server is unreachable. */
 export interface PresencePort {
   /**
-   * Lists them over the controller's own connection, which the others can see. Among many clients, a newcomer is listed
-   * only once it has claimed an epoch, unless we have just arrived ourselves.
+   * Lists the controllers over our own connection, which they can see. On a server with many clients, a newer controller is
+   * listed only once it has claimed an epoch, unless we have only just connected (`hasArrived`).
    */
   list(hasArrived?: boolean): Promise<readonly ControllerConnection[] | undefined>;
-  /** Lists them over a temporary connection that does not count as a controller's. */
+  /** Lists the controllers over a temporary connection, which they do not take for a controller's. */
   peek(): Promise<readonly ControllerConnection[] | undefined>;
   /** Resets the idle time of the controller's own connection. Resolves with whether the server answered. */
   touch(): Promise<boolean>;

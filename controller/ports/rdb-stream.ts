@@ -1,6 +1,5 @@
-/** The whole data set of a Redis at one moment, in the format of its snapshots. */
+/** A Redis server's whole data set, streamed in RDB format. */
 export interface RdbStream {
-  /** The replication ID and offset of the data. */
   readonly replicationId: string;
   readonly offset: number;
   /** Read it to its end, or break out of the loop: either closes the connection. */
@@ -9,7 +8,7 @@ export interface RdbStream {
   readonly close?: () => void;
 }
 
-/** So many bytes of a replication stream, after this position. */
+/** A part of the replication stream: `bytes` bytes after `offset`. */
 export interface StreamRange extends Pick<RdbStream, 'replicationId' | 'offset'> {
   readonly bytes: number;
 }

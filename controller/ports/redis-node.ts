@@ -9,16 +9,16 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** A reply to a question, or why there is none. These calls never reject: a fault is a value too. */
+/** The value that a call has read, or its failure. Calls that return a `Reply` never reject. */
 export type Reply<T> = { readonly kind: 'done'; readonly value: T } | Exclude<Outcome, { kind: 'done' }>;
 
 export type ReplicationPosition = Position;
 
-/** Reads a server's ACL for the check before a planned move. undefined: it does not say. */
+/** Reads a server's ACL for the check before a switchover. undefined: the server does not report it. */
 export interface UserAccessPort {
   users(): Promise<AclUsers | undefined>;
   categories(): Promise<Categories | undefined>;
-  /** Those of these users that a client is connected as; all of them if that is unknown. */
+  /** Filters the users to those that have a connected client. Returns all of them if that is unknown. */
   connectedAmong(users: readonly string[]): Promise<readonly string[]>;
 }
 
@@ -86,13 +86,11 @@ export interface RedisNodePort {
   startSave(): Promise<Outcome>;
   /** Path of the last snapshot, on the node. Refused while a snapshot is being written, and when the last one failed. */
   savedFile(): Promise<Reply<string>>;
-  /**
-   * When a program last wrote this key: by the time in its value, or just now, if it has another value and exists.
-   */
+  /** Reads a heartbeat key. Its time is the timestamp in its value, or now if the key exists with any other value. */
   liveness?(key: string): Promise<Reply<Liveness>>;
   /** A hint that a role change may follow in two round trips, so that the connection is ready for it. */
   expectRoleChange?(): void;
-  /** What a call that begins now gets on top of the command timeout (ms) for the round trip. Absent: nothing. */
+  /** The extra time (ms) for the network round trip that is added to the command timeout. Absent: none. */
   allowanceMs?(): number;
   /** Called when the persistent connection is lost, which is the earliest sign of a crash. */
   onLost(listener: () => void): void;

@@ -3,7 +3,7 @@ import { unescape as unescapeUrl } from 'node:querystring';
 import { inspect } from 'node:util';
 import { isDistinctive, mapStrings, maskText, redacted, secretsIn } from '../../crd/mask.ts';
 
-/** A shorter text occurs by chance. */
+/** Shorter secrets are not redacted, because they occur in ordinary text by chance. */
 const minSecretChars = 4;
 const minBase64Chars = 5;
 const entities: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const entities: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** A secret as a URL, a form, JSON or HTML writes it. */
+/** Returns the secret as it is, and as escaped in a URL, a form, JSON or HTML. */
 function spellingsOf(secret: string): string[] {
   const [inUrl, inJson] = [encodeURIComponent(secret.toWellFormed()), JSON.stringify(secret).slice(1, -1)];
   return [
@@ -29,7 +29,7 @@ function spellingsOf(secret: string): string[] {
   ];
 }
 
-/** Base64 encodes credentials as a whole. These parts depend only on the secret, at each of its three possible offsets. */
+/** Returns the fragments by which the secret shows inside a longer base64 text, for each of its three alignments. */
 const base64PartsOf = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.from(' '.repeat(offset) + secret);
@@ -70,7 +70,7 @@ const proxyLogins = (): string[] =>
     return url ? loginOf(url) : [];
   });
 
-/** A server's reply without the secrets that were sent to it or to a proxy. Apply it before the reply is cut. */
+/** Redacts from a server's reply the secrets that were sent to it or to a proxy. Apply it before truncating the reply. */
 export function redactReply(reply: string, sent: readonly string[]): string {
   const secrets = [...sent, ...proxyLogins()].flatMap((one) => [one, unescapeUrl(one)]);
   return redactorFor(secrets.filter(({ length }) => length >= minSecretChars))(reply);
@@ -149,7 +149,7 @@ export class Masker {
     this.#now = now;
   }
 
-  /** Adds a secret that was read, and its secret parts, such as a URL's password. Without a holder it stays for good. */
+  /** Registers a secret and its secret parts, such as a URL's password. Without a `holder` (its user) it never expires. */
   add(secret: Secret, holder: object = this): void {
     this.#add(withParts(secret.reveal()), holder);
   }
@@ -165,7 +165,7 @@ export class Masker {
     }
   }
 
-  /** Adds the secret parts of a command line, and a literal where a `--…-from` file belongs. */
+  /** Registers the secrets in a command line, including one typed in place of the file name of a `--…-from` option. */
   addArguments(args: readonly string[]): void {
     const tokens = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
     const isLiteral = (word: string, at: number): boolean =>
@@ -175,7 +175,7 @@ export class Masker {
     this.#add([...tokens.flatMap(secretsIn), ...tokens.filter(isLiteral)], this);
   }
 
-  /** A JSON document is masked string by string, so it stays valid. */
+  /** Redacts all secrets in the text. A JSON document is masked string by string, so it stays valid. */
   mask(text: string): string {
     const maskString = (one: string): string => {
       this.#find ??= secretFinder(this.#known);

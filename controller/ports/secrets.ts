@@ -1,14 +1,13 @@
 import type { FailoverGroup, SecretSource } from '../../crd/failover-group.ts';
 import type { Secret } from './secret.ts';
 
-/** A secret's present value. */
 export interface SecretValue {
   readonly current: Secret;
   /** With `SecretPlace.passwordOf`: that group's previous passwords, from any source, the newest first. */
   readonly former?: readonly Secret[];
-  /** As it is in its source. It may differ from `current` in outer white space. */
+  /** The value exactly as its source has it. It may differ from `current` in surrounding white space. */
   readonly saved?: Secret;
-  /** Records that the servers know this password with other outer white space. */
+  /** Records the variant of the password, with other surrounding white space, that the servers accept. */
   readonly respell?: (accepted: Secret) => void;
 }
 
@@ -34,7 +33,7 @@ export interface SecretsPort {
   readonly inCluster?: boolean;
   /** The file that a secret is read from, if any. */
   pathOf?(source: SecretSource): string | undefined;
-  /** By host, the SSH adapter's record of refused keys. It is one for the process, since a host bans the whole address. */
+  /** The backoff after refused SSH keys, by host. All groups share it, since a host bans the controller's whole address. */
   readonly loginBackoffs?: Map<string, object>;
   /** A value that changes whenever a secret of the group's connections does. Cheap. */
   version(group: FailoverGroup): string;

@@ -2,7 +2,7 @@ import { extname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 const isBundled = extname(import.meta.filename) === '.js';
-/** The bundle, deploy/dist, is as deep as this folder. No other module may derive a path from its own location. */
+/** The package root, two levels up from here and from the bundle (deploy/dist). No other module may use its own location. */
 const root = join(import.meta.dirname, '../..');
 
 /** Every program that runs as a process of its own. deploy/build.sh bundles each. */

@@ -43,13 +43,13 @@ export interface StorePort {
   get(key: string): StoredGroup | undefined;
   /** A group without a valid document, in stores that report that in its status. */
   rejected(key: string): RejectedGroup | undefined;
-  /** Makes sure that the group does not disappear before `letGo`. A store that cannot ensure that answers `done`. */
+  /** Adds a finalizer, so that the group does not disappear before `letGo`. A store without finalizers answers `done`. */
   claim(key: string): Promise<Outcome>;
-  /** Lets a deleted group disappear: nothing of ours is left on its nodes. */
+  /** Removes the finalizer of a deleted group, once its nodes are cleaned up. */
   letGo(key: string): Promise<Outcome>;
   /**
-   * Only in a store whose groups can move to another controller. A group that disappears from it keeps everything on its
-   * nodes, and this is called after its last pass.
+   * Releases a group to another controller, after its last pass here. Only stores whose groups can move have this method. A
+   * group that disappears from such a store is not cleaned up on its nodes.
    */
   handOver?(key: string): void;
   /** Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown if in doubt. */

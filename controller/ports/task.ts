@@ -11,14 +11,14 @@ export type SerialQueue = <T>(work: () => Promise<T>, signal?: AbortSignal) => P
 export interface TaskContext {
   readonly group: FailoverGroup;
   readonly status: Status;
-  /** In the controller: the record as it is now, not as it was when the task began. */
+  /** Returns the current status; `status` is from when the task began. Only in the controller. */
   latestStatus?(): Status | undefined;
   readonly commandOptions?: readonly string[] | undefined;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** This process's test loads of backups. */
+  /** The queue in which this process verifies backups by loading them, one at a time. */
   readonly loads: SerialQueue;
   readonly runBy: 'controller' | 'command';
-  /** The task's own connections, without a claim. They are closed when it ends. Throws UnderstudyError. */
+  /** Opens the task's own connections, which claim no epoch. They are closed when it ends. Throws UnderstudyError. */
   connect(): Promise<readonly GroupNode[]>;
   /** Reports progress. The text goes into status, so it must hold no secret. */
   say(step: string): void;

@@ -10,7 +10,7 @@ function escaped(character: string): string {
   return shortEscapes[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
 }
 
-/** Untrusted text as one line that a terminal displays and never interprets. Bytes that are not UTF-8 appear as `\xff`. */
+/** Escapes untrusted text into one line that a terminal never interprets. Bytes that are not UTF-8 appear as `\xff`. */
 export function terminalText(value: string | Buffer): string {
   const text = value.toString();
   if (typeof value === 'string' || value.equals(Buffer.from(text))) return text.replace(unsafe, escaped);

@@ -1,4 +1,4 @@
-/** Uses something that was opened, and closes it however that ends. */
+/** Calls `use` with an open resource, and closes the resource afterwards, even if `use` throws. */
 export async function whileOpen<Opened extends { close(): void }, T>(
   opened: Opened,
   use: (opened: Opened) => Promise<T>,

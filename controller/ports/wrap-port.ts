@@ -2,12 +2,12 @@ import type { Failure } from '../../reconcilers/action.ts';
 
 type AnswerOf<Method> = Method extends (...given: never[]) => Promise<infer Answer> ? Answer : never;
 
-/** The methods that can answer with a failure, so that a wrapper may answer in their place. */
+/** The names of the methods whose result may be a `Failure`, so that a wrapper can refuse the call. */
 type Fallible<Port> = {
   [Name in keyof Port]-?: Failure extends AnswerOf<Port[Name]> ? Name : never;
 }[keyof Port];
 
-/** Sends a call and returns its answer, or fails it. */
+/** Middleware for one call: either calls `send` and returns its result, or returns a failure. */
 export type Intercept = <Answer extends { readonly kind: string }>(
   send: () => Promise<Answer>,
   method: string,
@@ -16,13 +16,13 @@ export type Intercept = <Answer extends { readonly kind: string }>(
 interface Wrapping<Port, Direct extends keyof Port> {
   /** These methods go straight to the port. */
   readonly direct: readonly Direct[];
-  /** These replace the port's. The compiler asks for each method that is neither direct nor able to fail. */
+  /** Replacement methods. The type requires one for each method that is neither in `direct` nor `Fallible`. */
   readonly replaced: NoInfer<Partial<Port> & Required<Omit<Port, Direct | Fallible<Port>>>>;
   /** Gets the calls of all other methods. */
   readonly intercept: Intercept;
 }
 
-/** Wraps every method of a port, so that a new one cannot be forgotten. A method that the port lacks stays absent. */
+/** Returns a proxy that passes a port's calls through `intercept`, so no method is forgotten. Absent ones stay absent. */
 export function wrapPort<Port extends object, Direct extends keyof Port>(
   port: Port,
   { direct, replaced, intercept }: Wrapping<Port, Direct>,

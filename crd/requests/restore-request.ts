@@ -15,7 +15,7 @@ const failureSchema = z
   })
   .describe('Why the group keeps the data that it had before the restore');
 
-/** The result of a step's background work. */
+/** The result of a restore step's background work. The comments below name the step that sets each field. */
 const jobSchema = z.strictObject({
   /** `jobKey` of that step. */
   key: z.string(),
@@ -34,15 +34,15 @@ export type RestoreJob = z.infer<typeof jobSchema>;
 
 const requestSchema = z
   .strictObject({
-    /** Identifies the request, which is carried out soon after this time or never. */
+    /** Identifies the request. It is carried out soon after this time, or never. */
     time: z.iso.datetime(),
     backup: z.string().min(1).optional(),
     undo: z.literal(true).optional(),
     node: z.string().optional(),
     directory: z.string().optional(),
-    /** The command does the background work, because only it can use the store. `time` is its heartbeat. */
+    /** Set if the CLI command does the background work, because only it can reach the backups. `time` is its heartbeat. */
     supplier: z.strictObject({ time: z.iso.datetime(), job: jobSchema.optional() }).optional(),
-    /** Explicit, because a sync that removes the annotation must not affect a running restore. */
+    /** Cancels the restore. Removing the annotation does not, because a GitOps sync may do that while the restore runs. */
     cancel: z.literal(true).optional(),
   })
   .refine(({ backup, undo }) => (backup === undefined) !== (undo === undefined));

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { attempt } from '../attempt.ts';
 
-/** Followed by an ID. Each request is an annotation of its own, so concurrent commands do not interfere. */
+/** A CLI command requests a task with an annotation of this prefix and an ID, so concurrent commands do not interfere. */
 export const taskAnnotationPrefix = 'task.understudy.dev/';
 
 /** A request is started within this time (ms) or never, so one that a killed command left behind does not run later. */

@@ -1,4 +1,4 @@
-/** The subject of an operator's request, such as a held unit or a drained node. */
+/** A name in the `hold` annotation (a unit to keep stopped) or the `drain` annotation (a node), with its expiry. */
 export interface TimedName {
   readonly name: string;
   /** When the request expires (RFC 3339). Absent: it lasts until it is withdrawn. */

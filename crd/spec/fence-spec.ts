@@ -58,7 +58,7 @@ function besideAgentFaults(fence: unknown): readonly Fault[] {
   });
 }
 
-/** Reports an absent part like any required field, so that it is explained with its description and example. */
+/** Requires `sshParts` in a fence without `agent`. Reports them as missing fields, to get their description and example. */
 const hasSshParts = z.superRefine(
   (fence: unknown, context) => {
     if (!isRecord(fence) || fence.agent !== undefined) return;
@@ -68,6 +68,7 @@ const hasSshParts = z.superRefine(
   { when: () => true },
 );
 
+/** `spec.nodes[].fence`: how to power a node off, with a fence agent or with a command over SSH. */
 export const fenceSpec = checkAcross(fenceFields.check(hasSshParts), besideAgentFaults).meta({
   'x-kubernetes-validations': [
     {
@@ -83,7 +84,6 @@ export const fenceSpec = checkAcross(fenceFields.check(hasSshParts), besideAgent
 
 export type FenceSpec = z.infer<typeof fenceSpec>;
 
-/** How long (ms) one call to the fence may take. */
 export const fenceLimitMs = ({ timeoutSeconds = defaultFenceTimeoutSeconds }: FenceSpec): number =>
   timeoutSeconds * 1_000;
 

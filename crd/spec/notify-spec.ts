@@ -87,7 +87,7 @@ const webhooks = {
     ),
 };
 
-/** The names that a statement may use; what each stands for is in docs/monitoring.md. */
+/** The `$name` placeholders that the SQL statement of a `postgres` sink may use (docs/monitoring.md). */
 const statementNames = ['unit', 'node', 'role', 'epoch', 'group'] as const;
 
 /** Matches an SQL comment, a quoted string or identifier, or else a `$name`. */
@@ -100,7 +100,6 @@ export const replaceNames = (statement: string, by: (name: string) => string): s
     name === undefined ? found : by(name),
   );
 
-/** Every `$name` in an SQL text. */
 export function namesIn(statement: string): readonly string[] {
   return [...statement.matchAll(sqlPart)].flatMap(([, _tag, name]) => name ?? []);
 }
@@ -245,6 +244,5 @@ export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
 export const kindOf = (sink: SinkSpec): SinkKind =>
   sinkKinds.find((kind) => sink[kind] !== undefined) ?? 'webhook';
 
-/** The kinds of notification that a sink subscribes to. */
 export const wantedKinds = ({ on, true: unquoted }: SinkSpec): readonly NoticeKind[] =>
   on ?? unquoted ?? noticeKinds;

@@ -78,7 +78,6 @@ const config = checkAcross(z.record(z.string(), settingValue), settingFaults).me
   ],
 });
 
-/** Settings for the Redis of every node. */
 export const redisSpec = z.strictObject({
   auth: z
     .strictObject({

@@ -62,7 +62,7 @@ export const scheduleFields = {
     .meta({ example: 'Europe/Berlin' }),
 };
 
-/** The schedules of a spec that the library takes for a date, since they have a colon. They are never due. */
+/** Warns of schedules with a colon. The cron library takes them for a date, so they are never due. */
 const datedSchedules = (spec: unknown): readonly Fault[] =>
   ['backup', 'drill']
     .filter((section) => String(valueAt(spec, section, 'schedule')).includes(':'))
@@ -74,7 +74,7 @@ const datedSchedules = (spec: unknown): readonly Fault[] =>
 /** Safe zone abbreviations. Node.js reads others as Java did: BST is Bangladesh, and EST has no summer time. */
 const unambiguous = /^(UTC|UCT|GMT|[CEMW]ET|JST|HST|[CE]AT|PRC|RO[CK])$/i;
 
-/** The zone of a failback window. Read as Dhaka, a window in BST would move the primary in the British working day. */
+/** Resolves a failback window's time zone. Node.js reads BST as Dhaka, which would fail back in the British working day. */
 export const windowZone = (timeZone = 'UTC'): string =>
   /^BST$/i.test(timeZone) ? 'Europe/London' : timeZone;
 

@@ -73,7 +73,6 @@ export function schemaFieldAt(root: Schema, path: Path): SchemaField | undefined
 /** Longer than any field name, quoted number or enum value. */
 const maxWordLength = 1_024;
 
-/** The longest text that a field may take. */
 function maxLengthOf(schema: Schema | undefined): number {
   const inner = schema && unwrapped(schema);
   if (inner instanceof z.ZodString) return inner.maxLength ?? Number.POSITIVE_INFINITY;

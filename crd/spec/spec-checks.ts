@@ -118,7 +118,7 @@ function addressFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault
   });
 }
 
-/** The rules of a spec that concern several fields. The spec may have any other mistake as well. */
+/** Checks the rules that span several fields of a spec. It also runs on an invalid spec, so it assumes no shape. */
 export function specFaults(spec: unknown): readonly Fault[] {
   const nodes = listAt(spec, 'nodes');
   return [

@@ -9,7 +9,7 @@ const timeOfDay = (pattern: RegExp, latest: string): z.ZodString =>
 
 const wholeDay = 'for whole days, write from: "00:00" and to: "24:00"';
 
-/** Hours of the week, by the wall clock of a time zone. */
+/** `spec.failback.window`: the hours of the week in which an automatic failback may begin, in local time. */
 export const windowSpec = checkAcross(
   z.strictObject({
     days: z
@@ -49,7 +49,7 @@ const dayMs = 24 * 60 * minuteMs;
 const sinceMidnightMs = (time: string): number =>
   (Number(time.slice(0, 2)) * 60 + Number(time.slice(3))) * minuteMs;
 
-/** How long (ms) until the window is open, on a clock that never shifts. `local` is that clock's reading, as if in UTC. */
+/** Returns the time (ms) until the window opens, ignoring daylight saving. `local` is the local time, read as if in UTC. */
 function waitMs({ days = [...weekdays], from, to }: Window, local: number): number {
   const [opens, closes] = [sinceMidnightMs(from), sinceMidnightMs(to)];
   // Yesterday's window may reach over midnight.

@@ -6,8 +6,8 @@ import { exceededExpansion, exceededLimit } from './limits.ts';
 import { groupPath, yamlDocuments } from './yaml-source.ts';
 
 /**
- * Edits of a group's file, text to text: comments, order, quoting, indentation and line ends stay as they are.
- * parseFailoverGroup must accept the text. An edit that is not safe throws EditError.
+ * Edits one field of a group's YAML file in place: comments, order, quoting, indentation and line ends stay as they are. The
+ * text must be valid for `parseFailoverGroup`. An edit that is not safe throws EditError.
  */
 
 type Value = string | boolean;
@@ -82,7 +82,7 @@ function replacement(text: string, pair: Pair, value: Value): Splice {
   return { start, end, text: scalarText(value, Scalar.PLAIN) + comment + (/(\r?\n)+$/.exec(old)?.[0] ?? '') };
 }
 
-/** Where the last thing in a value ends, before the comment behind it. */
+/** Returns the offset at which a pair's value ends, before any trailing comment. */
 function endOf(pair: Pair): number {
   const node = pair.value;
   if (isMap(node) && node.flow !== true) {

@@ -12,7 +12,7 @@ function encodingOf(bytes: Buffer): Encoding {
   return isUtf8(bytes) ? 'utf8' : 'latin1';
 }
 
-/** The text of a file in UTF-8 or UTF-16, with its byte order mark. */
+/** Decodes a file in UTF-8 or UTF-16. The byte order mark stays in the text. */
 export function decodeText(bytes: Buffer): string {
   const encoding = encodingOf(bytes);
   if (encoding === 'utf16be') return Buffer.from(bytes).swap16().toString('utf16le');

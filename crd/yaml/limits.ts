@@ -19,7 +19,7 @@ export interface Violation {
 
 const uncounted: readonly unknown[] = ['space', 'newline', 'comment', 'scalar'];
 
-/** The first size limit that the text exceeds. Parsing stops there, since the rest could block the controller's loop. */
+/** Returns the first size limit that a YAML text exceeds. Stops there, since parsing the rest could block the controller. */
 export function exceededLimit(text: string): Violation | undefined {
   if (Buffer.byteLength(text) > maxBytes) return { offset: 0, message: tooLarge };
   const parser = new Parser();

@@ -1,4 +1,4 @@
-/* YAML reads `plug: 1.10` as 1.1, which is another outlet. So a fence agent gets such a name as it is written. */
+/* Keeps fence agent parameters as they are written: YAML would read `plug: 1.10` as 1.1, which is another outlet. */
 
 import { type Document, isScalar, visit } from 'yaml';
 import { isRecord, listAt, valueAt } from '../partial-check.ts';

@@ -151,7 +151,7 @@ function readDocument(text: string, document: Document.Parsed, counter: LineCoun
   };
 }
 
-/** For a text that is invalid: a cause that would otherwise be reported as some unrelated mistake. */
+/** Looks in an invalid text for a cause, such as a Git conflict marker, that would be reported as an unrelated mistake. */
 export function hiddenCause(text: string): YamlFault | undefined {
   const causes: readonly (readonly [RegExp, string])[] = [
     [/\0/, 'binary data: save the file as UTF-8 or UTF-16 text'],

@@ -9,7 +9,7 @@ export interface CommandEntry {
   readonly options: readonly Option[];
 }
 
-/** The command and everything below it that --help lists. */
+/** Flattens a CLI command and all subcommands that --help lists, for the man page and shell completion. */
 export function commandTree(command: Command, path: string = command.name()): CommandEntry[] {
   const help = command.createHelp();
   const subcommands = help.visibleCommands(command).filter((child) => child.name() !== 'help');

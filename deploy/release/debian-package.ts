@@ -19,7 +19,7 @@ const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types
 const isAddonBuild = (folder: string): boolean => existsSync(join(folder, 'config.gypi'));
 const gzip = (text: string): Buffer => gzipSync(text, { level: 9 });
 
-/** Returns the path of the package. */
+/** Builds the .deb for one architecture, with its own Node.js, and returns its path. */
 export function debianPackage(architecture: Architecture, { out, scratch, fast, program }: Build): string {
   const tree = join(scratch, architecture);
   const node = nodeFolder(architecture, scratch);
@@ -40,7 +40,7 @@ function link(target: string, file: string): void {
   symlinkSync(target, file);
 }
 
-/** The layout is that of the npm package, so that shippedFile() needs no third case. */
+/** Copies in the program, its libraries and Node. The layout is the npm package's, so `shippedFile` needs no third case. */
 function addProgram(tree: string, node: string): void {
   const files: string[] = JSON.parse(source('package.json')).files;
   const excluded = [
@@ -73,7 +73,7 @@ function addProgram(tree: string, node: string): void {
   link('../../../bin/redis-check-rdb', join(tree, home, 'bin/redis-server'));
 }
 
-/** A checkout's unit with the package's paths. The package always has the mirror, so it needs no LoadCredential=. */
+/** Rewrites a systemd unit for the package's paths. Drops LoadCredential=, as the package always has the secrets mirror. */
 export function packagedUnit(name: string): string {
   return source(`deploy/systemd/${name}`)
     .replaceAll('/opt/understudy/deploy/understudy', '/usr/bin/understudy')

@@ -26,7 +26,7 @@ function locked(): Dependency[] {
     .map(([path, entry]) => ({ ...entry, path, name: path.replace(/.*node_modules\//, '') }));
 }
 
-/** The libraries that ship. Type declarations and the native shims for the Bare runtime are never loaded. */
+/** Lists the npm libraries that a release ships. Omits type declarations and the Bare runtime's shims, which never load. */
 export function libraries(): Dependency[] {
   return locked()
     .filter(({ name, dev, optional }) => !dev && !optional && !/^(@types\/|undici-types$|bare-)/.test(name))

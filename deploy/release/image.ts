@@ -8,7 +8,7 @@ export class NotBuilt extends Error {}
 
 export const defaultBaseImage: string = /^ARG NODE_IMAGE=(.+)$/m.exec(source('Dockerfile'))?.[1] ?? '';
 
-/** Throws NotBuilt, with the last lines that buildah printed. */
+/** Runs buildah and returns its output. A failure throws NotBuilt, with the last lines of stderr. */
 function buildah(args: readonly string[], remedy = ''): string {
   try {
     return run('buildah', args).trim();
@@ -23,7 +23,7 @@ function buildah(args: readonly string[], remedy = ''): string {
   }
 }
 
-/** The image as an OCI archive, for the base image's architecture. It pulls nothing: whoever releases chooses that base. */
+/** Builds the image as an OCI archive, for the base image's architecture. Pulls nothing: the releaser chooses the base. */
 export function imageArchive({ out, image, baseImage }: Build): string {
   const qualified = baseImage.includes('/') ? baseImage : `docker.io/library/${baseImage}`;
   const architecture = buildah(

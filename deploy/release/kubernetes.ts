@@ -11,7 +11,7 @@ function resourcesOf(folder: string): string[] {
   return resources.map((name) => source(`${folder}/${name}`));
 }
 
-/** The cluster overlay as one file, with its Namespace first. */
+/** Writes install.yaml: the cluster overlay as one file, with its Namespace first. */
 export function installManifest({ out, image }: Build): string {
   const file = join(out, 'install.yaml');
   const text = ['deploy/kubernetes/overlays/cluster', 'deploy/kubernetes/base']
@@ -21,7 +21,7 @@ export function installManifest({ out, image }: Build): string {
   return file;
 }
 
-/** The controller's chart keeps its released file name. The Redis chart's suffix avoids a clash with the npm tarball. */
+/** Packs both Helm charts. The first keeps its released name; the second's suffix avoids a clash with the npm tarball. */
 export function helmCharts(build: Build): string[] {
   return [
     chartArchive('understudy', 'understudy', build),

@@ -9,7 +9,6 @@ export interface Build {
   readonly fast: boolean;
   /** The image's repository, without a tag. */
   readonly image: string;
-  /** What the Dockerfile builds on. */
   readonly baseImage: string;
   readonly program: Command;
 }
@@ -46,7 +45,7 @@ function lastCommit(format: string, variable: string): string {
   }
 }
 
-/** Artifacts carry the time of the commit, so that a rebuild gives the same bytes. */
+/** Returns the timestamp for all artifacts: that of the last commit, so that a rebuild gives the same bytes. */
 export const releaseDate = (): Date =>
   new Date(1000 * Number(process.env.SOURCE_DATE_EPOCH ?? lastCommit('%ct', 'SOURCE_DATE_EPOCH')));
 

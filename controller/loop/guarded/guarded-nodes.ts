@@ -16,8 +16,8 @@ const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
 const hostCommandMs = 3_000;
 
 /**
- * The nodes of a group as a leader may use them. A call that changes something is sent only while the leader's lease has
- * enough time left, and is refused as NotLeading otherwise. Probes are always allowed, but then they renew no node's lease.
+ * Wraps a group's connections so that only the elected leader can change a node. Such a call is refused with NotLeading
+ * unless the leader's lease has enough time left. Probes are always allowed, but then they renew no node's lease.
  */
 export function guardedConnect(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));
@@ -33,7 +33,7 @@ function guardedNode(node: GroupNode, leadership: Leadership): GroupNode {
   };
 }
 
-/** The refusal of a call that takes `neededMs`, if too little time is left for it. */
+/** Returns a NotLeading refusal if the leader's lease expires in less than `neededMs`. */
 export function leaseRefusal(leadership: Leadership, neededMs: number): Failure | undefined {
   if (leadership.leftMs() >= neededMs) return undefined;
   const message = 'Nothing was sent: this controller no longer leads, or its term ends too soon.';
@@ -72,7 +72,7 @@ function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
     direct: fenceReads,
     intercept: async (send) => refusal() ?? send(),
     replaced: {
-      /** A fence knows no epoch and may be slow to send its command, so it has to stop when the lease ends. */
+      /** A power fence checks no epoch and may be slow to send its command, so it must stop when the lease expires. */
       powerOff: async () => refusal() ?? inner.powerOff(() => leadership.leftMs()),
     },
   });

@@ -3,9 +3,9 @@ import type { StorePort } from '../../ports/store.ts';
 import { leaseRefusal } from './guarded-nodes.ts';
 
 /**
- * The store as a leader may use it: it writes only while the leader's lease has time left. The version alone is not
- * enough. Example: a controller is frozen just before it records a decision, and wakes up deposed. If nobody has changed
- * the status since, its write would succeed, and the next leader would carry out the old decision.
+ * Wraps the store so that it refuses writes unless the leader's lease has time left. The version check alone is not enough.
+ * Example: a controller is frozen just before it records a decision, and wakes up deposed. If nobody has changed the status
+ * since, its write would succeed, and the next leader would carry out the old decision.
  */
 export function guardedStore(inner: StorePort, leadership: Leadership): StorePort {
   return {
@@ -13,7 +13,7 @@ export function guardedStore(inner: StorePort, leadership: Leadership): StorePor
     keys: () => inner.keys(),
     get: (key) => inner.get(key),
     rejected: (key) => inner.rejected(key),
-    /** Not guarded: the next leader would claim the group in the same way. */
+    /** Adding the finalizer needs no lease: the next leader would do the same. */
     claim: (key) => inner.claim(key),
     letGo: async (key) => leaseRefusal(leadership, writeMs) ?? inner.letGo(key),
     writeStatus: async (key, status, version) =>

@@ -11,7 +11,6 @@ import { recheckAhead } from '../execute/roles.ts';
 import type { FailingActions } from './failing-actions.ts';
 import type { FinishedAction, SlowActions, StartedAction } from './slow-actions.ts';
 
-/** The ports and trackers that the actions of a pass use. */
 export interface ActionDependencies extends Reach {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   /** Absent: the pass waits for every action, however long it takes. */
@@ -32,7 +31,6 @@ export type ActionEvent =
   | {
       readonly kind: 'acted';
       readonly action: Action;
-      /** The epoch of the action. */
       readonly epoch: number;
       readonly outcome: Outcome;
       readonly milliseconds: number;
@@ -47,12 +45,12 @@ export type ActionEvent =
       readonly outcome: Outcome;
     };
 
-/** Maximum age (ms) of the probe for a further action: if this process was frozen, everything may have changed. */
+/** No further action starts once the probe is this old (ms): after a freeze of this process, anything may have changed. */
 const maxProbeAgeMs = 2_000;
 
 /**
- * Carries out the actions in order. Skips those that depend on one that was not done. Once the probe is too old, the
- * rest waits for the next pass, and an action that is still waiting for an answer is suspended.
+ * Runs a pass's actions in order, and returns the updated memory and the failed actions. Skips actions that depend on a
+ * failed one. Once the probe is too old, the running action is suspended and the rest is left to the next pass.
  */
 export async function carryOut(
   dependencies: ActContext,
@@ -73,6 +71,7 @@ export async function carryOut(
     const leftMs = probedAt + maxProbeAgeMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
     const course = { epoch, done, recheck };
+    // If a promotion comes next, start the probe for its recheck now, to share this action's round trip.
     recheck = recheckAhead(reach, rest);
     const work = (): Promise<Outcome> => act(reach, stored, action, course);
     if (hasTrait(action, 'background')) {
@@ -80,7 +79,7 @@ export async function carryOut(
       rest = later;
       continue;
     }
-    // The failover needs the old Redis stopped first, and a probe meanwhile could find it alive for a moment.
+    // Never suspend a failover's fence: the old Redis must stop first, and a probe meanwhile could still find it alive.
     const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
     const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
     if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };

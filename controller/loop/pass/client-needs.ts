@@ -14,8 +14,8 @@ const addToViews = (servers: readonly Server[], read: (server: Server) => Promis
   Promise.all(servers.map(async (one) => ({ ...one, view: { ...one.view, ...(await read(one)) } })));
 
 /**
- * The observation with what a planned move checks: the users as they are now, and which of them the primary's clients use.
- * The clients are listed only if another node would lock a user out. Returns the same object if no server lists its users.
+ * Adds the ACL data for the check that a switchover locks out no client: each server's users and, if another node would lock
+ * some out, which of them are connected to the primary. Returns `seen` itself unless two servers list their users.
  */
 export async function withClientNeeds(nodes: readonly GroupNode[], seen: Observation): Promise<Observation> {
   let servers = seen.nodes.flatMap(({ name, redis: view }): Server[] => {

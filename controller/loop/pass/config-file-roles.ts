@@ -5,13 +5,12 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
 import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
-/** How often (ms) each host is asked. */
 const pollMs = 60_000;
 
 /**
- * Asks the hosts which roles their Redis servers would have after a restart. A person may have changed roles while no
- * controller ran, and tools such as Ansible put an older redis.conf back. No probe waits for the answer: the next one
- * includes it. The same answer shows which replicas the files admit.
+ * Reads each node's redis.conf through its host, to learn the role in which Redis would restart. A person may have changed
+ * roles while no controller ran, and tools such as Ansible put an older redis.conf back. The read runs in the background. It
+ * also yields `tcp-keepalive`, and the replicas that the file would allow to resync.
  */
 export class ConfigFileRoles {
   readonly #admissions: SavedAdmissions;
@@ -23,7 +22,7 @@ export class ConfigFileRoles {
     this.#admissions = new SavedAdmissions(lifetime);
   }
 
-  /** What the node's host has answered since the last probe. Asks again when it is time. */
+  /** Returns the fields to add to the node's observation, and starts the next read if it is due. */
   take(
     node: GroupNode,
     { redis }: Pick<NodeObservation, 'redis'>,
@@ -48,9 +47,9 @@ export class ConfigFileRoles {
   }
 }
 
-/** How often (ms) an ACL file is read where Redis counts saves, and so shows most changes itself. */
+/** How often (ms) the ACL file is read if Redis counts its ACL SAVE calls, which reveals most changes without a read. */
 const slowPollMs = 60_000;
-/** How often (ms) the files are read on Redis 6.2, and while one admits a replica. */
+/** How often (ms) the files are read on Redis 6.2, which lacks that count (`hidesSaves`), and while one admits a replica. */
 const fastPollMs = 5_000;
 
 type Reading = Promise<RoleAtStart | undefined> | undefined;
@@ -59,11 +58,11 @@ type AdmittingFiles = NonNullable<GuardView['admittingFiles']>;
 
 interface Check {
   readonly found: AdmittingFiles;
-  /** No probe has carried this answer yet. */
+  /** No observation has included this result yet. */
   isNew: boolean;
 }
 
-/** Asks the hosts whether a file enables a resync guard user. No probe waits for the answer: later ones include it. */
+/** Finds config or ACL files that enable a resync guard user. Such a file "admits" a replica to resync after a restart. */
 class SavedAdmissions {
   readonly #checks: Jobs<Check>;
 
@@ -71,11 +70,11 @@ class SavedAdmissions {
     this.#checks = new Jobs(lifetime);
   }
 
-  /** The view with the host's last answer. Asks again when it is time. `reading`: the host is reading redis.conf anyway. */
+  /** Adds the last result to the view, and starts a check if one is due. `reading`: a read of redis.conf to reuse. */
   take(node: GroupNode, view: RedisView, reading: Reading): RedisView {
     if (view.state !== 'answers' || view.guard === undefined || node.host === undefined) return view;
     const { guard, runId, configFile } = view;
-    // The files are about to be written, which outdates any answer.
+    // The files are about to be rewritten, so any result would be stale.
     if (!guard.isOn || guard.needsSave === true) {
       this.#checks.cancel(node.name);
       return view;
@@ -85,24 +84,25 @@ class SavedAdmissions {
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
-    // Other files are not overwritten on this evidence: they may have edits that Redis has not loaded yet.
+    // Request a save only for redis.conf. Other files may have edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const pollsFast = guard.hidesSaves === true || admitting.length > 0;
+    // Without an ACL file, the routine check runs only when redis.conf is being read anyway.
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
     const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
     job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {
       const answer = await admittingFiles(node, view, reading);
       if (answer !== undefined) return { found: answer, isNew: true };
-      // A host that is unreachable for a moment does not change the verdict.
+      // The host is unreachable, perhaps only for a moment: keep the last result.
       return job.result ?? { found: 'unreadable', isNew: false };
     });
-    // Where Redis counts saves, unreadable files change no verdict.
+    // Ignore unreadable files if Redis counts its saves.
     if (found.length === 0 || (found === 'unreadable' && guard.hidesSaves !== true)) return view;
     return { ...view, guard: { ...guard, admittingFiles: found, ...(needsSave && { needsSave }) } };
   }
 }
 
-/** undefined: the host has not answered. */
+/** Returns the paths of the files that enable a guard user, or undefined if the host did not answer. */
 async function admittingFiles(
   { host }: GroupNode,
   { configFile, guard }: ServerView,

@@ -47,9 +47,9 @@ export interface ConnectOptions {
   readonly connect: ConnectGroup;
   /** Where the groups' secrets come from, if they can change while the controller runs. */
   readonly secrets?: SecretsPort;
-  /** Reads the programs' heartbeats. Absent: they are not read. */
+  /** Absent: the programs' heartbeats are not read. */
   readonly readHeartbeat?: ReadHeartbeat;
-  /** Sends notifications. Absent: none are sent. */
+  /** Absent: no notifications are sent. */
   readonly notifier?: NotifierPort;
   /** Default: the group's backup store. */
   readonly restoreWork?: RestoreWork;
@@ -85,7 +85,7 @@ interface Pollers {
 
 /** A group whose nodes are connected, and its state between passes. */
 export interface ConnectedGroup {
-  /** The document behind the connections, and the part of it that they depend on. */
+  /** The document that the connections were made for. `wiring` is its `wiringOf`: a change of that forces a reconnect. */
   group: FailoverGroup;
   readonly wiring: string;
   secretsVersion: string | undefined;
@@ -99,12 +99,12 @@ export interface ConnectedGroup {
   /** As of the last pass. Empty while another controller manages the servers. */
   status: Status;
   memory: Memory;
+  /** The cache with which `decideOrSkip` skips the decision while nothing changes. */
   rest?: Rest | undefined;
   failures: number;
-  /** How many passes in a row did something. */
+  /** How many passes in a row were not idle. */
   busy: number;
   passes: number;
-  /** When the secrets were last read (ms). */
   secretsReadAt: number;
   /** When within each period the group is probed: from 0 to 1. */
   readonly phase: number;
@@ -122,7 +122,7 @@ export class ConnectedGroups {
   readonly #options: ConnectedGroupsOptions;
   readonly #live = new Map<string, ConnectedGroup>();
   readonly #lifetimes = new Map<string, AbortController>();
-  /** Groups whose connections are being made. Their hosts count as taken already. */
+  /** Groups whose connections are being made. `refuseSharedHosts` counts their hosts as in use already. */
   readonly #connecting = new Map<string, { readonly group: FailoverGroup }>();
 
   constructor(options: ConnectedGroupsOptions) {
@@ -137,7 +137,7 @@ export class ConnectedGroups {
     return this.#live.get(key);
   }
 
-  /** The connections for the present document. If they cannot be made: the last good ones, and the problem. */
+  /** Connects the group, or reuses its connections (`held`). On failure, returns the previous ones and the problem. */
   async reach(
     key: string,
     stored: StoredGroup,
@@ -188,7 +188,7 @@ export class ConnectedGroups {
     this.#live.delete(key);
   }
 
-  /** Groups of the same name that already have a primary. They take precedence over a new group, in any order. */
+  /** For a new group, returns the groups of the same name that already have a primary. They have first claim on a host. */
   #namesakes(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
     if (status.currentPrimary !== undefined) return [];
     const { store } = this.#options;
@@ -286,7 +286,7 @@ export class ConnectedGroups {
     held.secretsReadAt = clock.now();
   }
 
-  /** Releases a removed node, in the background: a node is often removed because it is dead. */
+  /** Undoes our changes on a node that left the spec. Runs in the background: a node is often removed because it is dead. */
   #releaseNode(name: string, { nodes, group }: ConnectedGroup, status: Status): void {
     const node = nodes.get(name);
     if (node === undefined) return;
@@ -303,7 +303,7 @@ function unconnectedFinding(cause: unknown): Finding {
   };
 }
 
-/** The parts of the spec that the connections depend on. */
+/** Serializes the parts of the spec that the connections depend on, so that a change can be detected. */
 export function wiringOf({ spec }: FailoverGroup): string {
   const { nodes, redis, ssh, units, failover, divergedData, backup } = spec;
   const { auth, tls } = redis;

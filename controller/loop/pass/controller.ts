@@ -44,7 +44,7 @@ import { WallTracker } from './wall-tracker.ts';
 import { WorkQueue } from './work-queue.ts';
 
 export interface ControllerOptions extends ConnectOptions {
-  /** Absent: those of this process. */
+  /** Default: real timers. */
   readonly timers?: Timers;
   readonly masker?: Masker;
   readonly isElected?: boolean;
@@ -77,7 +77,7 @@ export type ControllerEvent =
   | { readonly kind: 'problem'; readonly key: string; readonly message: string }
   /** The store did not take the group's finalizer, so no pass was made. It is tried again. */
   | { readonly kind: 'notClaimed'; readonly key: string; readonly message: string }
-  /** No pass was made. `findings` are those on record. */
+  /** The pass failed or could not start. `findings` are those in the stored status. */
   | {
       readonly kind: 'fault';
       readonly key: string;
@@ -94,7 +94,7 @@ const retireAgainMs = 500;
 /** No change needs more passes in a row than this. After that, something is undoing our actions, so the loop slows down. */
 const maxBusyPasses = 20;
 
-/** The loop. Every event enqueues a group's key, and every pass probes once and acts on the result. */
+/** The main loop. Events and timers enqueue a group's key. Each pass probes the group's nodes once, decides and acts. */
 export class Controller {
   readonly #options: ControllerOptions & GroupClocks;
   readonly #timers: Timers;
@@ -155,8 +155,8 @@ export class Controller {
   }
 
   /**
-   * Finishes the running passes, runs one more for a promotion that is not on record, and closes every connection. An exit
-   * turns off the resync guard of paused groups. `termEnded`: the process goes on, and another leader keeps the guard.
+   * Finishes the running passes, records pending promotions, and closes every connection. An exit turns off the resync guard
+   * of paused groups. `termEnded`: this process has only lost the leadership, and the next leader keeps the guard.
    */
   async stop(why: 'exit' | 'termEnded' = 'exit'): Promise<void> {
     await this.#queue.close();
@@ -169,7 +169,7 @@ export class Controller {
     this.#groups.releaseAll();
   }
 
-  /** Records pending promotions: a machine shutting down with the primary's stops this process right after the handover. */
+  /** Runs a last pass for each promotion that status lacks. A host shutdown may stop us right after its handover. */
   async #recordPromotions(): Promise<void> {
     const { store } = this.#options;
     const unrecorded = store.keys().filter((key) => {
@@ -186,10 +186,10 @@ export class Controller {
     } catch (cause) {
       const { store, emit, probeMs } = this.#options;
       emit({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
-      // The probes of a connected group renew its leases.
+      // Retry a connected group at the probe interval, because its probes renew its leases.
       this.#queue.addAfter(key, this.#groups.get(key) === undefined ? longestBackoffMs : probeMs);
     }
-    // Also after a failed pass: that is when doctor is needed.
+    // Run requested tasks even after a failed pass: that is when `understudy doctor` is needed.
     if (this.#tasks !== undefined)
       await this.#tasks.sync(key).catch((cause) => this.#options.emit({ kind: 'fault', key, cause }));
   }
@@ -205,7 +205,7 @@ export class Controller {
     return this.#owners.of(stored).isWaiting ? this.#waitForRival(key, stored) : this.#manage(key, stored);
   }
 
-  /** Reports the other controller, and checks whether it has left. */
+  /** Runs instead of a pass while another controller manages the servers: reports it, and checks whether it has left. */
   async #waitForRival(key: string, stored: StoredGroup): Promise<void> {
     const { held } = await this.#groups.reach(key, stored);
     const ownership = this.#owners.of(stored);
@@ -220,7 +220,7 @@ export class Controller {
         cause: new UnderstudyError('AlreadyRunning', finding.message),
         findings: stored.status.findings,
       });
-      // If a pass has overwritten our report, the owner uses the same store. Each further report would refuse its requests.
+      // If the other controller overwrote our report, it shares our store. Write no more: that would refuse its requests.
       const isShared = ownership.isWaitRecorded && isFromPass(stored.status);
       if (!isShared && (await recordUnconnected(this.#options, stored, finding)))
         ownership.noteWaitRecorded();
@@ -228,6 +228,7 @@ export class Controller {
     this.#queue.addAfter(key, this.#owners.retryMs(stored));
   }
 
+  /** Runs one reconcile pass with the group's connections (`held`) and pollers, then schedules the next one. */
   async #manage(key: string, stored: StoredGroup): Promise<void> {
     const { store, clock, commandTimeoutMs, emit, notifier } = this.#options;
     const { held, group, problem } = await this.#groups.reach(key, stored);
@@ -299,8 +300,8 @@ export class Controller {
       this.#groups.release(key);
       return this.#queue.addAfter(key, this.#owners.retryMs(stored));
     }
-    // A probe renews no lease of a host that has not answered the one before. An election, or a slow probe of an overloaded
-    // host, may have used up most of that lease.
+    // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host answered the
+    // previous probe too, and an election or a slow probe of an overloaded host may have used up most of that lease.
     const owesRenewal = [...renewals(group.spec, stored.status, memory).keys()].some(
       (name) => nodeMemory(held.memory, name).hostAnswers !== true,
     );
@@ -329,7 +330,7 @@ export class Controller {
     return recorder;
   }
 
-  /** Records the events that no write of status has followed, such as the last actions of a repair. */
+  /** Writes the timeline events that are not yet in status, such as the last actions of a repair. */
   async #flushEvents(key: string, result: PassResult['result']): Promise<void> {
     const { store, clock } = this.#options;
     const stored = store.get(key);
@@ -358,7 +359,7 @@ export class Controller {
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), maxYieldMs(count, probeMs));
   }
 
-  /** Claims the group, so that it cannot be deleted unnoticed. That must come before we leave anything on its nodes. */
+  /** Adds our finalizer, so that the group cannot be deleted unnoticed. That must precede any change on its nodes. */
   async #claim(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
     const { store, emit } = this.#options;
     if (store.get(key) === undefined) return undefined;
@@ -456,7 +457,7 @@ function isPasswordRefused({ nodes }: Observation): boolean {
   return nodes.some((node) => node.redis.state === 'unauthorised');
 }
 
-/** The primary is in doubt, is being replaced, or needs its write fence lifted. */
+/** True if the primary is not known to be alive, or needs its write fence lifted. Such groups go first in the queue. */
 function isFailing({ verdict: { analysis }, plan, status }: Decision): boolean {
   return (analysis?.verdict ?? 'alive') !== 'alive' || plan.lift !== undefined || awaitsLift(status);
 }

@@ -6,7 +6,7 @@ import { identityOf } from '../../../reconcilers/plan/repeated-actions.ts';
 export const firstBackoffMs = 20;
 export const longestBackoffMs = 5_000;
 
-/** The backoff of each action that keeps failing. The loop itself never waits for longer than a probe interval. */
+/** Tracks an exponential backoff for each failing action. The loop itself never waits longer than a probe interval. */
 export class FailingActions {
   readonly #probeMs: number;
   #failures = new Map<string, Attempts>();
@@ -21,7 +21,7 @@ export class FailingActions {
     else this.#failures.set(id, { count: (this.#failures.get(id)?.count ?? 0) + 1, at: now });
   }
 
-  /** The planned actions that are not due yet. Forgets those that are no longer planned. */
+  /** Returns the planned actions to skip because they are still in backoff. Forgets actions that are no longer planned. */
   backedOff(planned: readonly Action[], now: number): readonly Action[] {
     if (this.#failures.size === 0) return [];
     const ids = planned.map(identityOf);

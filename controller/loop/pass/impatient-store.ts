@@ -12,8 +12,8 @@ interface Options {
 const stillWriting = unknown('The store has not answered yet.');
 
 /**
- * The store for the writes between two passes, which must not delay the next one. A write that takes longer than
- * `patienceMs` has an unknown outcome, and the group gets no other until it has ended.
+ * Adds a timeout to the status writes between two passes, so they cannot delay the next pass. A write that exceeds
+ * `patienceMs` has an unknown outcome, and no further write of that group is sent until it has ended.
  */
 export function withWriteTimeout(
   store: StorePort,

@@ -2,7 +2,7 @@ import type { Timers } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseOptions } from '../../ports/host.ts';
 
-/** Renews leases while a pass does something that takes long, such as a copy or the start of a slow unit. */
+/** Runs `work` and renews the nodes' leases meanwhile, since an action such as the start of a unit may take long. */
 export type KeepLeases = <T>(
   nodes: ReadonlyMap<string, GroupNode>,
   leases: ReadonlyMap<string, LeaseOptions>,
@@ -17,7 +17,7 @@ export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
   return async (nodes, leases, work) => {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
-    // Nothing probes Redis meanwhile, so these renewals put no hold on its write fence.
+    // Omit `holdsFence`, which tells the watchdog that Redis replies: nothing probes Redis meanwhile.
     const renew = async (name: string, { seconds, epoch }: LeaseOptions): Promise<void> => {
       const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
       if (view?.state !== 'answers') due.delete(name);

@@ -14,7 +14,7 @@ import type { PathProbes } from './path-probes.ts';
 /** How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay the others. */
 const unreachableGraceMs = 20;
 
-/** One probe in this many asks each Redis for everything. All nodes get it together, since their settings are compared. */
+/** Every Nth probe is a full one; the others may reuse settings (`mayRecall`). All nodes get it together, for comparison. */
 const fullProbeEvery = 5;
 
 /** Answers are stale if this process was frozen for `absence` ms, or its delays stretched a timeout to `timeout` ms. */
@@ -39,8 +39,8 @@ export class Observer {
   }
 
   /**
-   * `leases`: the leases that this probe renews, by node. A timeout while this process was frozen (an absence) proves
-   * nothing, so that probe is repeated, like one with stale answers. `askedAt` is that of the last attempt and its renewals.
+   * Probes all nodes, and renews the given `leases`. Repeats the probe if its answers are stale, or if a node timed out
+   * while this process was frozen (an "absence"), which proves nothing. `askedAt` in the result is that of the last attempt.
    */
   async observe(
     nodes: Iterable<GroupNode>,
@@ -48,7 +48,7 @@ export class Observer {
   ): Promise<Observation> {
     const all = [...nodes];
     for (let attempt = 1; ; attempt += 1) {
-      // Reading the absences ends one that came before this probe.
+      // Called for its side effect: it closes the record of a freeze that came before this probe.
       this.#clock.absences?.();
       const now = this.#clock.now();
       const since = Math.min(now, ...Array.from(this.#probes.values(), (probe) => probe.pendingSince ?? now));
@@ -66,7 +66,7 @@ export class Observer {
     }
   }
 
-  /** Makes the next probe a complete one. */
+  /** Makes the next probe a full one, without cached values. */
   forget(): void {
     this.#count = 0;
   }
@@ -127,9 +127,8 @@ export class Observer {
 }
 
 /**
- * Two addresses of the spec may lead to one server, such as 127.0.0.1 and localhost, or a node's address and a virtual
- * IP. The later node is marked unusable: as a replica of the first, the server would replicate from itself and refuse
- * writes.
+ * Marks a node as unusable if an earlier node has the same `run_id`. Two addresses may lead to one server, such as a node's
+ * own and a virtual IP. As a replica of the first node, it would replicate from itself and refuse writes.
  */
 function markDuplicates(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
   const nodeByRunId = new Map<string, string>();

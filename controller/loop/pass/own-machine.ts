@@ -11,7 +11,7 @@ const dnsTimeoutMs = 500;
 export const loopback = /^(127\.|::1$|::ffff:127\.)/;
 
 /**
- * Whether a host is the machine that this process runs on. Loopback addresses do not count: a trial group on one machine
+ * True if the host is the machine that this process runs on. Loopback addresses do not count: a test group on one machine
  * uses them, and so does a node behind a tunnel. Never rejects.
  */
 export async function isOwnMachine(host: string): Promise<boolean> {

@@ -13,7 +13,7 @@ import type { StoredGroup } from '../../ports/store.ts';
 
 /** How often we reset our connections' idle time, so they never look expired during a long action, backoff or interval. */
 const touchEveryMs = 2_500;
-/** A pass that is stuck for longer than this gives up the servers. */
+/** We stop resetting the idle time if a pass is stuck for this long, so that another controller can take over. */
 const maxTouchMs = 60_000;
 /** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
 const absenceMs = (expiredSeconds - 1) * 1_000;
@@ -21,7 +21,7 @@ const absenceMs = (expiredSeconds - 1) * 1_000;
 const recheckMs = 10_000;
 /** How long the owner may be away, as for a restart, before a waiting controller takes over. */
 const restartGraceMs = 10_000;
-/** When both start together, the one that was waiting before lets the other go first. */
+/** A controller that was waiting before its restart waits this long, so that the owner goes first if both start together. */
 const headStartMs = 3_000;
 
 type Node = Pick<GroupNode, 'name' | 'presence'>;
@@ -35,15 +35,15 @@ interface Wait {
   /** The earliest time to take over. */
   until: number;
   rival?: Rival;
-  /** The rival has outlasted its expiry, so it is not a predecessor's leftover connection. */
+  /** The rival has stayed active for longer than `expiredSeconds`, so it is not a dead process's leftover connection. */
   isConfirmed: boolean;
   /** We have written this wait into status. */
   isRecorded?: boolean;
 }
 
 /**
- * Decides whether this controller may manage one group's servers. A controller connects under its name and then lists
- * the others, so of two that reach one server at least one sees the other. That one disconnects and waits.
+ * Keeps two controllers from managing the same Redis servers. Each names its connections and then lists those of other
+ * controllers ("rivals"). Of two that reach one server, at least one sees the other, disconnects and waits.
  */
 export class Ownership {
   readonly #timers: Timers;
@@ -98,6 +98,7 @@ export class Ownership {
       this.#contactAt.clear();
       return false;
     }
+    // On arrival, do not act until at least one server has listed its controllers.
     if (hasArrived && this.#checkedAt.size === 0) return false;
     for (const { name } of nodes) this.#contactAt.set(name, now);
     this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
@@ -127,7 +128,7 @@ export class Ownership {
     this.#stopTouching = undefined;
   }
 
-  /** The controller to give way to: any at all if we have just arrived, otherwise one that connected before us. */
+  /** Returns the controller to yield to: any live one if we have just arrived, otherwise one that connected before us. */
   async #findRival(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();
@@ -144,15 +145,16 @@ export class Ownership {
     const rivals = all.filter((one) => isLive(one) && !own.has(one.address));
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
     this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
-    // A newcomer that stays is an older release, which never gives way.
+    // Also yield to a newer connection that stays: it belongs to an older release, which never yields.
     return rivals.find((one) => hasArrived || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5);
   }
 
+  /** Resets the idle time of our connections every `touchEveryMs`, so that rivals see this controller as alive. */
   #keepTouching(nodes: readonly Node[], until: number): void {
     const reachable = new Set(nodes);
     const touch = async (node: Node): Promise<void> => {
       const now = this.#timers.now();
-      // After a freeze, only a check may renew the contact.
+      // After a freeze a rival may have taken over, so only `mayAct` may renew the contact.
       const isPresent = now - (this.#contactAt.get(node.name) ?? 0) < absenceMs;
       if (isPresent && (await node.presence?.touch())) this.#contactAt.set(node.name, now);
       else reachable.delete(node);
@@ -203,13 +205,13 @@ export class GroupOwners {
     return this.of(stored).mayAct(connected.flatMap(({ name }) => nodes.get(name) ?? []));
   }
 
-  /** Why the group waits, once that is certain. */
+  /** Returns the finding that names the other controller, once that is known to be alive. */
   finding(stored: StoredGroup): Finding | undefined {
     const { rival } = this.of(stored);
     return rival && otherController(stored.group.metadata.name, rival);
   }
 
-  /** When (ms) to poll again. Two controllers that gave way to each other must not return at the same time. */
+  /** Returns the delay (ms) until the next `poll`. The jitter separates two controllers that yielded to each other. */
   retryMs(stored: StoredGroup): number {
     const isUrgent = stored.status.currentPrimary !== undefined && this.of(stored).rival === undefined;
     return (isUrgent ? 50 : 1_000) + Math.random() * 300;

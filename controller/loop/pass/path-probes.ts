@@ -5,14 +5,14 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
-/** How long (ms) a successful probe counts. */
+/** How long (ms) a successful connection test stays valid. */
 const freshMs = 1_500;
-/** The least time (ms) between the starts of two probes from one host. Some fail at once, and each costs an SSH session. */
+/** Minimum time (ms) between two tests from one host. Some fail at once, and each costs an SSH session. */
 const minIntervalMs = 500;
 
 /**
- * Asks the host of a replica whose link has stalled whether it can connect to the primary. No probe waits for the answer:
- * the next one includes it. Nothing is asked while the primary is unreachable, so a failover has the host to itself.
+ * Tests in the background whether the host of a replica with a stalled link can open a TCP connection to the primary. No
+ * test runs while the primary is unreachable, so a failover has the host to itself.
  */
 export class PathProbes {
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class PathProbes {
     this.#probes = new Jobs(lifetime);
   }
 
-  /** Adds to the observations what the hosts have answered since the last call. */
+  /** Sets `reachesPrimary` on each stalled replica whose test has just succeeded, and starts tests for the others. */
   take(nodes: readonly GroupNode[], observed: readonly NodeObservation[]): readonly NodeObservation[] {
     return observed.map((seen) => {
       const probe = this.#probes.of(seen.name);

@@ -7,20 +7,20 @@ import { attempt } from '../../ports/error-code.ts';
 const everyMs = 30_000;
 
 /**
- * Plans an imagined failover now and then, and discards the plan. V8 compiles a function at its first call, which would
- * otherwise happen while clients wait. One warm-up serves all groups of the process.
+ * Keeps the failover code compiled: plans a simulated failover now and then, and discards the plan. V8 compiles a function
+ * at its first call, which would otherwise happen while clients wait. One warm-up serves all groups.
  */
 export class PlannerWarmUp {
   #dueAt = Number.NEGATIVE_INFINITY;
 
-  /** Call with every decision. Returns the discarded one, if there was a warm-up. */
+  /** Call after every decision. If a warm-up is due and the group is idle, runs it and returns the simulated decision. */
   after({ verdict, actions, status }: Decision, situation: Situation): Decision | undefined {
     const { now, observation } = situation;
     if (now < this.#dueAt || actions.length > 0 || !verdict.settled) return undefined;
     if (status.nodes?.some(({ inSync }) => inSync === true) !== true) return undefined;
     this.#dueAt = now + everyMs;
     const nodes = observation.nodes.map(afterCrash);
-    // An imagined situation must not fail the real pass.
+    // An error in the simulation must not fail the real pass.
     return attempt(() => reconcile({ ...situation, observation: { ...observation, nodes } }));
   }
 }

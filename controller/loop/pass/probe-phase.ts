@@ -1,6 +1,6 @@
 /**
- * When within each period a key is probed: from 0 to 1. A key always has the same phase, and keys are spread evenly, so that
- * many groups are not probed at the same moment. FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/).
+ * Hashes a group's key to its phase: the point in each probe interval, from 0 to 1, at which it is probed. Phases are spread
+ * evenly, so that many groups are not probed at once. FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/).
  */
 export function phaseOf(key: string): number {
   let hash = 0x811c9dc5;
@@ -23,7 +23,7 @@ export function periodOf(groups: number, periodMs: number): number {
   return periodMs * Math.min(2, Math.max(1, groups / groupsPerPeriod));
 }
 
-/** A wake-up with cold caches costs more than a probe. A batch of this size delays a failover by a few ms at most. */
+/** Groups probed together, as a wake-up with cold caches costs more than a probe. This many delay a failover by a few ms. */
 const batchSize = 10;
 /** The batch size while the CPU is mostly idle. The work queue lets a failed group overtake most of such a batch. */
 const idleBatchSize = 50;
@@ -45,7 +45,7 @@ export function maxYieldMs(groups: number, probeMs: number): number {
 /** A timer may fire early by this part of a period without causing a second probe. */
 const tolerance = 0.1;
 
-/** Time (ms) until the phase comes next, at most 1.1 periods. A phase that is just now does not count. */
+/** Returns the time (ms) until the phase next comes, at most 1.1 periods. Skips an occurrence within `tolerance`. */
 export function untilPhase(phase: number, periodMs: number, now: number): number {
   const ahead = (phase * periodMs - (now % periodMs) + periodMs) % periodMs;
   return ahead > tolerance * periodMs ? ahead : ahead + periodMs;

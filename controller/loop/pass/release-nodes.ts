@@ -1,4 +1,4 @@
-/** Reverts the controller's changes to Redis on nodes that get no further pass. */
+/** Reverts the controller's changes to Redis: for a deleted group, a removed node, or a paused group at our exit. */
 
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -51,7 +51,7 @@ export async function restoreSettings(
       Object.keys(settings).length > 0 || (state === 'released' && configNotSaved.includes(node.name));
     if (!isDue) return [];
     const outcome = facts.data && (await applyConfig(node, { settings, replicationLogin: false }, epoch));
-    // No printed command may open a node that could be a second primary by then.
+    // Never print the command that lifts the write fence: the node could be a second primary by the time it is run.
     const commands = Object.entries(settings).flatMap(([name, value]) =>
       name === fenceSetting ? [] : `CONFIG SET ${name} "${value}"`,
     );
@@ -63,7 +63,7 @@ export async function restoreSettings(
   return (await Promise.all(warnings)).flat();
 }
 
-/** True also for an unreachable host. Call this after lifting the write fence, which must not wait for a host. */
+/** True if the host has the start hook or is unreachable. Call it after lifting the write fence, which must not wait. */
 async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
   if (host === undefined) return false;
   const view = await host.observe();
@@ -71,9 +71,9 @@ async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
 }
 
 /**
- * Returns a group to ordinary replication. A paused one keeps its lasting settings, and its guard if any node has the start
- * hook, which admits replicas without a controller. Resolves with what is left to the operator. For a Redis that is
- * unreachable, the verb `release` of the node's script lifts the write fence and the guard.
+ * Returns a group to ordinary replication: restores its settings and turns the resync guard off. Resolves with warnings. A
+ * paused group keeps its lasting settings, and its guard if any node has the start hook, which admits replicas without a
+ * controller. For an unreachable Redis, `understudy-node release` lifts the write fence and the guard.
  */
 export async function releaseNodes(
   released: ReleasedGroup,

@@ -4,7 +4,7 @@ import { isBehindGate } from '../../../reconcilers/facts/observation.ts';
 import { mayRun } from '../../../reconcilers/fencing/units-set-up.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
-/** Removes the watchdog from every host. Returns the names of the nodes that did not confirm it. */
+/** Removes every host's watchdog, by setting its lease to 0 seconds. Returns the nodes that did not confirm it. */
 export async function removeAllWatchdogs(nodes: Iterable<GroupNode>, epoch: number): Promise<string[]> {
   const unconfirmed = await Promise.all(
     [...nodes].map(async ({ name, host }) => {
@@ -30,7 +30,7 @@ export function removedNodes(earlier: FailoverGroup, present: FailoverGroup): st
 /**
  * Removes the watchdog from a node that was taken out of its group. Nobody renews its lease any more, so the watchdog would
  * make its Redis refuse writes, whatever it is used for then. If a unit of the group still runs there, the watchdog stays:
- * nothing else would ever stop that unit. Units behind their gate are stopped, or they would wait forever.
+ * nothing else would ever stop that unit. Warm units that wait for a promotion are stopped, or they would wait forever.
  */
 export async function removeIdleWatchdog({ host }: GroupNode, epoch: number): Promise<void> {
   const view = await host?.observe();
@@ -42,7 +42,6 @@ export async function removeIdleWatchdog({ host }: GroupNode, epoch: number): Pr
   if (isIdle) await host?.observe({ seconds: 0, epoch });
 }
 
-/** Whether two groups share a Redis server. */
 export function hasSameRedis({ spec: one }: FailoverGroup, { spec: other }: FailoverGroup): boolean {
   return one.nodes.some(({ redis }) =>
     other.nodes.some((node) => node.redis.host === redis.host && node.redis.port === redis.port),

@@ -18,7 +18,7 @@ interface Options extends Pick<ConnectOptions, 'store' | 'clock'> {
   readonly emit: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
 }
 
-/** Releases the nodes of groups that were deleted, and of paused groups whose controller exits. */
+/** Undoes the controller's changes on the nodes of deleted groups, and of paused groups whose controller exits. */
 export class Retirement {
   readonly #options: Options;
   readonly #groups: ConnectedGroups;
@@ -33,8 +33,8 @@ export class Retirement {
   }
 
   /**
-   * For a group with a finalizer: Redis and the units stay as they are, but the watchdogs that would stop them are
-   * removed. Resolves with the nodes that keep theirs, or with undefined while these may still answer.
+   * Cleans up a deleted group that has a finalizer. Redis and the units keep running; the watchdogs that would stop them are
+   * removed. Resolves with the nodes that stayed unreachable, or with undefined if the caller should retry.
    */
   async retire(key: string, stored: StoredGroup): Promise<readonly string[] | undefined> {
     const { clock } = this.#options;
@@ -44,7 +44,7 @@ export class Retirement {
     const reached = await this.#groups.reach(key, stored).catch(() => undefined);
     const { group, status } = stored;
     const { isWaiting, rival } = this.#owners.of(stored);
-    // Hosts keep leases by group name, so these may be the other controller's.
+    // Another controller manages the servers. Hosts keep leases by group name, so the leases may be its own: leave them.
     if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
     const managed = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
@@ -59,8 +59,8 @@ export class Retirement {
   }
 
   /**
-   * A group whose file was deleted returns to ordinary replication. A group that was renamed has watchdogs under its
-   * new name: those under the old one would stop its programs some day.
+   * Cleans up a group whose file is gone: it returns to ordinary replication. If another group has its servers, it was
+   * renamed. Then only the watchdogs under the old name are removed, since they would stop its programs some day.
    */
   async leave(key: string): Promise<void> {
     const { store } = this.#options;

@@ -2,7 +2,6 @@ import { type Action, type Outcome, unknown } from '../../../reconcilers/action.
 import type { Timers } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
-/** An action under its epoch, and when it began (ms). */
 export interface StartedAction {
   readonly action: Action;
   readonly epoch: number;
@@ -14,9 +13,9 @@ export interface FinishedAction extends StartedAction {
 }
 
 /**
- * Keeps a slow host, fence or store from blocking the loop. An action that waits too long for one of them is suspended, and
- * its pass ends. Only that one call stays in flight: the action continues in a later pass, so it never talks to Redis beside
- * another one. Under a newer epoch it does not continue at all.
+ * Keeps a slow host, fence or store from blocking the loop. An action that waits too long for a call is suspended, and its
+ * pass ends. Only that call stays in flight. The action continues inside a later pass, so two actions never talk to Redis at
+ * once. If a newer epoch has begun by then, the action is dropped.
  */
 export class SlowActions {
   readonly #timers: Timers;
@@ -36,7 +35,7 @@ export class SlowActions {
     return this.#suspended.some(({ begun }) => begun.action.kind === 'record');
   }
 
-  /** The nodes as an action must use them: it can be suspended in every call to a host or a fence. */
+  /** Wraps the nodes so that an action can be suspended in any call to a host or a fence. */
   suspendable(nodes: ReadonlyMap<string, GroupNode>): ReadonlyMap<string, GroupNode> {
     return new Map([...nodes].map(([name, node]) => [name, this.#nodes.get(node) ?? this.#wrapNode(node)]));
   }
@@ -46,12 +45,12 @@ export class SlowActions {
     return this.#running?.wait(call) ?? call;
   }
 
-  /** Runs an action. undefined: it was suspended, after `patienceMs` or an interruption. */
+  /** Runs an action. Resolves with undefined if it was suspended, after `timeoutMs` or by `interrupt`. */
   run(begun: StartedAction, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
     return this.#runTurn(new Run(begun, work, this.#onReady), patienceMs);
   }
 
-  /** A node needs a probe now: the running action is suspended in its present call, or in its next. */
+  /** Suspends the running action in its current or next call, because a node needs a probe now. */
   interrupt(): void {
     this.#running?.hurry();
   }
@@ -98,7 +97,7 @@ export class SlowActions {
     return wrapped;
   }
 
-  /** Covers every method, and the ports that methods return, so that a new one cannot be forgotten. */
+  /** Routes every async method through `wait`, also on returned ports. A proxy, so that no new method can be forgotten. */
   #wrapPort<Port extends object>(port: Port): Port {
     const wrapResult = (result: unknown): unknown => {
       if (result instanceof Promise) return this.wait(result);
@@ -117,7 +116,7 @@ export class SlowActions {
 
 const superseded = unknown('A newer epoch began while it waited for an answer.');
 
-/** One action, which runs only during its turns. */
+/** Runs one action as a coroutine. A turn lasts until it finishes or is suspended; a late reply waits for the next turn. */
 class Run {
   readonly begun: StartedAction;
   readonly #work: () => Promise<Outcome>;
@@ -139,7 +138,7 @@ class Run {
     return this.#pendingCalls === 0;
   }
 
-  /** undefined: the turn ended before the action did. */
+  /** Starts or continues the action. Resolves with undefined if it is suspended before it finishes. */
   turn(): Promise<Outcome | undefined> {
     this.#mustSuspend = false;
     const ended = new Promise<undefined>((resolve) => {

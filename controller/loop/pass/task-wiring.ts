@@ -11,7 +11,7 @@ interface TaskOptions extends Pick<ConnectOptions, 'clock' | 'secrets'> {
   readonly emit: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
-/** Creates the task runner. Its tasks get the controller's secrets, and manual backups queue with scheduled ones. */
+/** Creates the runner of the tasks that CLI commands request, such as `doctor`. Manual backups queue with scheduled ones. */
 export function taskRunnerFor(
   { store, clock, secrets, performTask, specSource, emit }: TaskOptions,
   groups: ConnectedGroups,
@@ -26,7 +26,7 @@ export function taskRunnerFor(
     onFault: (key, cause) => emit({ kind: 'fault', key, cause }),
     perform: (task, { key, group, status, commandOptions }, control) => {
       if (task.kind === 'sync' && specSource !== undefined) return specSource.sync(task);
-      // Doctor shows the record, so a complete pass runs beside it.
+      // `doctor` shows the stored status, so trigger a pass with a full probe to refresh it.
       if (task.kind === 'doctor') {
         groups.get(key)?.observer.forget();
         onEnd(key);

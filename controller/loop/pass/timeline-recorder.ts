@@ -24,7 +24,7 @@ import {
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';
 
-/** One attempt to write events. */
+/** The events in one status write. `derived`: those computed from the difference between the old and the new status. */
 interface Write {
   readonly pending: readonly GroupEvent[];
   readonly derived: readonly GroupEvent[];
@@ -38,15 +38,15 @@ const routineActions: readonly Action['kind'][] = ['record', 'rehearse', 'askWhe
 /** Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles both. */
 const transient: readonly string[] = [Reason.NotLeading, 'Conflict'];
 
-/** Adds the events of one group to the writes of its status. */
+/** Builds a group's timeline (`status.events`): collects the events of each pass, and adds them to the next status write. */
 export class TimelineRecorder {
   readonly #emit: (event: GroupEvent) => void;
   #start: GroupEvent;
-  /** Events that no record of status implies, until they are written. */
+  /** Unwritten events that cannot be derived from a change of status, such as the outcomes of actions. */
   #pending: readonly GroupEvent[] = [];
   /** Writes with an unknown outcome. */
   #unconfirmed: readonly Write[] = [];
-  /** The last reported failure of each action, and what it has postponed. */
+  /** Each action's last reported failure and skipped dependents, so that a repeated failure adds no event. */
   readonly #failing = new Map<string, string>();
   #firstSeen: ReadonlyMap<string, number> = new Map();
   #edit: EventContext['edit'];
@@ -56,7 +56,7 @@ export class TimelineRecorder {
   #flushedAt = Number.NEGATIVE_INFINITY;
   #isWritable = true;
 
-  /** `emit` gets each event once: that of an action at once, the others when they are on record. */
+  /** `emit` gets each event once: a pending one at once, a derived one when it has been written. */
   constructor(identity: string | undefined, emit: (event: GroupEvent) => void) {
     this.#start = startEvent(identity);
     this.#emit = emit;
@@ -80,6 +80,7 @@ export class TimelineRecorder {
     this.#add(event.kind === 'acted' ? actionEvent(action, outcome) : skipEvent(event.actions, reason), now);
   }
 
+  /** Adds the pending and derived events to the new status, and writes it with `send`. */
   async write(
     before: Status,
     after: Status,
@@ -100,8 +101,8 @@ export class TimelineRecorder {
   }
 
   /**
-   * Whether the pending events get a write of their own after this pass. That is at once for a new event in a calm
-   * group. Repetitions wait, and so does everything during a failure, unless it drags on.
+   * True if the pending events need a status write of their own after this pass. A new event in a healthy, idle group is
+   * written at once. Repeated events, and all events during a failure, wait for `flushMs`.
    */
   takeFlush({ status, unknownToCrd }: StoredGroup, result: PassResult['result'], now: number): boolean {
     // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.
@@ -159,7 +160,7 @@ function changedFields(before: Readonly<Record<string, unknown>>, after: typeof 
   return Object.keys({ ...before, ...after }).filter((name) => !isSame(before[name], after[name]));
 }
 
-/** The store, with a timeline in every status that is written through it. */
+/** Wraps the store so that every status write includes the group's timeline. */
 export function withTimeline(
   store: StorePort,
   clocksOf: (key: string) => Clocks,

@@ -4,7 +4,7 @@ import { agreedWall, type Wall } from '../../../reconcilers/facts/time/wall-cloc
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** Tracks the wall clock for one group. Its records are searched for times only when they or the clock have changed. */
+/** Tracks the wall clock's offset from the loop's clock, so that a clock step does not distort a group's recorded times. */
 export class WallTracker {
   readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   /** As of the last `read`. */
@@ -17,11 +17,11 @@ export class WallTracker {
     this.#clock = clock;
   }
 
-  /** Updates `wall` from the clock and the records. Call it between passes, so that one pass stamps all its times alike. */
+  /** Updates `wall`, if status or the offset has changed. Call it between passes, so that one pass uses one offset. */
   read(status: Status): Wall {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
     if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;
-    // What was recorded before the first reading came from another process, so our clock steps do not apply to it.
+    // At the first call, all recorded times come from another process, so our clock steps do not apply to them.
     const before = this.#status === undefined ? { aheadMs, pinned: {} } : this.wall;
     this.#status = status;
     const records = [status, this.decided?.status, this.decided?.memory];

@@ -1,6 +1,6 @@
 import type { Timers } from '../../ports/clock.ts';
 
-/** A failure has precedence for this long (ms). After that, it is waiting for something other than the processor. */
+/** A failing key goes before routine work for this long (ms). After that, it waits for something other than the CPU. */
 const precedenceMs = 1_000;
 /** How often (ms) routine work that waits for a failure checks whether that is over. */
 const recheckMs = 100;
@@ -8,8 +8,8 @@ const recheckMs = 100;
 const fullRatePolls = 2;
 
 /**
- * Keys waiting for work, as in controller-runtime. Only one worker at a time works on a key. A key that is added during its
- * work is worked on once more. If a key is added several times with a delay, the earliest time counts.
+ * Schedules the passes of groups by key, like controller-runtime's workqueue. A key has one worker at a time, and runs once
+ * more if it is added meanwhile. If a key is added several times with a delay, the earliest time counts.
  */
 export class WorkQueue {
   readonly #work: (key: string) => Promise<void>;
@@ -42,7 +42,7 @@ export class WorkQueue {
     this.#arm(key, milliseconds, () => this.add(key));
   }
 
-  /** Like `addAfter`, for a key that only waits. Such keys share one rate, but none is added later than `latestMs`. */
+  /** Like `addAfter`, for a key that polls for a change. The more such keys, the longer the delay, up to `maxDelayMs`. */
   addPoll(key: string, milliseconds: number, latestMs: number): void {
     if (milliseconds < latestMs) this.#polling.add(key);
     const slowdown = Math.max(1, this.#polling.size / fullRatePolls);
@@ -61,7 +61,7 @@ export class WorkQueue {
     this.#arm(key, milliseconds, onDue);
   }
 
-  /** The start of a failure gives a key precedence over routine work. */
+  /** Marks a key as failing, which gives it precedence over routine work, or clears the mark. */
   setFailing(key: string, isFailing: boolean): void {
     if (!isFailing) this.#failing.delete(key);
     else if (!this.#failing.has(key)) this.#failing.set(key, this.#timing.now());
@@ -119,9 +119,9 @@ export class WorkQueue {
   }
 }
 
-/** How much work begins in one turn of the event loop. */
+/** How many keys may start in one batch. */
 const batchSize = 16;
-/** Work that takes longer than this (ms) is waiting for a node, and no longer counts. */
+/** Work that takes longer than this (ms) is waiting for a node, and gives up its slot in the batch. */
 const turnMs = 5;
 /** After this many urgent keys an ordinary one gets a turn, since only its probe can show that it is urgent too. */
 const maxUrgentInARow = 3;
@@ -185,7 +185,7 @@ class AdmissionControl {
     }
   }
 
-  /** A late turn frees fewer places: its work has waited for the processor, and more work would delay every answer. */
+  /** Frees slots in the batch. Frees fewer if the timer fired late: the CPU is busy, and more work would delay replies. */
   #nextTurn(since: number): void {
     this.#disarm = undefined;
     const slots = Math.ceil((batchSize * turnMs) / Math.max(turnMs, this.#timers.now() - since));

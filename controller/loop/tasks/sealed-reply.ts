@@ -1,5 +1,5 @@
-// A result may quote journal lines and the responses of sinks, and many more people can read status than run tasks. So it is
-// encrypted for the command that asked, with one-time X25519 keys and AES-GCM.
+// Encrypts a task's result for the CLI command that requested it, with one-time X25519 keys and AES-GCM. The result travels
+// in status, which many more people can read than run tasks, and may quote journal lines and sinks' responses.
 import {
   createCipheriv,
   createDecipheriv,

@@ -26,10 +26,10 @@ const backupMs = 21_600_000;
 
 export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? backupMs : checkMs);
 
-/** Why the task cannot run now, if so. A backup that only has to wait is queued by the backup poller instead. */
+/** Returns an error if running work conflicts with the task. A backup that only has to wait is queued, not refused. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const running = blocker(group, kind, 'refused');
-  // 0.2.0 refused this one with exit code 1.
+  // For compatibility with 0.2.0, a backup during a restore fails with exit code 1.
   const hasOldCode = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
   return running && new UnderstudyError(hasOldCode ? 'BackupFailed' : 'AlreadyRunning', running.message);
 }
@@ -37,7 +37,7 @@ export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | un
 interface RunnerOptions {
   readonly store: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly clock: Pick<Clock, 'now' | 'wallAheadMs'>;
-  /** Ends with the group or the term. */
+  /** Aborted when the group is deleted or this controller stops leading. */
   readonly signalOf: (key: string) => AbortSignal;
   readonly perform: (
     task: Task,
@@ -62,7 +62,7 @@ const failure = (message: string): TaskReply => ({ code: 'TaskFailed', message }
 const cancelled = (): UnderstudyError =>
   new UnderstudyError('TaskFailed', 'The controller cancelled the task.');
 
-/** Runs requested tasks beside the loop. A task starts only once status shows it, so it runs at most once. */
+/** Runs the tasks that CLI commands request by annotation. A task starts only once status shows it, so at most once. */
 export class TaskRunner {
   readonly #options: RunnerOptions;
   /** By group and ID. */
@@ -117,7 +117,7 @@ export class TaskRunner {
     return new Map([...started, ...waiting].slice(0, maxTasks).map((run) => [run.entry.id, run]));
   }
 
-  /** `recorded`: what a previous controller wrote about this request. */
+  /** Creates the state of a request. `recorded`: its entry in status, if a previous controller had accepted it. */
   #runOf(id: string, request: TaskRequest, recorded: TaskStatus | undefined): Run {
     const { clock } = this.#options;
     const run: Run = {
@@ -174,7 +174,7 @@ export class TaskRunner {
       }
     }
     clearTimeout(timer);
-    // The group's signal keeps this one in memory until it is aborted.
+    // Abort even after success: until then, the group's signal keeps the task's signal in memory.
     stopper.abort();
     onEnd(stored.key);
   }

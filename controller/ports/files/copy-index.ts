@@ -20,7 +20,7 @@ export function parseIndexLine(line: string, folder = ''): HostCopy | undefined 
   };
 }
 
-/** The snapshots that a probe reports, of all in an index. */
+/** Shortens a long index to its newest and oldest snapshots for a probe's report, and counts the omitted ones. */
 export function listedCopies(index: readonly HostCopy[]): {
   readonly copies: readonly HostCopy[];
   readonly unlistedCopies?: number;

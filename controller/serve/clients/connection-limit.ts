@@ -11,15 +11,15 @@ function descriptorLimit(): number {
 }
 
 /**
- * Keeps a server at or below `most` connections. At the limit it closes old connections instead of refusing new ones: a
- * program that leaks them must not keep others from finding the primary, or fail the liveness probe.
+ * Caps a server at `maxOpen` connections. At the limit it closes old connections instead of refusing new ones: a program
+ * that leaks them must not keep others from finding the primary, or fail the liveness probe.
  */
 export function limitConnections(server: Server, most: number): void {
   const limit = Math.min(most, Math.floor(descriptorLimit() * descriptorShare));
-  /** Each with its peer's address, oldest first. */
+  /** Maps each socket to its peer's address, oldest first. */
   const open = new Map<Socket, string>();
   server.on('connection', (socket: Socket) => {
-    // In batches, so that a flood does not cost a scan for each connection.
+    // Evict in batches, so that a flood does not cost a scan for each connection.
     if (open.size >= limit)
       for (const victim of socketsToEvict(open, Math.ceil(limit / 16))) {
         open.delete(victim);
@@ -39,10 +39,11 @@ function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: 
   if (socket.setKeepAlive.length > 2) socket.setKeepAlive(true, 60_000, 30_000, 30);
 }
 
+/** Picks the oldest sockets that never sent anything, or else the oldest of the peer with the most connections. */
 function socketsToEvict(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
   const sockets = [...open.keys()];
   const unused = sockets.filter(({ bytesRead }) => bytesRead === 0);
-  // The newest of those are probably about to send their first request.
+  // Spare the newest unused sockets: they are probably about to send their first request.
   if (unused.length >= 2 * count) return unused.slice(0, count);
   const byPeer = [...Map.groupBy(sockets, (socket) => open.get(socket)).values()];
   return byPeer.reduce((most, one) => (one.length > most.length ? one : most)).slice(0, count);

@@ -35,7 +35,7 @@ interface Entry {
   routes?: Routes;
   /** The last pass of this controller, while it leads. */
   pass?: Knowledge | undefined;
-  /** Otherwise its last probe, and the status that it had then. */
+  /** On a controller that does not lead (a follower): its own last probe, and the status at that time. */
   probed?: { readonly probe: RedisProbe; readonly status: Status } | undefined;
   /** The primary that was last announced to listeners. */
   announced?: string | undefined;
@@ -60,13 +60,13 @@ export interface WaitLimits {
   readonly longestMs: number;
 }
 
-/** A closed connection is reported later than a query that arrived with it, but within this many event loop turns. */
+/** A query first waits this many event loop turns, so that a lost connection that arrived with it is noticed. */
 const closingTurns = 4;
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
 export const settleMs = 1_000;
 
-/** Keeps each group's routes (reconcilers/routing/routes.ts) for the ports that serve them, and reports their changes. */
+/** Tracks each group's primary and readable replicas for the Sentinel port and the HTTP checks, and emits their changes. */
 export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
   readonly names: GroupNames;
   readonly #options: DirectoryOptions;
@@ -102,6 +102,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     for (const entry of this.#entries.values()) entry.pass = undefined;
   }
 
+  /** Returns the groups that a follower must probe itself, because their stored status may be out of date. */
   needingProbe(): readonly StoredGroup[] {
     const { store } = this.#options;
     const others = store.keys().filter((key) => this.#entries.get(key)?.pass === undefined);
@@ -123,7 +124,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     return group?.name === name || group?.aliases.includes(name) ? group : undefined;
   }
 
-  /** Each group's last move, if it came between these times (ms). Status has one from before this process began. */
+  /** Returns each group's last change of primary, if it lies between these times (ms). After a restart, it reads status. */
   movesBetween(start: number, end: number): readonly Move[] {
     const { store } = this.#options;
     return store.keys().flatMap((key) => {
@@ -235,7 +236,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       this.emit('move', { group, from, to });
     }
     if (changedReplicas(group, entry).length === 0) return;
-    // A change of primary takes replicas away for a moment only.
+    // Delay replica events: a change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
     entry.replicaTimer ??= setTimeout(() => this.#emitReplicas(key, entry), settleMs).unref();
   }

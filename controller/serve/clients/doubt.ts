@@ -1,9 +1,9 @@
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
-/** A sign of a crash counts for this long (ms). By then a probe has confirmed it, or it was about this controller alone. */
+/** A suspicion expires after this long (ms). By then a probe has confirmed the crash, or only our connection was lost. */
 const expiryMs = 2_000;
 
-/** Tracks nodes that may have just gone down, which clients notice before the next probe. This only delays an answer. */
+/** Tracks nodes that may have just crashed, which clients notice before the next probe. It only delays replies to them. */
 export class CrashSuspicion {
   /** When (ms) the controller lost its connection, by node. */
   readonly #lostAt = new Map<string, number>();
@@ -12,7 +12,7 @@ export class CrashSuspicion {
     this.#lostAt.set(node, performance.now());
   }
 
-  /** A later probe ends the doubt, unless it finds the port closed: the replicas may not have noticed the crash yet. */
+  /** Clears suspicions older than this probe, unless the port is closed: the replicas may not have noticed the crash yet. */
   settle({ observation, now }: Pick<Situation, 'observation' | 'now'>): void {
     const { begunAt, nodes } = observation;
     const probedAt = performance.now() - (begunAt === undefined ? 0 : now - begunAt);

@@ -34,6 +34,7 @@ export class GroupNames {
     if (this.#store.get(name)?.key === name) return name;
     const holder = this.#store.get(this.#owners.get(name) ?? name);
     if (holder !== undefined && ownsName(holder, name)) return holder.key;
+    // Order the candidates: the recorded owner, then a group with this `metadata.name`, then the oldest.
     const rank = (one: StoredGroup): string =>
       [!ownsName(one, name), one.group.metadata.name !== name, one.creationTime, one.key].join();
     const all = this.#store.keys().flatMap((key) => this.#store.get(key) ?? []);
@@ -43,6 +44,7 @@ export class GroupNames {
     if (owner === undefined) return rivals[0]?.key;
     this.#owners.set(name, owner);
     if (this.#owners.size > maxOwners) this.#owners.delete(this.#owners.keys().next().value ?? '');
+    // A reserved name may pass to another group only within its owner's namespace.
     const eligible = rivals.map(({ key }) => key).filter((key) => namespaceOf(key) === namespaceOf(owner));
     return eligible.includes(owner) ? owner : (eligible[0] ?? owner);
   }

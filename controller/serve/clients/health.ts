@@ -12,8 +12,8 @@ interface CheckInput {
 }
 
 /**
- * Why the node fails the check, if so. Anyone may ask, so a reason quotes nothing from Redis or status. Scripts search
- * the answer for a role, so a reason names neither a role nor a node.
+ * A load balancer's health check: returns why the node fails it, or undefined. Anyone may ask, so a reason quotes nothing
+ * from Redis or status. Scripts search the response for a role, so a reason names neither a role nor a node.
  */
 type Check = (question: CheckInput) => string | undefined;
 
@@ -62,7 +62,7 @@ const byRole =
   (question) =>
     (question.group.primary === question.node ? ofPrimary : ofReplica)(question);
 
-/** What a proxy may ask about a node. The checks of its role have the names that Patroni gave them. */
+/** The checks, by the last segment of the URL. The role checks have the same names as in Patroni. */
 const checks: Readonly<Record<string, Check>> = {
   primary: checkPrimary,
   'read-write': checkPrimary,
@@ -93,8 +93,8 @@ function parseBytes(text: string | null): number | undefined {
 }
 
 /**
- * `/GROUP/NODE/primary` and similar checks: 200, or 503 with the reason in a second line. `?no=404` gives 404 instead,
- * which HAProxy can distinguish from a controller that is down. undefined: the path asks for something else.
+ * Answers `/GROUP/NODE/primary` and similar checks: 200, or 503 with the reason in a second line. `?no=404` gives 404
+ * instead, which HAProxy can distinguish from a controller that is down. undefined: the URL is not a health check.
  */
 export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { Server, Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Without a host, every address of the machine. */
+/** An address to listen on. Without `host`: all addresses of the machine. */
 export interface ListenAddress {
   readonly host?: string;
   readonly port: number;
@@ -14,7 +14,7 @@ export type Listen = (server: Server, address: ListenAddress) => Promise<void>;
 /** Room for every client that connects during a restart. */
 const backlog = 4_096;
 
-/** `where`: an address to bind, or a socket that listens already. */
+/** Makes the server listen on an address, or on a socket that is already listening. */
 export async function listenOn(server: Server, where: ListenAddress | Socket): Promise<void> {
   await once(server.listen(where, backlog), 'listening');
   // A connection that cannot be accepted must not crash the controller.

@@ -4,7 +4,7 @@ import type { KubernetesStore } from '../../adapters/stores/kubernetes/kubernete
 import { leaseRefusal } from '../../loop/guarded/guarded-nodes.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 
-/** How old (ms) `status.lastCheckTime` gets while passes confirm the status. */
+/** `status.lastCheckTime` is refreshed once it is this old (ms). */
 export const checkPeriodMs = 300_000;
 /** The pause (ms) after each refresh, so that many groups take turns. */
 export const refreshPauseMs = 100;
@@ -12,14 +12,14 @@ const retryMs = 30_000;
 
 type Store = Pick<KubernetesStore, 'lastCheckOf' | 'refreshCheck'>;
 
-/** Refreshes `status.lastCheckTime` of groups that have no other reason to write, one at a time, for one term of leading. */
+/** Refreshes `status.lastCheckTime` of groups whose status does not change, one at a time, while this controller leads. */
 export class CheckTimes {
   readonly #store: Store;
   readonly #leadership: Leadership;
   readonly #onWritten: (() => void) | undefined;
   /** The groups that wait for their turn, each with the time of the pass that last confirmed its status. */
   readonly #waiting = new Map<string, number>();
-  /** An old CRD drops the time, so the object alone cannot show that a refresh has just been made. */
+  /** A pause in each group's refreshes after an attempt. An old CRD drops the field, so the object cannot show a refresh. */
   readonly #pauses = new Map<string, { readonly from: number; readonly ms: number }>();
   #isBusy = false;
 
@@ -32,7 +32,7 @@ export class CheckTimes {
   note(event: ControllerEvent): void {
     const { key } = event;
     if (event.kind === 'decided') {
-      // A status that is about to change is not confirmed, and its write must not conflict with ours.
+      // Skip a group whose status is about to be written: it is not confirmed, and the two writes would conflict.
       if (
         this.#isDue(key) &&
         !isWorthWriting(event.situation.status, event.decision.status, event.situation.wall)

@@ -36,8 +36,8 @@ const resyncMs = 60_000;
 const maxConcurrentWrites = 8;
 
 /**
- * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published as soon as it is
- * done; everything else after each pass. There is one publisher for each process: its mirrors stay warm between terms.
+ * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published at once; everything else
+ * after each pass. A process has one publisher, so its watch cache (`#mirror`) stays warm while it does not lead.
  */
 export class EndpointPublisher {
   readonly #options: PublisherOptions;
@@ -75,7 +75,7 @@ export class EndpointPublisher {
     };
   }
 
-  /** Fills the mirrors; resolves when that is done. Until then nothing is written. */
+  /** Fills the watch cache. Nothing is written until that is done. */
   async start(): Promise<void> {
     this.#timer = setInterval(() => void this.#resync(), resyncMs).unref();
     await this.#mirror.start();
@@ -94,7 +94,7 @@ export class EndpointPublisher {
     return this.#mirror.sliceVersion;
   }
 
-  /** Why the group's Services are not as wanted. Until this term has checked them, the findings on record stay. */
+  /** Returns the problems of the group's Services. Until this leader has checked them, returns those in status. */
   findings({ key, group, status }: StoredGroup): readonly Finding[] {
     if (group.metadata.annotations?.[servicesAnnotation] === 'off') return [];
     if (!this.#mirrored && this.#listRefusal !== undefined)
@@ -109,11 +109,10 @@ export class EndpointPublisher {
   lead(leadership: Leadership): void {
     this.resign();
     this.#leadership = leadership;
-    // Nothing waits for it, since every write is conditional.
+    // No write waits for the relist, since every write is conditional.
     this.#mirror.relist();
   }
 
-  /** Stops writing and forgets the groups. */
   resign(): void {
     this.#leadership = noLeadership;
     for (const key of [...this.#groups.keys()]) this.#forget(key);
@@ -187,7 +186,7 @@ export class EndpointPublisher {
     });
   }
 
-  /** The leadership, ending with the group: the cluster deletes a deleted group's objects, and we must not recreate them. */
+  /** Returns a leadership that also ends when the group is deleted, so we do not recreate its garbage-collected objects. */
   #termFor(key: string, uid: string): Leadership {
     const leadership = this.#leadership;
     return {
@@ -204,7 +203,7 @@ export class EndpointPublisher {
     this.#groups.delete(key);
   }
 
-  /** Host names may resolve to other addresses now. */
+  /** Resolves the nodes' host names again, and republishes every group. */
   async #resync(): Promise<void> {
     const specs = [...this.#groups.values()].map(({ endpoints }) => endpoints.spec);
     await this.#hosts.refresh(new Set(specs.flatMap(({ nodes }) => nodes.map(({ redis }) => redis.host))));

@@ -14,7 +14,7 @@ interface Reported {
   problem: string;
 }
 
-/** These stay in the timeline: they would use up the object's burst of Events before a failover has ended. */
+/** Reasons that get no Kubernetes Event: they would use up the object's burst limit before a failover has ended. */
 const timelineOnly: readonly string[] = [
   Reason.ActionDone,
   Reason.FindingEnded,
@@ -22,7 +22,7 @@ const timelineOnly: readonly string[] = [
   Reason.SpecChanged,
 ];
 
-/** Writes the groups' timelines as Events, and the problems that may never reach status. One instance per term. */
+/** Writes Kubernetes Events for timeline entries, and for problems that may never reach status. Each leadership gets one. */
 export class GroupEvents {
   readonly #recorder: Pick<EventRecorder, 'record'>;
   readonly #groups: Groups;
@@ -48,7 +48,7 @@ export class GroupEvents {
     this.#recorder.record({ namespace, name, uid }, kubeEvent);
   }
 
-  /** A group that is gone from the store keeps its last uid here. */
+  /** Returns what was reported for a group. It remembers the uid, which the store no longer has after a deletion. */
   #stateOf(key: string): Reported {
     const reported = this.#reported.get(key) ?? { uid: '', problem: '' };
     this.#reported.set(key, reported);

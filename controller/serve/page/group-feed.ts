@@ -20,7 +20,6 @@ interface LatestView {
   readonly lag: LagHistory;
 }
 
-/** A group in the list of all groups. */
 export interface ListedGroup {
   readonly key: string;
   readonly isReady: boolean;
@@ -33,7 +32,7 @@ export class GroupFeed {
   readonly #seen = new Map<string, LatestView>();
   /** Groups that the controller cannot probe, and why. */
   readonly #faults = new Map<string, Fault>();
-  /** The records of all groups, while this replica is a standby. */
+  /** The stored status of every group, while another controller leads. */
   #mirrored: ReadonlyMap<string, Status> = new Map();
   /** Each listener with the group that it shows; undefined for the first group. */
   readonly #listeners = new Map<(key: string) => void, string | undefined>();
@@ -57,7 +56,7 @@ export class GroupFeed {
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
-  /** On a standby: lists these groups, and returns those that an open web UI shows. Probes of the others are dropped. */
+  /** While another controller leads: stores the statuses, and returns the groups open in a browser. Drops other views. */
   mirror(records: ReadonlyMap<string, Status>): readonly string[] {
     this.#mirrored = records;
     const first = this.list().find(({ key }) => records.has(key))?.key ?? '';
@@ -68,7 +67,7 @@ export class GroupFeed {
     return [...viewed];
   }
 
-  /** Shows a standby's own probe. */
+  /** Publishes a probe that this controller has made while it does not lead. */
   show(key: string, groupView: GroupView): void {
     this.#storeView(key, groupView);
     for (const listener of this.#listeners.keys()) listener(key);
@@ -80,7 +79,7 @@ export class GroupFeed {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** This replica has gained or lost leadership. */
+  /** Forgets all groups. Call it when this controller gains or loses the leadership. */
   clear(): void {
     this.#mirrored = new Map();
     this.#seen.clear();

@@ -85,7 +85,7 @@ export class PageServer {
     return JSON.stringify(mapStrings(value, (text) => terminalOutput(masker.mask(text), false)));
   }
 
-  /** Server-sent events: the whole view each time that something may have changed. */
+  /** Sends the whole view as a server-sent event whenever it may have changed. */
   #stream(request: IncomingMessage, response: ServerResponse, group: string | undefined): void {
     const { feed, control } = this.#options;
     response.writeHead(200, {

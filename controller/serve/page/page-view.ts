@@ -29,12 +29,13 @@ type TextParts = readonly TextPart[];
 interface NodeCard {
   readonly name: string;
   readonly isPrimary: boolean;
-  /** Of a standby: how far it is behind, or why it does not replicate. */
+  /** Only for a standby: how far it is behind, or why it does not replicate. */
   readonly link?: { readonly text: string; readonly isUp: boolean };
   readonly facts: readonly (Cell & { readonly name: string })[];
   readonly programs: readonly {
     readonly name: string;
     readonly state: string;
+    /** The state is the expected one for this node's role. */
     readonly isRight: boolean;
     /** The age of its heartbeat, on the primary. */
     readonly heartbeat?: string | undefined;

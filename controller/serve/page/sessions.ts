@@ -11,10 +11,10 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 export class Sessions {
   readonly #token: () => Promise<string>;
   readonly #open = new Map<string, { readonly until: number; readonly token: Buffer }>();
-  /** When tokens were tried lately, and from where. */
+  /** The recent login attempts, each with its source address. */
   #tries: readonly { readonly at: number; readonly from: string }[] = [];
 
-  /** `token`: read each time, so that a changed one counts at once. */
+  /** `token` reads the expected token. It is called for every check, so that a new token takes effect at once. */
   constructor(token: () => Promise<string>) {
     this.#token = token;
   }

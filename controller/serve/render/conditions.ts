@@ -12,17 +12,18 @@ import type { GroupView, LastRecord } from './group-view.ts';
 /** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
 export interface GroupHealth extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
   readonly findings: readonly ReportedFinding[];
-  /** Those of `findings` that no controller can record, because they are about the controller or its record. */
+  /** The subset of `findings` that status cannot hold, because they are about the controller or the store itself. */
   readonly unrecorded: readonly ReportedFinding[];
 }
 
+/** Combines a fresh probe, the stored status and the state of the controller into the group's health. */
 export function healthOf(view: GroupView): GroupHealth {
   const { recorded, decision, situation, controllerRunning, isOwnPass } = view;
   const now = onWall(situation.wall, situation.now);
   const isRecordNeeded = controllerRunning && isOwnPass !== true;
   const status = isRecordNeeded ? currentStatus(recorded, decision.status, now) : decision.status;
   const unrecorded = [...controllerFindings(view), ...storeFindings(view.recordProblem, view.leaderProblem)];
-  // A command's decision may open a change of primary that nobody carries out.
+  // Use the stored transition: the one in a CLI command's own decision may never be carried out.
   return { ...healthFrom(status, unrecorded, now), transition: recorded.transition };
 }
 
@@ -63,7 +64,7 @@ const noController = ({ absent, start, isStuck }: LastRecord['controllerAdvice']
     say`${absent}, so there is no failover. ${start}`,
   );
 
-/** The finding, if any, that no controller would act on this document, or that several would. */
+/** Returns a finding if no controller manages this document, or if several do. */
 export function controllerFindings(view: GroupView): ReportedFinding[] {
   const { controllerRunning, controllers, document, situation } = view;
   if (controllers.length > 1) {
@@ -87,7 +88,7 @@ export function controllerFindings(view: GroupView): ReportedFinding[] {
   return [noFailover(Reason.NoController, advice)];
 }
 
-/** The record cannot be read, or the leader cannot keep its lease. */
+/** Returns findings if the stored status cannot be read, or the leader cannot keep its lease. */
 export const storeFindings = (
   problem: RecordedStatus['problem'],
   leaderProblem: RecordedStatus['leaderProblem'],

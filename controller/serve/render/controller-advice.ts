@@ -6,7 +6,7 @@ import type { ControllerAdvice, KubeChoice } from '../../ports/group-access.ts';
 
 const restartService = say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`;
 
-/** How to start the controller of a group in a file. The service comes first, because it outlives the operator's session. */
+/** Advice on starting the controller of a group in a file. The service comes first: it outlives the operator's session. */
 export const fileAdvice = (path: string): ControllerAdvice => ({
   absent: 'No controller is running on this machine',
   start: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}\nIf it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,

@@ -13,11 +13,11 @@ import type { Section } from './sections.ts';
 interface FenceView extends Target {
   readonly status: Pick<Status, 'powerFences' | 'currentPrimary'>;
   readonly controllerRunning: boolean;
-  /** Absent: only the record could be read. */
+  /** Absent: only the stored status could be read. */
   readonly spec?: Pick<FailoverGroupSpec, 'nodes'>;
 }
 
-/** Uses the decision's status, which has dropped the record of a fence edited since the controller's last write. */
+/** Selects what `fenceSections` needs. Uses the decision's status, which drops stale results of a fence that was edited. */
 export const fenceViewOf = ({ decision, controllerRunning, situation }: GroupView): FenceView => ({
   status: decision.status,
   controllerRunning,
@@ -25,7 +25,7 @@ export const fenceViewOf = ({ decision, controllerRunning, situation }: GroupVie
   commandOptions: situation.commandOptions,
 });
 
-/** A line for each fence. The findings have the details of a fault. */
+/** Renders the "Fences" section of `status`: each power fence's state and last drill. Findings have a fault's details. */
 export function fenceSections(view: FenceView): Section[] {
   const lines = (view.status.powerFences ?? []).map(
     (fence) => say`${fence.node}: ${stateText(fence, view)}; ${drillText(fence, view)}`,

@@ -13,7 +13,7 @@ export interface GroupView {
   readonly controllerRunning: boolean;
   /** The source address (host:port) of each connected controller that manages a group of this name, on any machine. */
   readonly controllers: readonly string[];
-  /** What the controller wrote last. */
+  /** The status that the controller last wrote. */
   readonly recorded: Status;
   /** The elected controller, where the store names it. */
   readonly leader?: string | undefined;
@@ -21,9 +21,9 @@ export interface GroupView {
   readonly leaderProblem?: string | undefined;
   readonly recordProblem?: string;
   readonly situation: Situation;
-  /** The planner's decision. A CLI command computes it without the controller's memory, from the record. */
+  /** The planner's decision. A CLI command computes it from `recorded`, without the controller's memory. */
   readonly decision: Decision;
-  /** The decision is the controller's own, so it is at least as new as the record. */
+  /** The decision is the controller's own, so it is at least as new as `recorded`. */
   readonly isOwnPass?: boolean;
 }
 

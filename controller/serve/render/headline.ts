@@ -10,17 +10,17 @@ import { causeOf, type GroupHealth } from './conditions.ts';
 
 export interface Headline {
   readonly level: 'good' | 'warn' | 'bad';
-  /** The state of the group in a sentence, then the next step if the operator has one. A finding is not listed again. */
+  /** The group's state, then the operator's next step, if any. A finding used here is left out of the list of findings. */
   readonly text: Advice;
 }
 
-/** The state of the group in a sentence or two. Anything that keeps the controller from acting comes first. */
+/** Builds the summary at the top of `status` and the web UI. Anything that keeps the controller from acting comes first. */
 export function headlines(health: GroupHealth, spec: FailoverGroupSpec, now: number): readonly Headline[] {
   const leading = health.findings.filter(
     (one) => health.unrecorded.includes(one) || one.reason === Reason.Paused,
   );
   const critical = health.findings.filter((one) => isCritical(one) && !leading.includes(one));
-  // Two are enough for a fault and for what blocks its repair.
+  // Show at most two critical findings: enough for a fault and for what blocks its repair.
   const problem = problemOf(health, spec, now, critical.slice(0, 2));
   const summary = summaryOf(health, spec);
   const caveat = leading.length > 0 ? '' : caveatOf(health);
@@ -79,7 +79,7 @@ function summaryOf({ currentPrimary: primary, findings }: GroupHealth, spec: Fai
 
 /** Why a group that works is not called healthy. */
 function caveatOf({ findings }: GroupHealth): Advice | undefined {
-  // A node that may go off at any moment is not healthy, whatever was acknowledged.
+  // Ignore acknowledged findings, except a pending power-off: that node may go off at any moment.
   const open = findings.filter(
     ({ acknowledged, reason }) => acknowledged !== true || reason === Reason.PowerOffPending,
   );

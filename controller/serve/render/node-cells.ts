@@ -7,7 +7,6 @@ import type { GroupView } from './group-view.ts';
 /** One cell of a node's row in the status table. */
 export interface Cell {
   readonly text: string;
-  /** How it is shown; absent: like any text. */
   readonly tone?: 'strong' | 'warn' | 'bad';
 }
 
@@ -26,7 +25,7 @@ export const cellNames = [
 const none: Cell = { text: '–' };
 const bad = (text: string): Cell => ({ text, tone: 'bad' });
 
-/** What is known of a node, in the order of cellNames. */
+/** Builds a node's row of the status table, in the order of `cellNames`. */
 export function nodeCells(groupView: GroupView, node: NodeObservation): readonly Cell[] {
   const { redis } = node;
   const isPrimary = groupView.decision.verdict.current === node.name;
@@ -51,6 +50,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   ];
 }
 
+/** Summarizes a node's programs. "held": stopped by the operator. "waiting": a warm program that awaits a promotion. */
 function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
   const all = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
   if (all.length === 0) return none;

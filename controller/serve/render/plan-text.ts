@@ -13,7 +13,7 @@ import { wrap } from './wrap.ts';
 
 const indent = '  ';
 
-/** The actions that the controller would take now, in order, and what blocks others. */
+/** Renders the output of `understudy plan`: the actions that the controller would take now, and what blocks others. */
 export function planText(view: GroupView, page: Page): string {
   const { verdict, plan, actions } = view.decision;
   const name = page.paint.bold(view.document.group.metadata.name);

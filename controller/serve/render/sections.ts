@@ -66,7 +66,6 @@ const failedLines = ({ hungUnits = [] }: Status): string[] =>
     .filter(({ restarts, moved }) => restarts === 0 && moved === true)
     .map(({ name, since }) => `${name}, failing from ${formatTime(since)}: the primary moved`);
 
-/** The drill under way, and how the last one went. */
 function drillLines({ drills }: Status, now: number): string[] {
   const { open, last } = drills ?? {};
   return [
@@ -93,7 +92,7 @@ export function comparisonNote(snapshot: PreservedSnapshot): string {
   return isPending(snapshot) ? '. Not yet compared with the primary.' : '';
 }
 
-/** The snapshots apart from those that have a finding. */
+/** Lists the preserved snapshots, except those that a finding already names. */
 function snapshotLines(
   { preserved = [], findings = [] }: Status,
   target: Pick<Situation, 'commandOptions'>,
@@ -112,7 +111,7 @@ function snapshotLines(
   ];
 }
 
-/** The last change in lines, apart from its timeline. Its snapshot has a finding for as long as it exists. */
+/** Describes the last change of primary, without its timeline. Omits its snapshot, which has a finding while it exists. */
 export function lastChangeLines(
   { preserved: _snapshot, ...record }: TransitionRecord,
   now?: number,
@@ -148,7 +147,7 @@ const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
       return `${formatTime(repair.time)}  ${repairText(repair).title}${attempts}`;
     });
 
-/** An outage without a change of primary. */
+/** Describes a recent outage, unless it was part of the last change of primary. */
 function outageLines(recorded: Status, now: number): string[] {
   const { outage, lastTransition: last } = recorded;
   const ended = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
@@ -176,7 +175,6 @@ function sourceLines({ source }: Status): string[] {
   ];
 }
 
-/** The change of primary in progress, and its age. `now` in ms. */
 function inProgressLine(open: Transition, now: number): string {
   return `${changeSummary(open)}; epoch ${open.epoch}, started ${formatAgo(open.startTime, now)}`;
 }
@@ -205,11 +203,11 @@ function passwordLine(
     : say`The old password works too, until ${formatTime(formerUntil)}. To end that now, run: ${understudy(target, 'rotate-password', '--finish')}`;
 }
 
-/** What the watchdogs have stopped while no controller could record it. */
+/** Returns the program stops by watchdogs that status lacks, because no controller was running. */
 export const unrecordedStops = ({ recorded, decision, situation }: GroupView): readonly TransitionRecord[] =>
   situation.isUnattended === true ? freshWatchdogStops(recorded, decision.status) : [];
 
-/** The change of primary in progress, the last ones, and the snapshots that they preserved. */
+/** Builds the sections of `status` about current and past activity, from changes of primary to backups. Omits empty ones. */
 export function changeSections(
   recorded: Status,
   situation: RenderContext,
@@ -263,7 +261,7 @@ function rolloutLines(status: Status, now: number): string[] {
   return [`${last.outcome} on ${formatTime(last.completionTime)}: ${last.message}`];
 }
 
-/** The primary has moved since for another reason, or the programs that did not load or pass their checks now do. */
+/** True if an unfinished rollout no longer matters: the primary has since moved otherwise, or its programs now load. */
 function isSuperseded({ node, step, completionTime }: RolloutRecord, status: Status): boolean {
   const { history = [], loadedCode = [] } = status;
   const moves = history.filter(

@@ -22,7 +22,7 @@ const indent = '  ';
 
 const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
 
-/** The output of `status`, the most important first. A pure function of its arguments. */
+/** Renders the output of `understudy status`, the most important part first. A pure function of its arguments. */
 export function statusText(view: GroupView, page: Page): string {
   const { document, recorded, situation } = view;
   const { columns, paint } = page;
@@ -55,7 +55,7 @@ export function statusText(view: GroupView, page: Page): string {
   ]);
 }
 
-/** Like `statusText`, from the record alone, for a group whose nodes cannot be probed from here. `now` in ms. */
+/** Like `statusText`, from the stored status alone, for a group whose nodes cannot be probed from here. `now` in ms. */
 export function recordText(record: LastRecord, now: number, page: Page): string {
   const { location, commandOptions, controllerRunning, status } = record;
   const { epoch, currentPrimary, nodes = [] } = status;
@@ -123,7 +123,6 @@ const sectionLines = (sections: readonly Section[], { columns, paint }: Page): s
     ...lines.flatMap((line) => wrap(line, columns, indent)),
   ]);
 
-/** A row for every node, as just seen. */
 function nodeTable(view: GroupView, paint: Paint): string[] {
   const rows = view.situation.observation.nodes.map((node) => nodeCells(view, node));
   return table(cellNames, rows, paint);

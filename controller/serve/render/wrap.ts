@@ -9,7 +9,7 @@ export interface TextPart {
   readonly isCommand?: true;
 }
 
-/** A message, with its remedies apart from the rest. Other text is never taken for a command. */
+/** Splits a message into plain text and commands. Only the advice's `remedies` count as commands. */
 export function partsOf(advice: Advice | string): readonly TextPart[] {
   const { message, remedies = [] } = say`${advice}`;
   // The longest first: one command may begin with another.
@@ -33,7 +33,7 @@ const unwrappedReasons: readonly (string | undefined)[] = [
   Reason.SpecInvalid,
 ];
 
-/** Leaves the wrapping of a quoted error to the terminal. */
+/** Returns the width to wrap a finding at. It is unlimited for a quoted error, which the terminal wraps. */
 export const widthFor = (reason: string | undefined, columns: number): number =>
   unwrappedReasons.includes(reason) ? Number.POSITIVE_INFINITY : columns;
 

@@ -33,7 +33,7 @@ export class EventLog {
 
   note(event: ControllerEvent): void {
     const group = event.key;
-    // The human-readable log has the timeline's sentences for these.
+    // Skip action events in the human-readable log (`say`), which gets them as timeline events instead.
     if (this.#log.say !== undefined && (event.kind === 'acted' || event.kind === 'leftOut')) return;
     switch (event.kind) {
       case 'event': {

@@ -17,7 +17,7 @@ export interface LastPass {
   readonly lag: LagClock;
   /** When the pass was made (ms), by the loop's clock, which does not follow the wall clock. */
   readonly at: number;
-  /** The same by performance.now. */
+  /** The same moment by `performance.now()`. */
   readonly notedAt: number;
 }
 
@@ -203,7 +203,7 @@ export function addGroupGauges(registry: Registry, groups: ReadonlyMap<string, L
   for (const { name, help, labels, of } of gauges) {
     const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
     const empty = gauge.get.bind(gauge);
-    // `set` would validate and hash the labels of every series, and keep them all until the next scrape.
+    // Override `get`, because `set` would validate and hash the labels of every series, and keep them until the next scrape.
     gauge.get = async () => {
       const metric = await empty();
       const tick = performance.now();
@@ -253,7 +253,7 @@ export class LagClock {
     if (replicationId !== this.#replicationId) this.#samples = [];
     this.#replicationId = replicationId;
     this.#samples.push(sample);
-    // The last sample that every replica has passed is enough.
+    // Drop the samples before the last one that every replica has passed.
     const needed = this.#samples.findLastIndex(({ offset }) => offset <= slowest);
     if (needed > 0) this.#samples.splice(0, needed);
     if (this.#samples.length > maxSamples)

@@ -10,7 +10,7 @@ import { closeGracefully, type Listen, listenOn, splitAddress } from '../clients
 // An import would evaluate every export, and WebSocket loads undici: 9 MB.
 const { createServer } = process.getBuiltinModule('node:http');
 
-/** The answers for a cluster's probes, for Prometheus, and for people. */
+/** The handlers for Kubernetes probes, Prometheus, load balancers and the web UI. */
 export interface HttpHandlers {
   /** Why the controller is not ready yet, or nothing. */
   readonly whyNotReady: () => string | undefined;
@@ -30,7 +30,7 @@ interface Listening {
   close(): Promise<void>;
 }
 
-/** `/healthz`, `/readyz`, `/metrics` and the web UI on `host:port`. Resolves once it listens; throws UnderstudyError. */
+/** Serves `/healthz`, `/readyz`, `/metrics` and the web UI. Resolves once it listens; throws UnderstudyError. */
 export async function serveHttp(
   hostPort: string,
   handlers: HttpHandlers,
@@ -85,7 +85,7 @@ async function answer(
     else sendText(check.status, check.text);
     return;
   }
-  // Probes and scrapers come by whatever name their service discovery gives them.
+  // Skip the Host check for probes and scrapers: they use whatever name their service discovery gives them.
   const allowsAnyHost =
     path === '/healthz' || path === '/readyz' || (path === '/metrics' && !isLoopback(policy.listensOn));
   if (!allowsAnyHost && !isAllowedHost(request, policy)) {
@@ -115,7 +115,7 @@ async function answer(
   }
 }
 
-// A web site can point its own name at this machine, and then read the web UI through a visitor's browser (DNS rebinding).
+// The Host check prevents DNS rebinding: a site points its own name here, and reads the web UI through a visitor's browser.
 
 export interface HostPolicy {
   /** The address or name that the server listens on. */
@@ -141,7 +141,7 @@ export function isAllowedHost(
   if (isLoopback(name) || isAmong(names)) return true;
   if (isLoopback(listensOn)) return false;
   if (isIP(name) !== 0 || privateName.test(name) || isAmong([listensOn, hostname()])) return true;
-  // Only signs of a proxy that a script cannot forge count, so X-Forwarded-* does not. Sec-Fetch-* is sent only by HTTPS.
+  // Detect a proxy only by what a script cannot forge, so not by X-Forwarded-*. Sec-Fetch-* is sent only over HTTPS.
   const isProxied =
     Number(port) !== socket.localPort || (headers.via ?? headers['sec-fetch-site']) !== undefined;
   return names.length === 0 && (isTls || isProxied);

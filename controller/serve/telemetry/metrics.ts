@@ -8,7 +8,7 @@ import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { addFindingGauge, addGroupGauges, LagClock, type LastPass } from './group-figures.ts';
 
-/** The mirror of a collection, as far as its metrics need it. */
+/** The health of one Kubernetes watch. */
 export interface WatchStats {
   readonly staleMs: number | undefined;
   readonly restarts: number;
@@ -27,7 +27,7 @@ export class Metrics {
   readonly #leader: Gauge;
   readonly #changes: TransitionMetrics;
   readonly #groups = new Map<string, LastPass>();
-  /** Status as it is on record. */
+  /** Each group's stored status. */
   readonly #recorded = new Map<string, Status>();
   readonly #findings = new Map<string, Readonly<Status['findings']>>();
   readonly #mirrors = new Map<string, WatchStats>();
@@ -75,7 +75,7 @@ export class Metrics {
     addGroupGauges(this.#registry, this.#groups);
   }
 
-  /** A mirrored collection, by the name of its resource. */
+  /** Registers the watch of a Kubernetes resource, to export its staleness and restarts. */
   mirror(resource: string, mirror: WatchStats): void {
     this.#mirrors.set(resource, mirror);
   }
@@ -90,7 +90,7 @@ export class Metrics {
 
   set leading(isLeading: boolean) {
     this.#leader.set(isLeading ? 1 : 0);
-    // A replica that no longer leads does not know the state of the groups.
+    // A controller that no longer leads does not know the state of the groups.
     if (!isLeading) for (const group of [...this.#findings.keys()]) this.#forget(group);
   }
 
@@ -193,7 +193,7 @@ const durations: readonly (readonly [string, string, (record: TransitionRecord) 
   ],
 ];
 
-/** Changes of primary as this process has completed them. */
+/** Counts and times the changes of primary that this process completes. */
 class TransitionMetrics {
   readonly #changes: Counter;
   readonly #histograms: readonly (readonly [Histogram, (record: TransitionRecord) => number | undefined])[];

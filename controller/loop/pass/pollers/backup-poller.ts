@@ -39,13 +39,12 @@ interface Source {
   readonly signal: AbortSignal;
 }
 
-/** Runs the scheduled backups in the background. */
+/** Runs scheduled backups in the background. Each pass calls `take` to start a due backup and get the last result. */
 export class BackupPoller {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
   readonly #calendar: Calendar;
   #last: BackupReport | undefined;
-  /** When the running backup of the schedule began. */
   #since: string | undefined;
   readonly #scheduled: Job<void>;
   #nodes: Source['nodes'] | undefined;
@@ -82,7 +81,7 @@ export class BackupPoller {
     // A drill that may be due at the same minute goes first: it would close the connection that transfers the backup.
     const mayDrill =
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
-    // The nodes of a group that a restore keeps closed may have old data, which must not become the latest backup.
+    // While a restore makes the nodes refuse writes, they may have old data, which must not become the latest backup.
     const hasData = currentPrimary !== undefined && !isClosedByRestore(status);
     const mayRun = hasData && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
@@ -91,7 +90,7 @@ export class BackupPoller {
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
       if (isDue && mayRun)
         this.#scheduled.every(0, (signal) => {
-          // Set at once, so that this very pass accepts no request that the backup excludes.
+          // Set before the backup starts, so that this pass already refuses requests that conflict with it.
           const time = stamp(wall, clocks.now);
           this.#since = time;
           return this.#queue.add(() => this.#run({ group, nodes, secrets, signal }, status, time));

@@ -19,12 +19,12 @@ export interface Pair {
 
 interface Comparison {
   readonly nodes: ReadonlyMap<string, GroupNode>;
-  /** The primary's count of changes when the job began. */
+  /** The primary's `rdb_changes_since_last_save` when the comparison began. */
   readonly changes: number | undefined;
   readonly result: ContentResult;
 }
 
-/** Compares the data of each `Pair` in the background. No pass waits for the result. */
+/** Compares a replica's keys with its primary's, in the background, when replication IDs and offsets cannot relate them. */
 export class ContentPoller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Comparison>;
@@ -73,7 +73,7 @@ export class ContentPoller {
   }
 }
 
-/** Tries the AOF proof before and after comparing keys: it needs a write of the new process, which may come meanwhile. */
+/** Tries to prove from the AOFs that no write is missing, else compares keys. Retries the proof, which needs a new write. */
 async function proveOrCompare(
   prove: () => Promise<boolean>,
   compareKeys: () => Promise<ContentResult>,
@@ -88,17 +88,18 @@ function changesOf(node: string, seen: Observation): number | undefined {
   return redis?.state === 'answers' ? redis.unsavedChanges : undefined;
 }
 
+/** True if a node's comparison must be cancelled, and its result discarded. */
 function isOutdated(
   known: Comparison | undefined,
   pair: Pair | undefined,
   { seen, nodes }: Omit<PairContext, 'ledger'>,
 ): boolean {
-  // A comparison may have failed because one of the two was unreachable, or over the previous connections.
+  // Do not keep a failure: a node may have been unreachable, or the connections have been replaced since.
   if (known === undefined || pair === undefined)
     return pair === undefined && known?.result.state !== 'different';
   const { result, changes } = known;
   if (result.state !== 'different') return result.state !== 'equal' && known.nodes !== nodes;
-  // Between two primaries, a write counts whenever it comes.
+  // For two primaries, "the primary is unchanged" holds only until its next write.
   return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
 
@@ -108,6 +109,7 @@ interface PairContext {
   readonly ledger: Ledger;
 }
 
+/** Returns the node and its primary if their data needs a comparison. */
 export function pairOf(
   { name, redis }: NodeObservation,
   { seen, nodes, ledger }: PairContext,

@@ -9,11 +9,10 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
-/** Reports when a drill is due, and runs a test client that writes during the drill. */
+/** Reports when a drill is due. During a drill, runs a test client that measures downtime and lost writes. */
 export class DrillPoller {
   readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
-  /** The start time of the open drill. */
   #open: string | undefined;
   #probe: DrillProbe | undefined;
 
@@ -55,12 +54,11 @@ export class DrillPoller {
 const writePauseMs = 10;
 /** Matches the errors which show that this user may not write keys. */
 const permissionError = /^(NOPERM|NOAUTH)/;
-/** How many keys are checked in one request. */
 const batchSize = 1_000;
 
 type WriteLog = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
 
-/** Writes as a program of the group does, to whichever node is the primary. */
+/** Writes keys to whichever node accepts them, until `shouldStop`. Returns the acknowledged keys and the longest gap. */
 async function writeUntil(
   isOver: () => boolean,
   { startTime }: Drill,
@@ -91,7 +89,7 @@ async function writeUntil(
   return acked.length === 0 ? { problem: 'No node took a write.' } : { acked, gapMs };
 }
 
-/** The test client's report: writes, downtime and lost writes. `step` is the one in which it began to write. */
+/** Builds the test client's report. It is valid only if the client started in the drill's first step, `Watch`. */
 async function probeOf(
   { startTime, step }: Drill,
   written: WriteLog,

@@ -5,11 +5,11 @@ import type { FencePort } from '../../../ports/fence.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** The time (ms) between two checks of a fence. It doubles from the shortest to the longest while nothing changes. */
+/** Bounds (ms) of the interval between two checks of a fence. The interval doubles while nothing changes. */
 const minPollMs = 1_000;
 const maxPollMs = 30_000;
 
-/** A change of this value speeds up fence checks. It omits Redis on a live host: a check would only slow the failover. */
+/** A node's reachability; a change speeds up the checks. Ignores Redis on a live host: a check would slow the failover. */
 const machineState = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
@@ -24,13 +24,13 @@ interface FencePoll {
 }
 
 /**
- * Asks each fence whether its node is off, so that a broken one is known before it is needed. No probe waits for the
- * answer: the first one that begins after it includes it.
+ * Polls each power fence (STONITH device) for its node's power state, so that a broken fence is known before it is needed.
+ * The checks run in the background: the first probe that begins after an answer includes it.
  */
 export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
-  /** Which machines answered the last probe, and since when (ms). A moved container comes back with a wrong fence. */
+  /** All nodes' `machineState`, and since when (ms). A container that was moved comes back with the wrong fence. */
   #nodes = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {
@@ -38,7 +38,7 @@ export class FencePoller {
     this.#monitors = new Jobs(lifetime);
   }
 
-  /** The answers that have come before this probe began. Asks again where it is time. */
+  /** Returns the answers that arrived before this probe began, and starts the checks that are due. */
   take(nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Pick<Observation, 'fences'> {
     const fenced = [...nodes.values()].filter(({ fence }) => fence !== undefined);
     if (fenced.length === 0) return {};
@@ -61,7 +61,7 @@ export class FencePoller {
 
   #periodMs({ tookMs, changedAt }: FencePoll, askedAt: number): number {
     const unchangedMs = askedAt - Math.max(changedAt, this.#nodes.since);
-    // Probes time out on an overloaded machine, and an agent that ran all the time would add to that.
+    // Poll a slow fence agent less often: it would add load, and probes time out on an overloaded machine.
     return Math.min(maxPollMs, Math.max(minPollMs, unchangedMs, 3 * tookMs));
   }
 

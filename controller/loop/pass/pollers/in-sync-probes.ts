@@ -4,7 +4,7 @@ import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
 type AppendingServer = ServerView & AofSizes;
 
 interface InSyncProbe extends Omit<SinceInSync, 'appendedBytes'> {
-  /** `time` by performance.now. */
+  /** The same moment as `time`, on the monotonic clock. */
   readonly tick: number;
   readonly primaryName: string;
   readonly replica: AppendingServer;
@@ -16,10 +16,10 @@ const isAppending = (redis: RedisView | undefined): redis is AppendingServer =>
   !redis.isAofRewriting &&
   !redis.isAofFailing;
 
-/** Remembers, for each replica, the last probe at which its AOF and its primary's held the same data. */
+/** Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same offset. */
 export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
-  /** By the wall clock, as the times of files are. */
+  /** Wall clock time, to be comparable with file modification times. */
   #previousProbeAt = 0;
   #previousTick = 0;
 
@@ -36,6 +36,7 @@ export class InSyncProbes {
     }
   }
 
+  /** Returns that probe and the growth of the replica's AOF since, to check whether a restarted primary has lost writes. */
   since(pair: { replica: string; primary: string }, { nodes }: Observation): SinceInSync | undefined {
     const probe = this.#probes.get(pair.replica);
     const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;

@@ -3,7 +3,7 @@ import type { Clock } from '../../../ports/clock.ts';
 /** What all background work of one group shares. */
 export interface Lifetime {
   readonly clock: Clock;
-  /** Aborted when the group is no longer managed or the term ends, and never by a reconnect. */
+  /** Aborted when the group is no longer managed or this controller stops leading, but never by a reconnect. */
   readonly signal: AbortSignal;
   /** Asks for a pass. */
   readonly wake: () => void;
@@ -44,7 +44,7 @@ export class Job<Result> {
     this.every(Number.POSITIVE_INFINITY, work);
   }
 
-  /** Hands a result to one pass only. */
+  /** Returns the result and clears it, so that only one pass gets it. */
   collect(): Result | undefined {
     const { result } = this;
     this.result = undefined;

@@ -23,7 +23,7 @@ export const confirmingFailures = 2;
 type Part = keyof FailedLogins;
 type Fault = NonNullable<FailedLogins[Part]>;
 
-/** The attempts of one login. The groups that use it share them. */
+/** The state of the test logins with one set of credentials. Groups with the same SSH login (`id`) share it. */
 interface Attempts {
   readonly id: string | undefined;
   /** The last attempt's job, which belongs to the group that started it. */
@@ -32,7 +32,6 @@ interface Attempts {
   triedAt: number;
   failures: number;
   fault?: Fault | undefined;
-  /** The certificate had expired at the last attempt. */
   wasExpired?: boolean;
 }
 
@@ -40,13 +39,12 @@ interface Options extends Lifetime {
   readonly probeMs: number;
   /** From 0 to 1. It spreads the attempts of groups that were connected together. */
   readonly phase: number;
-  /** The login pollers of all groups. */
   readonly all: () => Iterable<LoginPoller>;
 }
 
 /**
- * Logs in afresh to each Redis and host whose connection works, so that a broken login is known before it is needed. No
- * probe waits for an attempt.
+ * Tests in the background that a new login to each reachable Redis and host still works. An open connection would hide
+ * broken credentials until the next reconnect.
  */
 export class LoginPoller {
   readonly #options: Options;
@@ -65,7 +63,7 @@ export class LoginPoller {
     if (login !== undefined) this.#lostAt.set(login, this.#options.clock.now());
   }
 
-  /** The logins that fail. Begins the attempts that are due, unless the primary is changing. */
+  /** Returns the logins that fail. Starts the attempts that are due, unless the primary is changing. */
   take(
     nodes: ReadonlyMap<string, GroupNode>,
     seen: Observation,

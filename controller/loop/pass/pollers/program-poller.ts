@@ -49,7 +49,7 @@ const maxProblemLength = 300;
 
 interface Poll {
   readonly view: HeartbeatView;
-  /** The first reading of the latest stamp. */
+  /** The first reading that showed the current `stamp`, which is the timestamp stored in the heartbeat's source. */
   readonly first: (Beat & { readonly stamp: number }) | undefined;
 }
 
@@ -58,13 +58,13 @@ interface Beat {
   readonly tookMs: number;
 }
 
-/** Of two readings of one stamp, keeps the first if they disagree: a step of the source's clock is not a new heartbeat. */
+/** Of two readings of one timestamp, keeps the first if they disagree: a clock step at the source is not a new heartbeat. */
 function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
   return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };
 }
 
-/** Polls the sources of the programs' heartbeats. No probe waits for an answer: the next one includes it. */
+/** Reads each program's heartbeat in the background. The next pass gets the result. */
 export class HeartbeatPoller {
   readonly #clock: Clock;
   readonly #read: ReadHeartbeat;
@@ -76,7 +76,7 @@ export class HeartbeatPoller {
     this.#read = read;
   }
 
-  /** The last answers. Asks again when it is time. */
+  /** Returns the latest readings, and starts the reads that are due. */
   take(group: FailoverGroup, primary: GroupNode | undefined, endsOutage = false): readonly HeartbeatView[] {
     return group.spec.units.flatMap((unit) => {
       const { name, heartbeat } = unit;
@@ -85,7 +85,7 @@ export class HeartbeatPoller {
         endsOutage ? outagePollMs : maxPollMs,
         (heartbeat.staleAfterSeconds * 1000) / pollsPerTimeout,
       );
-      // After an edit, a reading of the old source must not prove the new one.
+      // Keyed by source: after an edit of the spec, a reading of the old source must not count for the new one.
       const poll = this.#polls.of(name, sourceOf(heartbeat));
       if (primary !== undefined)
         poll.every(periodMs, () => this.#ask(poll.result?.first, group, unit, primary));
@@ -116,7 +116,7 @@ export class HeartbeatPoller {
 const slowPollMs = 30_000;
 const fastPollMs = 5_000;
 
-/** Asks the hosts how the checks of the programs went, and for hashes of their files. No probe waits for the answers. */
+/** Polls the hosts in the background for the results of the `check` units ("rehearsals") and the hashes of `sameFiles`. */
 class RehearsalPoller {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
@@ -128,7 +128,7 @@ class RehearsalPoller {
     this.#jobs = new Jobs(lifetime);
   }
 
-  /** What the hosts have answered since the last probe. Asks again when it is time. */
+  /** Returns the results that have arrived since the last pass, and starts the polls that are due. */
   take(spec: FailoverGroupSpec, nodes: Iterable<GroupNode>): Readonly<Record<string, RehearsalView>> {
     const asked = checksAndFilesOf(spec);
     if (asked.checks.length + asked.files.length === 0) return {};
@@ -148,7 +148,7 @@ class RehearsalPoller {
     this.#dueAt.set(node, this.#clock.now() + fastPollMs);
   }
 
-  /** A warm program's start on any node may mean a deployment, so all hosts are asked at once. Crash loops do not count. */
+  /** Makes all polls due if a warm program has a new PID on any node, which may mean a deployment. Ignores crash loops. */
   noteStarts({ units }: FailoverGroupSpec, { nodes }: Memory): void {
     const processes = units
       .filter(hasTrackedCode)

@@ -23,12 +23,12 @@ export const storedBackups =
     return runRestoreJob({ ...job, secrets, loads, groupSignal });
   };
 
-/** Runs the background work of the recorded step, and stops it when the step changes. A new process starts it again. */
+/** Runs the background work of a restore's current step, and cancels it when the step changes. A new process reruns it. */
 export class RestorePoller {
   readonly #work: RestoreWork;
   readonly #lifetime: Lifetime;
   #step: Job<RestoreJob> | undefined;
-  /** Its signal ends the work that spans several steps. */
+  /** Runs nothing itself. Its signal aborts the work that spans several steps when the restore ends. */
   #restore: Job<void> | undefined;
   #nodes: ReadonlyMap<string, GroupNode> = new Map();
 
@@ -76,7 +76,7 @@ export class RestorePoller {
   }
 }
 
-/** A node that is probed and copied over its present connection, also after a reconnect. */
+/** Wraps a node so that `redis` and `snapshot` always use its current connection, even after a reconnect. */
 function liveNode(current: () => GroupNode): GroupNode {
   const node = current();
   const { snapshot } = node;

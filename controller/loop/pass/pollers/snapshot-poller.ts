@@ -24,9 +24,9 @@ interface Attempts {
   readonly node: string;
   readonly path: string;
   failures: number;
-  /** Nothing is done before this time (ms). */
+  /** The earliest time (ms) for the next attempt. */
   dueAt: number;
-  /** The last comparison, and the primary process, epoch and restore that it holds for. */
+  /** The last comparison. It is valid only for its `basis`: the epoch, the primary's process and the last restore. */
   proof?: { readonly content: SnapshotContent; readonly basis: string } | undefined;
 }
 
@@ -45,8 +45,8 @@ export interface PolledGroup {
 }
 
 /**
- * Compares preserved snapshots with the primary in the background, one at a time, and deletes those that status then records
- * as redundant. No pass waits for it.
+ * Compares preserved snapshots (RDB files of diverged data) with the primary's keys, one at a time in the background.
+ * Deletes a snapshot once status records it as redundant.
  */
 export class SnapshotPoller {
   readonly #lifetime: Lifetime;
@@ -92,7 +92,7 @@ export class SnapshotPoller {
     return `${group.status.epoch} ${runId} ${replicationId} ${this.#restoredAt(group)}`;
   }
 
-  /** Cancels the running job if its basis has changed or it may no longer run. A probe that the primary missed does not. */
+  /** Cancels the running job if its basis has changed or it may no longer run, but not for a missed probe of the primary. */
   #abortIfOutdated(group: PolledGroup, seen: Observation): void {
     const primary = primaryIn(group.status, seen);
     const isSamePrimary =
@@ -121,7 +121,7 @@ export class SnapshotPoller {
           of.proof = { content: { ...found, time: isoTime(wallNow(this.#lifetime.clock)) }, basis };
           return undefined;
         });
-      // Only the result of this very comparison allows the deletion, and only once it is on record.
+      // Delete the snapshot only once status shows the result of this very comparison.
       else if (
         isPending(snapshot) &&
         snapshot.comparison?.result === 'Redundant' &&
@@ -144,7 +144,7 @@ export class SnapshotPoller {
     this.#running = { of, job };
     job.once(async (signal) => {
       const news = await work(signal).catch((cause: unknown) => {
-        // The primary may lose data before the next try, so a deletion that failed needs a new proof.
+        // The primary may lose data before the next try, so a failed deletion needs a new comparison.
         of.proof = undefined;
         of.failures += 1;
         of.dueAt = this.#lifetime.clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
