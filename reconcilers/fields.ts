@@ -1,6 +1,6 @@
 type Changes<T> = { readonly [Name in keyof T]?: undefined extends T[Name] ? T[Name] | undefined : T[Name] };
 
-/** The record with these changes. A field that changes to undefined or to an empty list is left out. */
+/** Returns a copy of the record with these changes. A field that changes to undefined or an empty list is left out. */
 export function withFields<T extends object>(record: T, changes: NoInfer<Changes<T>>): T {
   const changed: Record<string, unknown> = {};
   for (const name in record) if (!(name in changes)) changed[name] = record[name];

@@ -26,9 +26,10 @@ const invalidSetting = 'InvalidSetting';
 /** The adapter's reason for a snapshot that is still being written. */
 const saveBusy = 'SaveBusy';
 
-/** Updates memory with the outcome of one executed action. */
+/** Updates the planner's memory with the outcome of one executed action, for what the next probe cannot show. */
 export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, step: CompletedStep): Memory {
   const { endedAt } = step;
+  // A `record` action writes status. With `opens`, that write begins a change of primary.
   if (action.kind === 'record') {
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
     const { isChangeInDoubt, ...rest } = memory;
@@ -59,7 +60,7 @@ export function noteSent(memory: Memory, action: Action): Memory {
   return opensToWrites(action) ? noteMaybeOpen(memory, action.node) : memory;
 }
 
-/** A setting was sent that may let the node accept writes alone. Assume that it does, until the next probe. */
+/** Assumes until the next probe that the node accepts writes without a replica, since such a setting was sent to it. */
 function noteMaybeOpen(memory: Memory, node: string): Memory {
   const { lastSeen } = nodeMemory(memory, node);
   if (lastSeen === undefined) return memory;
@@ -112,12 +113,12 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'disconnectClients':
       return isDone || lasting !== undefined ? note({ disconnectedFor: action.rotation }) : memory;
     case 'resyncReplica':
-      // A small data set is copied before the next probe.
+      // Note the resync now, because a small data set is copied before the next probe.
       return isDone && known.integrity !== undefined
         ? note({ integrity: { ...known.integrity, resyncsTo: action.replicationId } })
         : memory;
     case 'endScript':
-      // Whatever the reason was, trying the same again would only make the outage longer.
+      // Do not try to kill the script again: whatever the reason was, that would only make the outage longer.
       return isDone ? memory : note({ scriptStays: true });
     // These are repeated after a while, whatever their outcome.
     case 'startRedis':
@@ -166,7 +167,7 @@ function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopU
 const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
   withNodeMemory(memory, node, withRole(nodeMemory(memory, node), roleName(follows)));
 
-/** The node changed its role: its writes are no longer paused, and an earlier refusal no longer counts. */
+/** Records the node's new role. Its writes are no longer paused, and an earlier refusal no longer counts. */
 function noteNewRole(memory: Memory, action: EffectOf<'promote' | 'repoint'>): Memory {
   const { node } = action;
   const released = withNodeMemory(memory, node, { preserving: undefined, roleRefusal: undefined });
@@ -179,6 +180,7 @@ type Preserve = EffectOf<'preserve'>;
 
 const stepUnderWay = { hold: 'held', save: 'saving', copy: 'copying', pull: 'copying' } as const;
 
+/** Records a step towards a snapshot of diverged data. "Hold" means pausing writes. A `path` means that it is complete. */
 function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: number): Memory {
   const before = preservingOf(memory, action, now);
   if (outcome.kind === 'unknown') return memory;
@@ -213,7 +215,7 @@ function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Pr
   return isSame ? before : { ...data, step: 'held', at: now, heldUntil: now, failures: 0 };
 }
 
-/** A start after a clean exit is no retry, so it adds nothing to the backoff. */
+/** True if all the units had exited cleanly. Starting them is then no retry, and adds nothing to the backoff. */
 const areResting = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
   units.every((unit) => isResting(known, unit));
 
@@ -236,10 +238,7 @@ const nextStart = (before: Attempts | undefined, now: number, withinMs: number):
   at: now,
 });
 
-/**
- * Notes a newer epoch that another controller has claimed at the node, even if that controller is gone. Without hosts
- * nothing else shows it.
- */
+/** Notes that another controller, even a dead one, has claimed a newer epoch. Without hosts, only a refusal shows that. */
 function noteNewerEpoch(memory: Memory, action: Effect, outcome: Outcome): Memory {
   if (outcome.kind !== 'refused' || outcome.newerEpoch === undefined) return memory;
   const node = action.kind === 'handOver' ? action.from : action.node;

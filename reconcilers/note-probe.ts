@@ -46,7 +46,7 @@ import { writeBlockNow } from './primary/blocked-writes.ts';
 import { lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
-/** Updates memory after one probe: since when each state has lasted, and how each node was last seen. */
+/** Updates the planner's memory after a probe. Each helper named `…Now` returns the new value of a part of that memory. */
 export function noteProbe(probed: GroupFacts): Memory {
   const group = withProbedLedger(probed);
   const { memory, nodes } = group;
@@ -86,7 +86,7 @@ function heartbeatsNow(
   return noted.length === 0 ? {} : { heartbeats: Object.fromEntries(noted) };
 }
 
-/** A heartbeat does not age while the controller is not running: the program may have been paused with it. */
+/** Takes the controller's own downtime off a heartbeat's age, because the program may have been paused with it. */
 function withoutAbsence(
   known: HeartbeatMemory,
   readAt: number,
@@ -96,7 +96,7 @@ function withoutAbsence(
   return unobservedMs === 0 ? known : { ...known, movedAt: known.movedAt + unobservedMs };
 }
 
-/** Every field of a node's memory that a probe changes. */
+/** Returns a node's memory with every field updated that a probe changes. `facts/memory.ts` describes the fields. */
 function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefined): NodeMemory {
   const { now, begunAt, nodes } = group;
   const { memory: before, host, data } = node;
@@ -189,7 +189,7 @@ function restartingAt({ memory, redis, host }: NodeFacts, now: number): number |
   return redis.state === 'refused' && host.state === 'silent' ? now : memory.restartingAt;
 }
 
-/** Stays true while accept-data-of names the node, to detect that it comes back empty. */
+/** True if the node has keys. Stays true while `accept-data-of` names the node, to detect that it comes back empty. */
 function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: before } }: NodeFacts) {
   if (data === undefined) return before;
   return data.keys > 0 || (before === true && overrides.acceptDataOf?.node === name);
@@ -210,12 +210,10 @@ function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: numb
     : { ...withRole(memory, role), oldRoleFoundAt: startsInOldRole === false ? undefined : oldRoleFoundAt };
 }
 
-/**
- * An unreachable Redis counts as loading while its unit is starting, which lasts until the load is done. If it crashes while
- * it loads and starts again, clients have waited since the first start.
- */
+/** Since when (ms) Redis has been loading. A crash meanwhile does not reset it: clients have waited since the first try. */
 function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): number | undefined {
   const isStarting = host.state === 'answers' && host.redisUnit?.state === 'starting';
+  // An unreachable Redis counts as loading while its systemd unit is starting, which lasts until the load is done.
   const loads = redis.state === 'loading' || (redis.state === 'silent' && isStarting);
   const uptimeMs = redis.state === 'loading' ? (redis.uptimeSeconds ?? 0) * 1000 : 0;
   // INFO counts whole seconds, and may show one too many.
@@ -237,7 +235,7 @@ function reportedBusyAt({ memory, redis, data }: NodeFacts, begunAt: number): nu
   return data === undefined ? memory.reportedBusyAt : undefined;
 }
 
-/** Redis counts as unreachable from its last reply, but a long pause between two probes is left out. */
+/** Since when (ms) Redis counts as down. A timeout counts from the last reply, less any long pause between probes. */
 function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begunAt: number): number {
   // Only the controller's own delay makes a probe last over 2.5 s, and its login may have reached Redis meanwhile.
   const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
@@ -267,14 +265,12 @@ function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
   };
 }
 
-/**
- * Programs that stop with their machine have not failed, however often it is rebooted or loses power. And the backoff of a
- * previous primary must not delay the programs when they return, perhaps with a fix.
- */
+/** Resets the backoff of program starts at a shutdown, a reboot or a demotion. */
 function unitStartsNow(
   { memory, isLeaving, replica }: NodeFacts,
   bootId: string | undefined,
 ): NodeMemory['unitStarts'] {
+  // Programs that stop with their machine have not failed. And an old backoff must not delay their return, maybe fixed.
   const isOver = isLeaving || replica !== undefined || bootId !== (memory.bootId ?? bootId);
   return isOver ? undefined : memory.unitStarts;
 }
@@ -297,7 +293,7 @@ function heardNow({ memory, replica }: NodeFacts, begunAt: number): NodeMemory['
   return { of: addressOf(replica), at: begunAt - replica.lastIoSeconds * 1000 };
 }
 
-/** Redis may show a setting in another form than it was set. The first value shown counts as the one that was set. */
+/** Notes what CONFIG GET first shows for each setting that was applied, because Redis may show it in another form. */
 function shown(
   accepted: NodeMemory['acceptedConfig'],
   config: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-/** Tracks a power-off command. It is in status before it is sent, and for as long as it may still take effect. */
+/** Tracks a power-off command (`order`). It is in status before it is sent, and for as long as it may take effect. */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
@@ -26,7 +26,7 @@ export const withoutPowerOff = (fence: FenceMemory): FenceMemory =>
 export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
-/** Records that the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
+/** Sets `wasOn` if the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
 export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
   const { order, isOnWhileUnreachable } = fence;
   if (order === undefined || order.wasOn !== undefined) return fence;
@@ -48,9 +48,10 @@ export function fencesAfter(group: GroupFacts, planned: readonly Effect[], befor
   }, group.memory);
 }
 
+/** Records the command with the other nodes that are up, so that a fence that switches the wrong one can be detected. */
 function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
   const open = fence.order?.until === undefined ? fence.order : undefined;
-  // An attempt that was refused has hit nobody, so the next one is judged against the nodes as they are now.
+  // A refused attempt has switched nothing off, so the next one records the nodes as they are now.
   const mayHaveActed = fence.isSending === true || fence.isInDoubt === true || fence.claim !== undefined;
   if (open !== undefined && mayHaveActed) return fence;
   const up = othersThan(nodes, node).filter(isResponsive);
@@ -59,6 +60,7 @@ function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: 
   return withPowerSeen({ ...fence, order }, node);
 }
 
+/** Forgets a command that is no longer planned. If it may still take effect, it gets a deadline (`until`) instead. */
 function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
   const { order, isSending, isInDoubt } = fence;
   if (order === undefined) return fence;
@@ -68,6 +70,7 @@ function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: G
   return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + lateMs) } };
 }
 
+/** Records a power-off drill that has just passed, which clears the suspicion that the fence switches another node. */
 function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: Status): FenceMemory {
   const last = drills?.last;
   const isFresh = last !== undefined && last.startTime === before?.open?.startTime;
@@ -95,7 +98,7 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const notePowerOffSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/** Records a fence's unverified "off". Without our command, the node counts as powered off by an operator. */
+/** Builds a `claim`: a fence's unverified "off". Without our command, the node counts as powered off by an operator. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
@@ -113,7 +116,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   const claim = claimOf(fence, at);
   if (!isPowerOff(action)) return outcome.kind === 'done' ? withFence(memory, node, { claim }) : memory;
   const ended = withFence(memory, node, { isSending: false, endedAt: at });
-  // The monitor, or the node's reboot, has settled the power-off meanwhile.
+  // A periodic power check, or the node's reboot, has already cleared the command.
   if (fence?.order === undefined) return ended;
   if (outcome.kind === 'refused' && outcome.reason === Reason.NotLeading) return ended;
   if (outcome.kind === 'done') {
@@ -137,7 +140,7 @@ export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | u
   return { reason: Reason.PowerOffPending, message };
 }
 
-/** The part of what is known of the fences that a new controller needs. */
+/** Returns `status.powerFences`: the part of each fence's memory that a new controller needs. */
 export function fencesOnRecord({ nodes }: Pick<GroupFacts, 'nodes'>): PowerFence[] {
   return nodes.flatMap(({ powerFence }) => {
     if (powerFence === undefined) return [];

@@ -1,4 +1,4 @@
-/** A fence that answers its checks in time may still be too slow for a power-off. */
+/** Detects a power fence that answers its power checks in time, but would time out on a power-off. */
 
 import { fenceLimitMs, longestFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';

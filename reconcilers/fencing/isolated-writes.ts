@@ -1,3 +1,4 @@
+/** Decides when a primary has its write fence: `min-replicas-to-write`, which makes it refuse writes in isolation. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Status } from '../../crd/status.ts';
@@ -10,9 +11,9 @@ import { isFenceInUse } from '../facts/power-fence.ts';
 const steadyMs = 10_000;
 
 /**
- * Whether refusing writes in isolation helps, because another node could then be promoted: the primary's watchdog shows when
- * it refuses writes, a fence can switch it off, or the operator chose BestEffort. Otherwise a refusal saves nothing, and a
- * healthy primary would stop accepting writes when its standby and the controller die together.
+ * True if another node could be promoted while this primary is isolated: its watchdog proves when it refuses writes, a power
+ * fence can switch it off, or `fencing` is BestEffort. Otherwise the write fence saves nothing, and a healthy primary would
+ * refuse writes when its standby and the controller die together.
  */
 export function isWriteFenceUseful(
   node: Pick<NodeFacts, 'spec' | 'powerFence'>,
@@ -22,17 +23,14 @@ export function isWriteFenceUseful(
   return hasWatchdog || isFenceInUse(node) || spec.failover.fencing === 'BestEffort';
 }
 
-/**
- * Whether the primary should refuse writes when no replica acknowledges them, where that helps at all (`isWriteFenceUseful`). If
- * its standby stalls, this turns false before Redis would refuse writes, and true again only when the standby has been
- * steady for a while.
- */
+/** True if a useful write fence should be on now. If the standby stalls, this turns false before Redis refuses writes. */
 export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
   if (!isAcknowledged(view)) return false;
+  // After a stall, the fence returns only once the standby has been steady for a while, which clears `quietAt`.
   return hasWriteFence(view) || node.memory.quietAt === undefined;
 }
 
-/** Whether the primary has a write fence and no standby in sync. Its clients then wait for the lift, or soon will. */
+/** True if the primary has a write fence and no standby in sync. Its clients then wait for its removal, or soon will. */
 export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Status): boolean =>
   primaryLastSeen?.refusesAlone === true &&
   nodes.every((node) => (node.name === currentPrimary ? node.reachable : !(node.reachable && node.inSync)));
@@ -44,14 +42,12 @@ function isAcknowledged(view: PrimaryView): boolean {
   );
 }
 
-/**
- * When (ms) a primary that refuses writes alone last had no acknowledgement. undefined once a replica has been steady since.
- * Also undefined for a new primary, which depends on its first replica at once.
- */
+/** Returns `memory.quietAt`: when (ms) a write-fenced primary last had no acknowledgement. Cleared after `steadyMs`. */
 export function lastUnackedAt({ data, primary, memory }: NodeFacts, now: number): number | undefined {
   const { quietAt } = memory;
   if (data === undefined) return quietAt;
   if (primary === undefined) return undefined;
+  // A new primary gets no `quietAt`, so its first replica turns the write fence on at once.
   if (!isAcknowledged(primary)) return hasWriteFence(primary) || quietAt !== undefined ? now : undefined;
   return quietAt === undefined || now - quietAt >= steadyMs ? undefined : quietAt;
 }

@@ -1,3 +1,7 @@
+/**
+ * Decides whose lease is renewed, and computes when the lease of an unreachable node has certainly expired. At expiry, the
+ * node's watchdog stops the programs and closes Redis, that is, makes it refuse writes. Replica traffic extends a lease.
+ */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { NodeStatus, Status } from '../../crd/status.ts';
@@ -15,20 +19,14 @@ import { closingMs, endingMs, killAfterSecondsOf, leaseExtensionMs, leaseTimes }
 
 /** The options of a node's lease: how long it may accept writes and run programs without the controller. */
 export interface LeaseOptions {
-  /**
-   * Counted from when the renewal was sent, also if it arrives late. 0: the group uses no leases, and the host removes its
-   * watchdog.
-   */
+  /** The length, from when the renewal was sent, even if it arrives late. 0: no lease; the host removes its watchdog. */
   readonly seconds: number;
   readonly epoch: number;
-  /** Redis replies, so the watchdog leaves a dormant write fence to the controller for `leaseTimes.fenceHoldMs`. */
+  /** Redis replies, so the watchdog must not activate a dormant (inactive) write fence for `leaseTimes.fenceHoldMs`. */
   readonly holdsFence?: true;
 }
 
-/**
- * The nodes whose lease the next probe renews: those whose host answered the last probe. So a host gets no renewal after the
- * first probe that found it unreachable, and the end of its lease is counted from that probe.
- */
+/** Returns the lease options for each node whose lease the next probe renews. */
 export function renewals(
   spec: FailoverGroupSpec,
   status: Status,
@@ -45,8 +43,9 @@ export function renewals(
     const needsRenewal = isArmed || (isWanted && canArm);
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
+    // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from that probe.
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
-    // No promotion relies on the dormant fence of a Redis that turns connections away, and nobody could lift it once awake.
+    // If Redis rejects connections, no promotion relies on its dormant fence, and nobody could lift it once active.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     due.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
@@ -57,17 +56,14 @@ export function renewals(
   return due;
 }
 
-/** For a paused group, or beside another failover agent, no new watchdog is armed, but a running one is still renewed. */
+/** False in a paused group, or beside another failover agent. A watchdog that already runs is still renewed. */
 const mayArm = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
 const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string): boolean =>
   (currentPrimary ?? name) === name || transition?.to === name;
 
-/**
- * The lease to record for a node. A shutdown stops the watchdog of an older script first. A standby that goes down without
- * programs is as an expired lease would leave it, and only a controller that has probed it again starts one there.
- */
+/** Returns the lease to record in status: normally the one that the host reports. */
 export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeFacts): LeaseView | undefined {
   const { name, host } = node;
   if (host.state !== 'answers') return undefined;
@@ -79,6 +75,8 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   const isStopping =
     node.isLeaving || (hasWatchdog(node) && (redis === 'stopping' || redis === 'stoppedCleanly'));
   if (!isIdle || !isStopping) return host.lease;
+  // A shutdown stops the watchdog of an older node script first. A standby that goes down without programs counts as
+  // expired: only a controller that has probed it again starts a program there.
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
@@ -87,8 +85,8 @@ export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | un
   knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
 
 /**
- * Another node is the primary, and this previous primary has not been seen as a replica since. Its lease must run out, so
- * that its watchdog closes that Redis even if the controller cannot. In a paused group, roles are the operator's.
+ * True for a previous primary that has not been seen as a replica since. Its lease must run out, so that its watchdog closes
+ * that Redis even if the controller cannot. False in a paused group, where the operator manages the roles.
  */
 function mayBeReplacedPrimary(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
@@ -116,23 +114,21 @@ export function hasWatchdog({ recorded }: NodeFacts): boolean {
 }
 
 /**
- * A watchdog dies with its machine, and only a renewal restarts it. So a Redis that started while its host was unreachable
- * may have no watchdog to make it refuse writes. The units have died with the machine. Once the host answers, it reports its
- * watchdog itself. Status has the run ID with which the watchdog was last seen.
+ * True if Redis has restarted while its host was unreachable, so that no watchdog may be there to close it. A watchdog dies
+ * with its machine, as the units do, and only a renewal restarts it. A host that answers reports its watchdog itself.
  */
 export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
+  // `lease.runId` is the `run_id` that Redis had when the watchdog was last seen.
   const isAnotherRun = data !== undefined && data.runId !== recorded?.lease?.runId;
   return isAnotherRun || memory.mayLackWatchdog;
 }
 
-/**
- * For an unreachable host. The first probe that it missed may have delivered a renewal, with the options in the spec. A
- * renewal by another controller process is only known to be older than the end of that probe.
- */
+/** Returns the last renewal that an unreachable host may have received: that of the first probe it missed. */
 export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
   return (
     memory.lastRenewal ?? {
+      // A renewal by another controller process is only known to be older than the end of that probe.
       at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
       seconds: spec.failover.leaseSeconds,
       killAfterSeconds: killAfterSecondsOf(spec.failover),
@@ -166,10 +162,7 @@ function extendedUntil(node: NodeFacts, heardAt: number): number {
 const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
-/**
- * When (ms) the controller's last renewal has certainly run out. undefined: no watchdog ran there, or the host answers and
- * reports its lease itself.
- */
+/** When (ms) the last renewal has certainly expired. undefined: no watchdog ran, or the host reports its lease itself. */
 function runsOutAt(node: NodeFacts): number | undefined {
   const { hostUnreachableSince, lastRenewal } = node.memory;
   if (hostUnreachableSince === undefined || !hasWatchdog(node) || node.host.state === 'answers')
@@ -177,15 +170,13 @@ function runsOutAt(node: NodeFacts): number | undefined {
   return (lastRenewal?.at ?? hostUnreachableSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
 }
 
-/**
- * Whether an isolated node may go on accepting writes after its lease has expired: a replica outside the group acknowledges
- * them, and the node's watchdog requires only one replica (scripts that are older than LeaseView.refusesAll).
- */
+/** True if a replica outside the group may keep an isolated node accepting writes after its lease has expired. */
 export function isKeptWriting({ hasOutsideReplica, recorded }: NodeFacts): boolean {
+  // The watchdog of an older node script, without `refusesAll`, closes Redis by requiring just one replica.
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
 
-/** Whether Redis may turn its watchdog away, which cannot stop it either. The lease then proves nothing about writes. */
+/** True if Redis may reject its watchdog, which cannot stop it either. The lease then proves nothing about writes. */
 export function cannotBeClosed(node: NodeFacts): boolean {
   // safeguard: closable
   return closingOf(node) === 'impossible';
@@ -195,10 +186,7 @@ export function cannotBeClosed(node: NodeFacts): boolean {
 export const isFencedInIsolation = (node: NodeFacts): boolean =>
   runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatchdog !== true;
 
-/**
- * When (ms) the node's watchdog certainly makes it refuse writes. The watchdog allows them for as long as a replica
- * acknowledges. undefined: waiting does not help.
- */
+/** When (ms) the watchdog has certainly closed Redis, after any extension by replicas. undefined: waiting does not help. */
 export function refusesWritesAt(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);
   if (at === undefined || !isFencedInIsolation(node) || cannotBeClosed(node)) return undefined;
@@ -215,13 +203,10 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
   return at === undefined ? undefined : Math.max(0, at - now);
 }
 
-/**
- * Time (ms) until no unit can run on the node any more: its lease has expired, and its Redis has had no replica for so long
- * that the watchdog has stopped the units. undefined: waiting does not help.
- */
+/** Time (ms) until the lease has expired and the watchdog has stopped the units. undefined: waiting does not help. */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
   const at = runsOutAt(node);
-  // Until no node is its replica, one may hear it again and extend its lease.
+  // While any node is still its replica, that replica may reconnect and extend the lease.
   const { aloneSince } = node.memory;
   // safeguard: alone-first
   if (at === undefined || aloneSince === undefined) return undefined;

@@ -1,3 +1,4 @@
+/** Proves that the group's programs (units) have stopped on a node, which must be known before they start on another. */
 import type { Fence, FencingProof } from '../../crd/status.ts';
 import type { ProvedStopped } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -23,13 +24,11 @@ export function proofOfStop(
   return node.activeUnits.length === 0 ? 'Stopped' : undefined;
 }
 
-/**
- * Proofs for every node but `node`, or the nodes that lack one. `stopping` are nodes whose units an earlier
- * action of the same plan stops: its confirmation is their proof.
- */
+/** Returns a proof of stop for every node but `node`, and lists the nodes that lack one. */
 export function proofsElsewhere(
   group: GroupFacts,
   node: NodeFacts,
+  // The nodes whose units an earlier action of the same plan stops. The success of that action is their proof.
   stopping: readonly string[],
 ): { proofs: ProvedStopped[]; unproved: NodeFacts[] } {
   const proofs: ProvedStopped[] = [];
@@ -43,7 +42,7 @@ export function proofsElsewhere(
   return { proofs, unproved };
 }
 
-/** With fencing: BestEffort, a long timeout counts as proof. The operator accepts that a program may then run twice (S1). */
+/** True after a long timeout with `fencing: BestEffort`. The operator has accepted that a program may then run twice. */
 function mayBeAssumedStopped(
   { memory }: NodeFacts,
   group: Pick<GroupFacts, 'spec' | 'now' | 'absences'>,
@@ -54,7 +53,7 @@ function mayBeAssumedStopped(
   return observedMs(group, since) >= (unreachableAfterSeconds + leaseSeconds) * 1000;
 }
 
-/** Fences that still count: those of nodes that have not answered since, and those that this pass has proved. */
+/** Returns the fencing proofs for status: earlier ones of nodes that have not answered since, and those of this pass. */
 export function currentFences({
   nodes,
   status,

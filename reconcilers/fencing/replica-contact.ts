@@ -1,3 +1,7 @@
+/**
+ * Tracks until when a primary may have had a replica, since a replica keeps it accepting writes and extends its lease. There
+ * are two measures: "contact" uses `master_last_io_seconds_ago`, and "reception" uses the replica's offset.
+ */
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Reception, ReplicaContact } from '../facts/memory.ts';
 import { endedUnit } from '../facts/process-evidence.ts';
@@ -30,11 +34,7 @@ function contactWith(
   return { until: known?.isOver === true ? known.until : now, isOver: true };
 }
 
-/**
- * Until when (ms) a replica may have acknowledged the node's writes. At least until then the node accepts writes
- * (redis.conf, min-replicas-to-write), and its watchdog allows them. An unreachable node may be such a replica: the same
- * network failure may have cut off both.
- */
+/** Until when (ms) a replica may have acknowledged the node's writes, satisfying `min-replicas-to-write` and watchdog. */
 export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
   latestOf(memory.replicaContact, now);
 
@@ -43,6 +43,7 @@ const latestOf = (byNode: ReplicaContact | Reception | undefined, now: number): 
 
 /** The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica now. */
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
+  // An unreachable node may still be its replica: the same network failure may have cut off both.
   // safeguard: missing-replica
   if (isMissing(other)) return now;
   const { replica, follows } = other;
@@ -66,10 +67,7 @@ export const unreachedNode = (others: readonly NodeFacts[]): string | undefined 
 
 type Known = Reception[string];
 
-/**
- * Until when each other node may have received the replication stream of `node`. Offsets prove it, where a replica's own
- * count of idle seconds depends on its wall clock, and ends with its link.
- */
+/** Returns until when each other node may have received the replication stream of `node`. */
 export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now: number): Reception {
   const reception: Record<string, Known> = {};
   for (const other of others)
@@ -85,10 +83,12 @@ function receptionBy(other: NodeFacts, source: string, known: Known | undefined,
     data !== undefined && other.follows === source
       ? { replicationId: data.replicationId, offset: data.offset }
       : undefined;
+  // An unchanged offset is proof. The replica's count of idle seconds depends on its wall clock, and ends with its link.
   const until = known !== undefined && isUnmoved(known.position, data, position) ? known.until : redisAt;
   return position === undefined ? { until } : { until, position };
 }
 
+/** True if the other node's position shows that it has received nothing from the source since the previous probe. */
 function isUnmoved(before: Known['position'], data: History | undefined, now: History | undefined): boolean {
   if (before === undefined) return now === undefined;
   if (before === 'unknown' || data === undefined) return false;

@@ -1,3 +1,4 @@
+/** Finds units that `understudy node install` has not set up on a node. The controller cannot start or stop them there. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { forCount } from '../../crd/plural.ts';
 import type { NodeStatus } from '../../crd/status.ts';
@@ -7,7 +8,6 @@ import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** A unit that `understudy node install` did not name on a node: the controller may not start or stop it there. */
 interface Unmanaged {
   readonly name: string;
   readonly mayRun: boolean;
@@ -16,6 +16,7 @@ interface Unmanaged {
 /** The status of an unmanaged unit that may run. Lease expiry does not stop it, so an unreachable node may run it. */
 const unmanaged = 'unmanaged';
 
+/** Returns the state that status shows for a unit. A warm program that is not released yet is `loading` or `waiting`. */
 export function recordedState(unit: UnitView): string {
   if (isBehindGate(unit)) return unit.gate === 'waiting' ? 'waiting' : 'loading';
   return unit.notSetUp === true && mayRun(unit) ? unmanaged : unit.state;

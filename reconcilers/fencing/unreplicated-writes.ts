@@ -1,3 +1,4 @@
+/** Estimates for how long the old primary (`from`) accepted writes that a standby (`node`) did not receive. */
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOnRecord } from '../facts/last-seen.ts';
@@ -16,17 +17,15 @@ const replTimeoutSeconds = 60;
 const roundingMs = 2_000;
 /** The time (ms) between two probes of an idle loop, plus the rounding in INFO. */
 const probeGapMs = 4_000;
-/** Between two PINGs of an idle primary (ms). */
+/** The time (ms) between two replication PINGs of an idle primary. */
 const pingMs = 1_000;
 
 type Group = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
 
-/**
- * How long (ms) the old primary may have accepted writes that neither this node nor the controller saw. Infinity when the
- * start of that time is unknown. Data that it was seen with does not count here: its offset shows that.
- */
+/** How long (ms) `from` may have accepted writes that neither `node` nor a probe saw. Infinity: the start is unknown. */
 export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, end = Infinity): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
+  // Writes that a probe saw do not count here, because the offsets show whether `node` has them.
   // While the node was the primary itself, no other node accepted writes.
   const since = Math.max(
     heardUntil(node, node.data, from, group),
@@ -37,8 +36,8 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
 }
 
 /**
- * When (ms) the old primary's writes had ended, by its replicas' own account of their links. That does not depend on how
- * late the controller asks them. It does depend on their wall clocks, so it chooses a node, and is no fencing proof.
+ * Returns when (ms) the old primary's writes had ended, by its replicas' `master_link_down_since_seconds`. That is right
+ * however late they are probed, but depends on their wall clocks. So it may choose a node, but is no fencing proof.
  */
 export function endByLinks(group: GroupFacts, from: NodeFacts): number {
   const { now } = group;
@@ -106,12 +105,10 @@ function heardUntil(
   return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - timeoutMs);
 }
 
-/**
- * Whether a link that was lost at this time (ms) was probably lost because the primary's process exited. A replica that hung
- * or was cut off then would notice the exit only much later.
- */
+/** True if the replication link was probably lost at `lostAt` (ms) because the primary's process exited. */
 function wasLostByExit(from: NodeFacts, lostAt: number, now: number): boolean {
   const ended = endedAt(from, now);
+  // A replica that hung or was cut off at the time would have noticed the exit only much later.
   if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + probeGapMs;
   const restarted = restartedAt(from, now);
   // safeguard: ended-by-restart
@@ -119,7 +116,7 @@ function wasLostByExit(from: NodeFacts, lostAt: number, now: number): boolean {
   return hasExited(from);
 }
 
-/** A closed port shows that the process has exited, not when. */
+/** True if Redis refuses connections and its host does not report it running. This does not show when it exited. */
 export function hasExited({ redis, host }: NodeFacts): boolean {
   const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
   return redis.state === 'refused' && !isRunning;
@@ -130,7 +127,7 @@ function wasFarBehind({ recorded }: NodeFacts, maxLagBytes: number): boolean {
   return recorded?.inSync === false && (recorded.lagBytes ?? 0) > maxLagBytes;
 }
 
-/** When (ms) the offset that the node is compared with was seen. */
+/** When (ms) the node was last probed as a primary. */
 function seenUntil({ lastSeen }: NodeFacts, clocks: Clocks): number {
   return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
@@ -147,31 +144,31 @@ export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   return Math.min(now, ...ends.filter((end) => end !== undefined));
 }
 
-/** When (ms) its process exited, as its host reports. */
+/** When (ms) the node's Redis exited, as its host reports. */
 function endedAt({ host }: NodeFacts, now: number): number | undefined {
   if (host.state !== 'answers' || host.redisUnit?.endedSeconds === undefined) return undefined;
   if (host.redisUnit.state === 'running') return undefined;
   return now - host.redisUnit.endedSeconds * 1000;
 }
 
-/** When (ms) the process started that still loads its data. The previous one had exited by then. */
+/** When (ms) a Redis that is still loading its data started. The previous process had exited by then. */
 function restartedAt({ redis }: NodeFacts, now: number): number | undefined {
   return redis.state === 'loading' && redis.uptimeSeconds !== undefined
     ? now - redis.uptimeSeconds * 1000
     : undefined;
 }
 
-/** When (ms) it was proved to be off. */
+/** When (ms) the machine was proved to be powered off. */
 function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
   return off === undefined || fence === undefined ? undefined : instantOf(wall, fence.time);
 }
 
-/** When (ms) it has certainly begun to refuse writes, because no replica acknowledges them or because of its watchdog. */
+/** When (ms) `from` has certainly begun to refuse writes, because of `min-replicas-to-write` or its watchdog. */
 function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): number | undefined {
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
   const aloneAt = lastContact + (maxLagSeconds + 1) * 1000;
   if (!hasWatchdog(from)) return aloneAt;
-  // A dormant fence is woken only once the controller has lost Redis too.
+  // The watchdog activates a dormant (inactive) write fence only once the controller has lost Redis too.
   return Math.max(
     aloneAt,
     (from.memory.redisDownSince ?? instantOf(clocks.wall, from.lastSeen.time)) +

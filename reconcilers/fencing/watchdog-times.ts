@@ -1,3 +1,4 @@
+/** Computes how long a node's watchdog may need to stop writes and programs, and the worst downtime that results. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { LeaseClosing, Status } from '../../crd/status.ts';
 import { longestUnseenMs } from '../facts/memory.ts';
@@ -17,13 +18,13 @@ export const leaseTimes = {
   stopDeadlineMs: 3_000,
   killMs: 1_000,
   /**
-   * A Redis that cannot be closed has its SIGTERM this long after the end of the lease, if every command before that times
-   * out. If Redis turns the watchdog away, it takes little more than a second.
+   * From expiry to the SIGTERM of a Redis that cannot be made to refuse writes, if every command before that times out. If
+   * Redis rejects the watchdog's connection, it takes little more than a second.
    */
   redisStopMs: 10_000,
   /**
-   * A renewal keeps a dormant write fence from being woken for this long. The last such renewal is sent at most
-   * `longestUnseenMs` after Redis counts as down, so with `slackMs` the fence is awake within the 5 s that a failover waits.
+   * A renewal keeps the watchdog from activating a dormant write fence for this long. The last one is sent at most
+   * `maxProbeGapMs` after Redis counts as down, so with `slackMs` the fence is active within the 5 s that a failover waits.
    */
   fenceHoldMs: 2_500,
 } as const;
@@ -35,19 +36,18 @@ export interface Watchdog {
   readonly seconds: number;
   /** Absent: an older script, which counts any acknowledgement, even one that proves no round trip. */
   readonly killAfterSeconds?: number | undefined;
+  /** Set if Redis may reject the watchdog's connection. Says whether the watchdog can stop that Redis instead. */
   readonly closing?: LeaseClosing | undefined;
 }
 
 /** Older scripts count a replica as attached for this long (ms) after its last acknowledgement. */
 const attachedMs = 3_000;
 
-/**
- * How long (ms) a watchdog extends the lease after a replica's last acknowledgement. A replica that was still connected when
- * the renewal ran out (`endsAt`) may be restarting while the controller is away, so it gets a whole lease to return.
- */
+/** How long (ms) a watchdog extends the lease after a replica's last acknowledgement. `endsAt`: the renewal's expiry. */
 export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
   if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
+  // A replica that was connected at expiry may be restarting while the controller is away, so it gets a whole lease.
   const outlivedLease = heardAt + attachedMs >= lease.endsAt;
   // safeguard: replica-patience
   return outlivedLease ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
@@ -72,9 +72,9 @@ export function refusalByLeaseMs(watchdog: Watchdog): number {
 /** The worst-case downtime from a power loss of the primary's machine until the programs start on another node. */
 export interface WorstDowntime {
   readonly node: string;
-  /** By its lease. Absent: it has none. */
+  /** The downtime if the failover waits for the lease to expire. Absent: the node has no lease. */
   readonly byLeaseSeconds?: number;
-  /** Until its fence is run, whose own time comes on top. Absent: it has none that works. */
+  /** The time until the power-off is sent, whose own duration comes on top. Absent: no working power fence. */
   readonly byFenceSeconds?: number;
 }
 
@@ -84,7 +84,7 @@ const actingMs = 500;
 /** The first probe that a host misses times out after this. */
 const missedProbeMs = 1_400;
 
-/** The bounds of lease.ts, counted from the failure. undefined: the group has no programs, or waits for an operator. */
+/** Adds up the waits of a failover, from the failure. undefined: the group has no programs, or waits for an operator. */
 export function worstDowntime(
   { failover, nodes, units, paused }: FailoverGroupSpec,
   { currentPrimary: node, nodes: recorded, powerFences }: Status,

@@ -1,4 +1,4 @@
-/** Backups that may have writes which the primary has lost. */
+/** Reports backups that may contain writes which a change of primary has lost, so that an operator can restore them. */
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -11,7 +11,7 @@ import { failedRestore } from '../restore/undo.ts';
 import { recordedFindings } from './current.ts';
 import { type Found, isSameFinding } from './reported.ts';
 
-/** How long (ms) after the loss such a backup stays in the list. */
+/** How long (ms) after the loss the finding stays in status. */
 const listedMs = 86_400_000;
 
 interface KnownBackup {
@@ -20,6 +20,7 @@ interface KnownBackup {
   readonly directory?: string | undefined;
 }
 
+/** Returns the backup that a failed restore left, and the latest backup. `upTo` is a backup's replication position. */
 function knownBackups({ restores, backups }: Status): KnownBackup[] {
   const { before, ahead = before, upTo, directory } = failedRestore(restores) ?? {};
   return [
@@ -53,14 +54,14 @@ export function backedUpWrites(group: GroupFacts): Found[] {
       },
     ];
   });
-  // Status names only the newest backups.
+  // Carry earlier findings over, because status names only the newest backups.
   const earlier = recordedFindings(status, now, wall)
     .filter(({ backup }) => backup !== undefined)
     .map((one) => ({ ...one, reason }));
   return [...earlier, ...found.filter((one) => !earlier.some((known) => isSameFinding(known, one)))];
 }
 
-/** The IDs of the backups that status offers as a way back. Retention spares them. */
+/** Returns the IDs of the backups that status offers for recovery. Retention must not delete them. */
 export function neededBackups({ findings = [], internal: { onlyCopy } = {} }: Status): string[] {
   const listed = findings.flatMap(({ backup }) => backup ?? []);
   return onlyCopy === undefined ? listed : [...listed, onlyCopy.backup, onlyCopy.before];

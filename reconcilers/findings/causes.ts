@@ -1,7 +1,8 @@
-/** Which finding follows from which. A check sees only its own subject, so its advice may be wrong beside another's. */
+/** Links findings to the findings that cause them. A check sees only its own subject, so its advice may be wrong then. */
 import { type Finding, Reason } from '../reasons.ts';
 import { type Found, findingId } from './reported.ts';
 
+/** A finding with one of the `reasons` is a consequence of any finding for which `follows` is true. */
 interface Rule {
   readonly reasons: readonly Reason[];
   readonly follows: (cause: Found, subject: string) => boolean;

@@ -1,13 +1,13 @@
+/** Warns of TLS certificates that expire soon or have expired. In this file, `now` is the wall clock. */
 import { wholeSecond } from '../facts/iso-time.ts';
 import type { Validity } from '../facts/observation.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const warnAheadMs = 14 * 86_400_000;
 
-/** Short-lived certificates are usually renewed with a third of their lifetime left, which must not warn. */
+/** When the warning begins. Short-lived certificates are usually renewed with a third of their life left: no warning. */
 const warnsAt = ({ from, to }: Validity): number => to - Math.min(warnAheadMs, (to - from) / 5);
 
-/** Whether a warning is due. In this file, `now` is the wall clock. */
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);
 
 /** The certificate of a chain that needs renewal first: of those that are expiring, the one that ends first. */

@@ -5,17 +5,15 @@ import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { inOrder, isSameFinding } from './reported.ts';
 
-/** The recorded findings that have not expired. An expiry is not worth a status write, so readers filter. */
+/** Returns the findings in status that have not expired. An expiry is not worth a status write, so readers filter. */
 export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
-/**
- * The running controller's record, as a command shows it. A single probe has no memory and may have another view of the
- * network, so it counts only while the record is behind, and then only for new problems.
- */
+/** Returns the status that a CLI command shows: what the controller `recorded`, plus what the command itself `probed`. */
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
   const findings = recordedFindings(recorded, now, agreedWall);
+  // One probe has no memory and may see the network differently. So it only adds new problems to a stale record.
   if (!isRecordStale(recorded, probed)) return { ...recorded, findings };
   const isWorse = (seen: Condition): boolean =>
     !isWell(seen) && (recorded.conditions ?? []).every((known) => known.type !== seen.type || isWell(known));
@@ -31,11 +29,11 @@ export function currentStatus(recorded: Status, probed: Status, now: number): St
 
 const isWell = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
 
-/** The controller has yet to record an edit, a request, or a change on a node that needs no memory to be seen. */
+/** True if the controller has yet to record an edit, a hold, a drain, or a change that a single probe can see. */
 function isRecordStale(recorded: Status, probed: Status): boolean {
   const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
     [...heldUnits, ...drainedNodes].map(({ name }) => name);
-  // The controller's open connection to such a node shows more than a new one can.
+  // Ignore nodes that refuse new logins: the controller's open connection shows more than the command's can.
   const lockedOut = (recorded.findings ?? []).filter(({ reason }) => reason === Reason.NewLoginFails);
   const isVisible = (name = ''): boolean =>
     !lockedOut.some(({ subject }) => subject?.startsWith(`${name.split('/')[0]}/`));

@@ -1,3 +1,4 @@
+/** Reports what became of data that a node had and the primary lacks: it was preserved in a snapshot, or discarded. */
 import { plural } from '../../crd/plural.ts';
 import type { PreservedSnapshot } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
@@ -80,10 +81,10 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   return joined(lines, '\n');
 }
 
-/** How long (ms) discarded data stays in the list. */
+/** How long (ms) a DataDiscarded finding stays in status. */
 const listedMs = 3_600_000;
 
-/** The nodes whose own data this plan overwrites because the spec says so, or a recent plan has. */
+/** Reports the nodes whose data this plan or a recent one overwrites, because `spec.divergedData.policy` is Discard. */
 export function discardedData({ group, verdict, plan }: Pass): Found[] {
   const { nodes, status, now, wall } = group;
   const reason = Reason.DataDiscarded;

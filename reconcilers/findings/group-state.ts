@@ -1,3 +1,4 @@
+/** Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed programs. */
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -25,7 +26,7 @@ const untilText = ({ wall }: GroupFacts, { until }: InForce): string =>
 
 const idleText = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
 
-/** What the hosts report about a held unit. One that is unreachable may still run it. */
+/** Says where a unit still runs although `understudy hold` should stop it. An unreachable host may still run it. */
 function heldState(group: GroupFacts, unit: string): string {
   const running = group.nodes.filter(({ host }) =>
     unitsOn(host).some((one) => one.name === unit && mayRun(one)),
@@ -71,10 +72,10 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
     };
   });
 
-/** Second primaries, except during a change of primary, which demotes them. */
+/** Reports each second primary, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  // An old primary normally restarts closed to writes, which is no split brain.
+  // An old primary normally refuses all writes after a restart ("closed"), which is no split brain.
   const isOfRestore = (name: string): boolean =>
     isSidelined(status, name) || activeRestore(status) !== undefined;
   const extra = extraPrimaries(nodes, primary.name).filter(
@@ -102,7 +103,7 @@ const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
   turnedOff: 'The primary stays, because repair.failedPrograms is false.',
 };
 
-/** What the controller does about programs that cannot run on the primary's host. UnitsPlaced raises the alarm. */
+/** Reports what the controller does about programs that cannot run on the primary. UnitsPlaced raises the alert. */
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
   return failedPrograms(group, primary).map(({ name, next }) => {

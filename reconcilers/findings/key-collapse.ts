@@ -1,3 +1,4 @@
+/** Records and reports a key collapse: the primary suddenly lost most of its keys, for example to FLUSHALL. */
 import { plural } from '../../crd/plural.ts';
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -17,9 +18,10 @@ const maxListedMs = 86_400_000;
 /** Clients may write new keys at once, so the finding stays this long (ms) beyond the delay of the slowest sink. */
 const minListedMs = 120_000;
 
-/** Notes key counts, and a collapse until status has it: only one probe shows it, and that pass may write nothing. */
+/** Updates the key counts in memory, and keeps a detected collapse there until status has it. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
+  // Only one probe shows a collapse, and that pass may not write status.
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
@@ -37,7 +39,7 @@ function newestCopy({ backups: { last } = {}, preserved: [snapshot] = [] }: Stat
   return snapshot === undefined || last !== undefined ? {} : { backup: keptId(snapshot) };
 }
 
-/** The status with the first collapse that is not over. */
+/** Sets or clears `status.keyCollapse`. A later collapse does not replace one that is still reported. */
 export function withKeyCollapse(group: GroupFacts): Status {
   const { status } = group;
   const collapse =
@@ -62,7 +64,6 @@ function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
   return now - at >= minListedMs + delaySeconds * 1000 && areKeysBack(group, collapse);
 }
 
-/** Reports the recorded key collapse: the primary suddenly lost most of its keys. */
 export function keysCollapsed(group: GroupFacts): Found | undefined {
   if (group.status.keyCollapse === undefined) return undefined;
   const { time, keys, backup } = group.status.keyCollapse;

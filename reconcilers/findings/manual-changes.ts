@@ -1,3 +1,4 @@
+/** Detects manual changes (a unit started or stopped, REPLICAOF NO ONE, CONFIG SET), and reports those that are undone. */
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -14,7 +15,7 @@ import { temporaryValues } from '../plan/settings/override-record.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 
-/** How long (ms) an undone change stays in the list. */
+/** How long (ms) the finding stays in status. */
 const listedMs = 600_000;
 
 /** Changes on a node since the previous probe that no restart, edit or action of the controller explains. */
@@ -28,7 +29,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
   const hasTemporary = temporaryValues(status).some((one) => one.node === node.name);
-  // A brief probe reuses the object.
+  // A brief probe reuses the previous `config` object, so there is nothing to compare.
   if (before.config !== data.config && !hasTemporary)
     for (const name in data.config)
       if (
@@ -39,6 +40,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   return changes.length === 0 ? undefined : changes;
 }
 
+/** Returns the units that somebody else has started on a standby, or stopped cleanly on the primary. */
 function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
   const { host, memory, recorded, activeUnits = [] } = node;
   if (host.state !== 'answers' || memory.hostAnswers !== true || host.lease?.state === 'expired') return [];
@@ -114,7 +116,7 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
 
 const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;
 
-/** The operator has got what they wanted after all: the node is primary, or the program is held. */
+/** True if the operator has got what they wanted: the node is primary now, or `understudy hold` has stopped the unit. */
 function isAdviceObsolete({ spec, status, held, wall }: GroupFacts, { subject, until = '' }: Found): boolean {
   const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;
   const hasMovedSince = instantOf(wall, transition?.startTime ?? '') > instantOf(wall, until) - listedMs;

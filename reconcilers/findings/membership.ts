@@ -2,11 +2,12 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** A pod of the group takes itself for unlisted until it has its guard, and its announcement lasts this long (ms). */
+/** How long (ms) a pod's "I am not listed" announcement lasts. Listed pods send it too, until they get a resync guard. */
 const announcementMs = 20_000;
 
 /** Reports a node whose address leads to a foreign Redis, and a pod that is missing from spec.nodes. */
 export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[] {
+  // The "mark" is the group's ID, which each Redis carries in `masterauth`.
   const haveMoved = markOfMovedNodes({ status, nodes }) !== undefined;
   const found: Finding[] = [];
   for (const { name, spec, redis } of nodes)

@@ -7,10 +7,10 @@ import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts'
 import { recordedFindings } from './current.ts';
 import type { Found } from './reported.ts';
 
-/** How long (ms) an overlap stays in the list. */
+/** How long (ms) the finding stays in status. */
 const listedMs = 3_600_000;
 
-/** The nodes that have lately run programs beside the primary's, as a frozen machine does when it resumes. */
+/** Reports nodes that recently ran programs at the same time as the primary, as a frozen machine does when it resumes. */
 export function overlappedPrograms(group: GroupFacts): Found[] {
   const { nodes, status, now, wall } = group;
   const reason = Reason.ProgramsOverlapped;
@@ -21,6 +21,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   const found = othersThan(nodes, primary).flatMap((node): Found[] => {
     const stoppedAt = lateStopAt(group, node);
     const units = active.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
+    // Report a node only once per change of primary. `until` is in whole seconds, hence the extra second.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>
         subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,

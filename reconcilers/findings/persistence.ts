@@ -1,4 +1,4 @@
-/** A disk that falls behind while Redis goes on accepting writes (docs/design/info-fields.md). */
+/** Reports failed AOF rewrites, stuck saves and slow fsyncs, which do not stop writes (docs/design/info-fields.md). */
 import { failedRewrite } from '../facts/causes/failed-save.ts';
 import { awaitsResync, syncingFrom } from '../facts/causes/resync-wait.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';

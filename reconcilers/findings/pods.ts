@@ -1,4 +1,4 @@
-/** Findings about where pods run. A new leader does not know that at once, so it starts from the record. */
+/** Reports lost pods, unresolved pod names and pods on one machine. Until `reports.pods` arrives, status is trusted. */
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';
@@ -10,7 +10,7 @@ import type { Found, Pass } from './reported.ts';
 
 /** How long (ms) a pod with an address may be unreachable. DNS may return its predecessor's address for 30 s. */
 const unreachableMs = 60_000;
-/** The same for a pod without an address. A restart may have to wait for a new node, a volume and an image. */
+/** How long (ms) a pod may have no address. A restart may have to wait for a new node, a volume and an image. */
 const absentMs = 300_000;
 
 export const podFindings = (pass: Pass): Finding[] =>
@@ -65,7 +65,7 @@ function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean
   return say`The pod ${pod.name} has an address, but neither ${host} nor another pod's name resolves. The controller must use the cluster's DNS, and ${whereToSet}, must be the cluster's domain. It follows "svc." in the output of: ${kubectl('-n', pod.namespace, 'exec', pod.name, '--', 'cat', '/etc/resolv.conf')}`;
 }
 
-/** undefined: the node's pod is not lost. A result without `machine` means that the pod has no address. */
+/** Returns the Kubernetes node (`machine`) of a lost pod, `{}` if that pod has no address, or undefined if not lost. */
 export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machine'> | undefined {
   const since = node.memory.podAbsence?.unreachableSince;
   if (since === undefined || node.isDrained) return undefined;

@@ -7,7 +7,7 @@ import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** What is wrong with each fence, and what its commands have done or may still do. */
+/** Reports each power fence that is broken, misconfigured or slow, has failed a power-off, or hit the wrong node. */
 export const fenceFindings = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap((node) =>
     node.powerFence === undefined
@@ -17,7 +17,7 @@ export const fenceFindings = (group: GroupFacts): Finding[] =>
         ),
   );
 
-/** Why a failover cannot count on the node's fence. */
+/** Returns why a failover cannot count on the node's power fence. `hit` is the node that the fence switches by mistake. */
 export function fenceFault(group: GroupFacts, { name, powerFence }: NodeFacts): Finding | undefined {
   const unused = 'so it is not used';
   switch (powerFence?.state) {

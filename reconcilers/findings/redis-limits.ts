@@ -1,3 +1,4 @@
+/** Builds the findings on Redis itself: maxmemory, maxclients, persistence, unknown replicas and blocked writes. */
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
@@ -25,7 +26,7 @@ function cannotEvict({ config, keys, persistentKeys }: ServerView): boolean {
   return policy === 'noeviction' || (policy.startsWith('volatile-') && keys === persistentKeys);
 }
 
-/** When (ms) a primary near its limit was last seen to refuse writes. */
+/** When (ms) a primary near `maxmemory` was last seen to refuse writes. */
 export function lastOutOfMemory({ primary, memory }: NodeFacts, now: number): number | undefined {
   if (primary === undefined || memoryShare(primary) < 0.9) return undefined;
   const before = memory.previousView;
@@ -44,7 +45,7 @@ function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Fi
   };
 }
 
-/** `now`, if that counter has grown since the previous probe. */
+/** Returns `now` if the INFO counter has grown since the previous probe. */
 export function lastGrowth(
   { data, memory: { previousView: before } }: NodeFacts,
   counter: 'delayedFsyncs' | 'rejectedConnections',
@@ -69,7 +70,7 @@ export const clientShare = (view: ServerView): number =>
   ((view.clients ?? 0) + (view.role === 'primary' ? view.replicas.length : 0)) /
   Number(view.config.maxclients ?? Number.POSITIVE_INFINITY);
 
-/** Raised at 90% and cleared below 80%, so that it does not flap. */
+/** Reports a Redis at 90% of `maxclients`. The finding clears below 80%, so that it does not flap. */
 function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   const wasNear = wasListed(status, Reason.MaxClientsNear, name);
@@ -101,7 +102,6 @@ export function noPersistence(
   };
 }
 
-/** What the servers report about their limits, keys and replicas. */
 export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined): Found[] {
   const found: (Found | undefined)[] = [
     outOfMemory(group, primary),
@@ -125,10 +125,7 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
 const addressOf = (at: { readonly host: string; readonly port: number } | undefined): string =>
   `${at?.host}:${at?.port}`;
 
-/**
- * A node has more replicas under unknown addresses than the spec has nodes that could be behind them (NAT, DNS,
- * replica-announce-ip). Fencing must assume the worst, and asks `hasOutsideReplica`; this reports only what is certain.
- */
+/** Reports replicas that are certainly not in `spec.nodes`. Fencing must assume the worst, and uses `hasOutsideReplica`. */
 function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, primary, replica } = node;
   // A backup announces no port, like redis-cli --rdb.
@@ -141,6 +138,7 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   );
   if (unknown.length === 0) return undefined;
   const reason = Reason.ReplicaNotInSpec;
+  // These nodes of the group could be behind an unknown address, because of NAT, DNS or `replica-announce-ip`.
   const maybeAliased = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
@@ -166,7 +164,7 @@ const pauses = {
   failover: { by: 'a FAILOVER that waits for a replica', end: ['FAILOVER', 'ABORT'] },
 } as const;
 
-/** A primary that answers, but accepts no writes. A failing disk and a lack of memory have their own findings. */
+/** Reports a primary that answers but accepts no writes. A failing disk and a lack of memory have their own findings. */
 export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
   if (node === undefined || activeRestore(group.status) !== undefined) return undefined;
   const block = lastingBlock(node, group, briefSeconds);

@@ -1,3 +1,4 @@
+/** Turns the findings of the checks into `status.findings`: sets severity and acknowledgement, deduplicates and sorts. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ReportedFinding, Severity } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
@@ -18,11 +19,11 @@ export interface Pass {
   readonly plan: Plan;
 }
 
-/** A finding as a check returns it, before `reported` converts it for status. */
+/** A finding as a check returns it, before it is converted for status. */
 export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'condition' | 'until' | 'backup'> {
-  /** It makes its condition Unknown instead of False. */
+  /** True if the finding makes its condition Unknown instead of False. */
   readonly isUncertain?: boolean;
-  /** Ready names it even if the primary is down. */
+  /** True if the Ready condition names this finding even while the primary is down. */
   readonly overrides?: boolean;
   /** Listed in place of a message that quotes other findings. */
   readonly summary?: Advice;
@@ -41,10 +42,11 @@ const vitalConditions: readonly (string | undefined)[] = ['PrimaryAvailable', 'U
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vitalConditions.includes(condition) ? 'critical' : 'warning');
 
-/** Critical, though the group may work: open connections outlive a certificate, and a fence matters only in a failure. */
+/** True if critical although the group may work: connections outlive a certificate; a fence matters only in a failure. */
 export const isLatent = ({ reason }: Identity): boolean =>
   reason === Reason.CertificateExpiring || reason === Reason.ScriptsBypassFence;
 
+/** True if `spec.acknowledge` covers the finding. An entry for NODE also covers the subjects NODE/…. */
 export const isAcknowledged = (
   { acknowledge = [] }: Acknowledging,
   { reason, subject = wholeGroup, severity }: Identity & Pick<Finding, 'severity'>,
@@ -77,7 +79,7 @@ export function reported(spec: Acknowledging, found: Found): ReportedFinding {
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
-/** A recorded fault that this pass cannot check, with its listed message or else `fact`. Earlier releases only listed it. */
+/** Repeats a recorded fault that this pass cannot check. `fact` is the message if `status.findings` has none. */
 export function carriedOver(
   status: Status,
   subject: string,
@@ -85,6 +87,7 @@ export function carriedOver(
   fact: string,
 ): Finding | undefined {
   const earlier = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
+  // Earlier releases recorded a fault only in `status.findings`.
   return (earlier ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${earlier ?? fact}` };
 }
 
@@ -95,7 +98,7 @@ const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, inf
 const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
   acknowledged === true ? 3 : ranks[severity];
 
-/** Without duplicates, of which the first stays; then by severity, with acknowledged findings last. */
+/** Drops later duplicates, and sorts by severity, with acknowledged findings last. */
 export const inOrder = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
   findings
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)
@@ -113,7 +116,7 @@ export const underCauses = (findings: readonly ReportedFinding[]): ReportedFindi
     ...all.filter((one) => one !== cause),
   ]);
 
-/** The list in status: each fault once, under the first condition that it affects. */
+/** Builds `status.findings`: each fault once, under the first condition that it affects. */
 export const listed = (spec: Acknowledging, found: readonly Found[]): ReportedFinding[] =>
   inOrder(
     found.map((one) => {

@@ -1,9 +1,9 @@
-/** Servers whose scripts ignore min-replicas-to-write (https://github.com/redis/redis/pull/10160). */
+/** Reports Redis versions whose Lua scripts ignore `min-replicas-to-write` (https://github.com/redis/redis/pull/10160). */
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { wasListed } from './redis-limits.ts';
 
-/** Fixed in 6.2.7 and 7.0 RC2. 7.0 RC1 calls itself 6.9.240. */
+/** True for a version with the bug, which was fixed in 6.2.7 and 7.0 RC2. 7.0 RC1 calls itself 6.9.240. */
 export const hasUnfencedScripts = (version = ''): boolean => /^Redis 6\.(2\.[0-6]|9\.240)$/.test(version);
 
 export const unfencedScripts = (node: string): Finding => ({

@@ -1,3 +1,4 @@
+/** Reports "setbacks": a Redis that keeps crashing, or a replica whose full resync keeps failing. */
 import { say } from '../facts/advice.ts';
 import { redisLog } from '../facts/causes/redis-log.ts';
 import { isRepeated } from '../facts/causes/setbacks.ts';
@@ -43,6 +44,5 @@ function failingResync(
   return [{ ...found, ...advice }];
 }
 
-/** Findings for nodes whose Redis keeps crashing or whose full resync keeps failing. */
 export const setbackFindings = (group: GroupFacts): Found[] =>
   group.nodes.flatMap((node) => [...crashLoop(group, node), ...failingResync(group, node)]);

@@ -1,4 +1,4 @@
-/** Findings about settings that a node has not saved, or is not given. */
+/** Reports config files that CONFIG REWRITE has not updated, and values of `spec.redis.config` that are not applied. */
 import { runOn, say } from '../facts/advice.ts';
 import { writeRemedy } from '../facts/causes/file-errors.ts';
 import { conditionOf } from '../facts/condition-of.ts';
@@ -9,7 +9,7 @@ import { withheldOn } from '../plan/settings/costly-settings.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { carriedOver, type Pass } from './reported.ts';
 
-/** Why the node would come back in an old role after a restart, or nothing. */
+/** Returns why the node's config file is outdated, so that Redis would restart in an old role. */
 export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
   const { unwritable, saved } = node.memory;
   if (unwritable !== undefined)
@@ -45,6 +45,7 @@ function notWritten(
   return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${writeRemedy(errno, ifDenied)}`;
 }
 
+/** Reports the values of `spec.redis.config` that the controller does not apply, because of what Redis would then do. */
 export function withheldSettings(group: GroupFacts): Finding[] {
   const { spec, status, nodes } = group;
   const reason = Reason.SettingWithheld;
@@ -62,9 +63,10 @@ export function withheldSettings(group: GroupFacts): Finding[] {
   });
 }
 
-/** Delays a generation's first Ready until Redis has its settings: Helm and Flux take it for success. Never revokes it. */
+/** Reports settings not yet applied, to delay a generation's first Ready: Helm and Flux take Ready for success. */
 export function pendingSetting({ group, plan }: Pass): Finding | undefined {
   const ready = conditionOf(group.status, 'Ready');
+  // A Ready that was already reported for this generation is never revoked.
   if (ready?.status === 'True' && ready.observedGeneration === group.generation) return undefined;
   const changes = plan.actions.filter((action) => action.kind === 'applyConfig');
   const untried = Object.entries(group.spec.redis.config).filter(([name, value]) =>

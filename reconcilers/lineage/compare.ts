@@ -1,3 +1,7 @@
+/**
+ * Decides which of two data sets has which writes. A `History` is a replication position: a replication ID and an offset.
+ * The `Ledger` records which earlier ID each ID continues, because Redis itself remembers only one (`master_replid2`).
+ */
 import { endOfHistory, entryOf, type History, type Ledger } from './history.ts';
 
 /** How the data of a node relates to that of a reference. `extraBytes`: what only the node has. */
@@ -24,23 +28,24 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
 
 export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
-/** Whether `holder` is at the position, or later under the same replication ID. */
+/** True if `dataSet` is at the position, or later under the same replication ID. */
 export const hasReached = (holder: Position, position: Position): boolean =>
   holder.replicationId === position.replicationId && holder.offset >= position.offset;
 
-/** Whether `holder` is earlier under the same replication ID. */
+/** True if `dataSet` is before the position, under the same replication ID. */
 export const isShortOf = (holder: Position, position: Position): boolean =>
   holder.replicationId === position.replicationId && holder.offset < position.offset;
 
-/** Whether the data set has come through that very position. A shared ancestor is not enough. */
+/** True if `dataSet` has every write up to that position, under any later ID. A shared ancestor is not enough. */
 export const hasPassed = (ledger: Ledger, holder: History, { replicationId, offset }: Prefix): boolean =>
   (offsetsById(ledger, holder).get(replicationId) ?? -1) >= offset;
 
-/** The bytes that only the node is known to have. */
 export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
 
+/** Returns how many bytes of the replication stream `node` has and `reference` lacks; undefined if they share no ID. */
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
+  // A node without writes since its start is compared by the files it loaded. If their end is unknown, only 0 is usable.
   const inFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
   if (inFiles === 0 || (inFiles !== undefined && node.loaded?.offset !== endOfHistory)) return inFiles;
   const offsets = offsetsById(ledger, reference);
@@ -51,7 +56,7 @@ function bytesBeyond(ledger: Ledger, node: History, reference: History): number 
   return undefined;
 }
 
-/** The position itself, then its ancestors. Offsets continue through all of them. */
+/** Returns the position, then where it left each earlier replication ID. Offsets continue through all of them. */
 function ancestry(ledger: Ledger, history: History): Prefix[] {
   const chain: Prefix[] = [history];
   let { offset } = history;
@@ -65,6 +70,7 @@ function ancestry(ledger: Ledger, history: History): Prefix[] {
   return chain;
 }
 
+/** Returns the previous replication ID and the last offset shared with it: from INFO, or from the ledger if higher. */
 function firstParent(ledger: Ledger, history: History): Prefix | undefined {
   const { previousReplicationId: replicationId, previousEndOffset: end } = history;
   const known = entryOf(ledger, history.replicationId)?.parent;
@@ -73,7 +79,7 @@ function firstParent(ledger: Ledger, history: History): Prefix | undefined {
   return isKnown ? known : { replicationId, offset: end - 1 };
 }
 
-/** By replication ID, the offset up to which the data set has its writes. */
+/** Maps each replication ID to the offset up to which the data set has its writes: as an ancestor, or by `includes`. */
 export function offsetsById(ledger: Ledger, history: History): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>();
   const pending = ancestry(ledger, history);

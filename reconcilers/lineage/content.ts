@@ -1,7 +1,7 @@
-/** The state of a comparison, key by key, of a disconnected replica with its primary. */
+/** The state of a key-by-key comparison of a disconnected replica with its primary, for when offsets prove nothing. */
 export type ContentResult =
   | { readonly state: 'running' | 'equal' | 'failed' }
-  /** `isPrimaryUnchanged`: it has run no write since its start, so it came back with other data than the replica has. */
+  /** `isPrimaryUnchanged`: the primary has run no write since its start, so it restarted with different data. */
   | {
       readonly state: 'different';
       readonly isPrimaryUnchanged: boolean;
@@ -17,9 +17,9 @@ export type ContentComparison = ContentResult & {
 
 /** What a comparison, key by key, of a preserved snapshot with the primary has found. Expired keys do not count. */
 export interface SnapshotContent {
-  /** When it ended (RFC 3339). */
+  /** When the comparison ended (RFC 3339). */
   readonly time: string;
-  /** The keys of the snapshot. */
+  /** The number of keys in the snapshot. */
   readonly keys: number;
   readonly primaryKeys?: number;
   readonly missingKeys: number;
@@ -35,7 +35,7 @@ export interface SnapshotContent {
   readonly isIncomplete: boolean;
 }
 
-/** The snapshot is the larger data set, and the primary lacks most of it. */
+/** True if the snapshot has more keys than the primary, and the primary lacks most of them. */
 export const outweighsPrimary = ({ keys, primaryKeys = keys, missingKeys }: SnapshotContent): boolean =>
   keys > primaryKeys && missingKeys > keys / 2;
 
@@ -44,6 +44,6 @@ export interface SnapshotReport {
   readonly path: string;
   /** Absent until a comparison has ended. */
   readonly content?: SnapshotContent | undefined;
-  /** Attempts to compare or delete it that failed or were interrupted. */
+  /** How many attempts to compare or delete the snapshot failed or were interrupted. */
   readonly failures: number;
 }

@@ -1,3 +1,7 @@
+/**
+ * Estimates lost data across Redis restarts, where replication IDs prove nothing. The ledger records those restarts. An
+ * estimate may choose a primary and report a loss, but must never allow a resync.
+ */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, extraBytesOf, offsetsById } from './compare.ts';
@@ -15,17 +19,14 @@ type Restart = NonNullable<LineageEntry['restart']>;
 type Probe = History & Pick<LastSeen, 'keys' | 'idleFrom'>;
 type Holder = History & Pick<LastSeen, 'keys'>;
 
-/**
- * How many bytes of the probed data `holder` lacks; undefined if nothing relates the two. Unlike `compare`, it follows
- * restarts whose loss is only estimated. It may choose a primary and report a loss, but never allow a resync.
- */
+/** Estimates how many bytes of the data seen at `probe` the data set `holder` lacks; undefined if they are unrelated. */
 export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   return areEmpty(probe, holder) ? 0 : missingByHistory(ledger, probe, holder);
 }
 
 const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
 
-/** The loss of a restart counts only if its replication ID is related to the probe's. That both were empty is not enough. */
+/** Compares offsets, or else adds up the losses of restarts that lead back to the probe's ID, even if both are empty. */
 function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));
@@ -41,7 +42,7 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
   return estimates.length === 0 ? undefined : Math.min(...estimates);
 }
 
-/** The restarts that began this replication ID, or one that it includes. */
+/** Returns the restarts that began the position's replication ID, or any ID whose writes it has. */
 export function restartsBehind(ledger: Ledger, history: History): Restart[] {
   const held = offsetsById(ledger, history);
   return ledger.flatMap(({ replicationId, restart }) =>
@@ -59,7 +60,7 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/** PINGs are not data. One may lie between the last write and the probe that showed it. */
+/** Returns 0 if the missing `bytes` are only PINGs. One may lie between the last write and the probe that showed it. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
@@ -76,9 +77,9 @@ interface AofContext {
 }
 
 /**
- * Bytes in the primary's file beyond the writes that the replica received: negative if its tail is lost, undefined if the
- * two cannot be compared. Between two probes the file grows by as much as the replicas receive. This proves nothing, since a
- * file of the expected size may lack data.
+ * Returns how many bytes a restarted primary's AOF has beyond the writes that the replica received: negative if its tail is
+ * lost, undefined if unknown. An AOF grows by as much as the replicas receive. This is no proof, since a file of the
+ * expected size may lack data.
  */
 export function appendOnlySurplus(
   { ledger, recorded, now, instantOf = Date.parse }: AofContext,
@@ -113,7 +114,7 @@ function offsetUnder(
   return previousReplicationId === history ? previousEndOffset - 1 : undefined;
 }
 
-/** By how much more the file has grown since `before` than the writes that the replica received. */
+/** Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica received. */
 function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: number): number | undefined {
   const held = offsetUnder(replica, before.replicationId);
   if (before.aofBytes === undefined || held === undefined) return undefined;
@@ -126,7 +127,7 @@ function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: 
   return isOnlyProtocol(notInFile, linkedSeconds(replica, ageMs)) ? 0 : -notInFile;
 }
 
-/** The exact size of the writes since `before`, from the replica's own file. That holds no PINGs either. */
+/** Returns the exact size of the writes since `before`, from the replica's own AOF, which contains no PINGs. */
 function writtenSince(before: LastSeen, replica: Server): number | undefined {
   const { runId, role, aofBytes, aofBaseBytes } = replica;
   const file = before.replicaFiles?.find((one) => one.runId === runId && one.aofBaseBytes === aofBaseBytes);

@@ -1,9 +1,9 @@
-/** Expiry or loss? How far expiry explains fewer keys, a greater offset or a larger AOF (docs/design/lineage.md#expiry). */
+/** Estimates how far key expiry explains fewer keys, a greater offset or a larger AOF (docs/design/lineage.md#expiry). */
 import type { ContentResult } from './content.ts';
 import { branchOf, hasNoPosition, hasOnlyItsDisk, isOnlyProtocol, noOffset, type Server } from './history.ts';
 import type { Run } from './run.ts';
 
-/** The keys of a server, or of a recorded probe. */
+/** Key counts of a server or a recorded probe: all keys, those without a TTL, and hashes with a TTL on a field. */
 export interface Counts {
   readonly keys?: number | undefined;
   readonly persistentKeys?: number | undefined;
@@ -18,23 +18,21 @@ type Loaded = Counted & { readonly offset: number; readonly aofBytes?: number | 
 const withoutTtl = ({ keys = 0, persistentKeys = keys }: Counts): number => persistentKeys;
 const withTtl = (counts: Counts): number => (counts.keys ?? 0) - withoutTtl(counts);
 
-/** A hash is deleted with its last field, although the key has no TTL. One that still has such fields explains nothing. */
+/** Counts the hashes that field expiry may have deleted: a hash goes with its last field, although its key has no TTL. */
 const fewerHashes = (before: Counts, after: Counts): number =>
   Math.max(0, (before.expiringHashes ?? 0) - (after.expiringHashes ?? 0));
 
-/** The deletions of expired fields show in the AOF, in the offset or in the counter. */
+/** True if Redis started empty. Had it loaded fields that then expired, its AOF, offset or counter would show that. */
 const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: Loaded): boolean =>
   keys === 0 && aofBytes === 0 && expiredFields === 0 && offset <= noOffset;
 
-/**
- * The keys without a TTL that are left after a restart, and the nearest count that expiry could have left. The counters of
- * the new process are no limit here, because the old one may have deleted keys after its last probe.
- */
+/** Counts the keys without a TTL after a restart (`left`), and the nearest count that expiry explains (`expected`). */
 export function nonTtlKeys(before: Counts, after: Loaded): { expected: number; left: number } {
   const most = withoutTtl(before);
-  // The probe of an earlier release does not count them apart.
+  // A probe recorded by an earlier release has no `persistentKeys`, so compare all keys.
   const left = before.persistentKeys === undefined ? (after.keys ?? most) : withoutTtl(after);
   if (before.keys === undefined || after.keys === undefined) return { expected: left, left };
+  // The new process's expiry counters are no limit here: the old one may have deleted keys after its last probe.
   const least = most - (hasLoadedNothing(after) ? 0 : fewerHashes(before, after));
   return { expected: Math.min(most, Math.max(least, left)), left };
 }
@@ -65,14 +63,14 @@ export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean 
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
   loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
 
-/** The server at the start of its own replication ID, if only expiry has moved its offset. It may be demoted by now. */
+/** Resets the offset of a present or demoted primary to where its replication ID began, if only expiry has moved it. */
 export function withoutExpiry(server: Server): Server {
   const hasOwnStream = server.role === 'primary' || hasOnlyItsDisk(server);
   const isAtBranch = hasOwnStream && server.previousEndOffset !== undefined && seemsUnwritten(server);
   return isAtBranch ? { ...server, offset: branchOf(server).offset } : server;
 }
 
-/** Valkey does not count the fields that it drops while it loads an RDB. */
+/** True if anything may have expired since the start. Valkey does not count fields that it drops while loading an RDB. */
 const mayHaveExpired = ({ expiredKeys = 0, expiredFields = 0, version = '', aofBytes }: Server): boolean =>
   expiredKeys + expiredFields > 0 || (version.startsWith('Valkey') && aofBytes === undefined);
 

@@ -1,16 +1,16 @@
 /**
- * Expiry or a write? An expiring key or hash field moves a primary's offset too (docs/design/lineage.md#expiry). This file
- * has the proof, which may let data be overwritten. `expiry-estimate.ts` may only choose a node or report a loss.
+ * Proves that only expiry, and no client write, has moved a primary's offset (docs/design/lineage.md#expiry). This proof may
+ * let data be overwritten, whereas `expiry-estimate.ts` may only choose a node or report a loss.
  */
 import type { Server } from './history.ts';
 
-/** Redis counts every write as a change, and no expiry. A save resets the count. */
+/** `rdb_changes_since_last_save` and the last save, which resets it. Redis counts every write there, and no expiry. */
 export type Changes = Pick<Server, 'unsavedChanges' | 'lastSave'>;
 
 export const changesOf = ({ unsavedChanges, lastSave }: Changes): Changes => ({ unsavedChanges, lastSave });
 
 interface Witness extends Changes, Pick<Server, 'role'> {
-  /** It has refused all writes since its start. */
+  /** True if the server has refused all writes since its start. */
   readonly isClosed?: boolean;
 }
 

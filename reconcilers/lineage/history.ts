@@ -1,23 +1,23 @@
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 /**
- * A position in a replication history: one ID and an offset, and the ID that it continued from up to `previousEndOffset`
- * (exclusive). Offsets compare only within one ID and its ancestors.
- * Source: redis.io/docs/latest/operate/oss_and_stack/management/replication ("Replication ID explained").
+ * A replication position from INFO: `master_replid` and its offset, and the ID that it continues (`master_replid2`) up to
+ * `second_repl_offset` (exclusive). Offsets compare only within one ID and its ancestors. Source:
+ * redis.io/docs/latest/operate/oss_and_stack/management/replication ("Replication ID explained").
  */
 export interface History {
   readonly replicationId: string;
   readonly offset: number;
   readonly previousReplicationId?: string | undefined;
   readonly previousEndOffset?: number | undefined;
-  /** It has no write beyond this position of its files. Keys that expire still move its own offset. */
+  /** The position of the files that Redis loaded, if it has had no write since. Expiring keys still move `offset`. */
   readonly loaded?: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-/** The offset of data that may reach to the end of its replication stream. */
+/** Stands for an unknown offset, which may be as high as the last write under its replication ID. */
 export const endOfHistory = Number.MAX_SAFE_INTEGER;
 
-/** What lineage needs to know of a running server. */
+/** The facts about a running Redis, mostly from INFO, that are needed to tell which writes it has. */
 export interface Server extends History {
   readonly runId: string;
   readonly role: 'primary' | 'replica';
@@ -26,7 +26,7 @@ export interface Server extends History {
   readonly expiringHashes?: number;
   readonly expiredKeys?: number;
   readonly expiredFields?: number;
-  /** The replication ID that its node left by a promotion without the controller. */
+  /** The replication ID that the node had before it was promoted without the controller. */
   readonly tookOver?: string | undefined;
   readonly link?: 'up' | 'down' | 'syncing';
   readonly resyncFailed?: boolean;
@@ -42,7 +42,6 @@ export interface Server extends History {
 export const isRedis6 = ({ version }: Pick<Server, 'version'>): boolean =>
   version?.startsWith('Redis 6.') === true;
 
-/** The replication position of a server, without the rest of its view. */
 export const historyOf = ({
   replicationId,
   offset,
@@ -74,16 +73,13 @@ export const mayBeFlushed = ({ link, resyncFailed }: Server): boolean =>
 /** A PING as a primary writes it into its stream: `*1 $4 PING`, each with its end of line. */
 export const pingBytes = 14;
 
-/**
- * Whether PINGs alone explain that the offset of a primary that refuses writes has grown from `from` to `to`. It sends at
- * most one PING a second to its replicas, and PINGs are not data.
- */
+/** True if PINGs alone explain that an offset grew from `from` to `to`. A primary sends at most one a second. */
 export function isMovedByPings(from: number, to: number, withinMs: number): boolean {
   const grown = to - from;
   return grown <= 0 || (grown % pingBytes === 0 && grown / pingBytes <= Math.ceil(withinMs / 1000) + 1);
 }
 
-/** A clean stop sends this to the replicas: `REPLCONF GETACK *`. */
+/** The size of `REPLCONF GETACK *`, which a primary sends to its replicas at a clean stop. */
 const getAckBytes = 37;
 
 /** Whether the PINGs of so many seconds, and the GETACK of a clean stop, add up to exactly this many bytes. */
@@ -103,11 +99,11 @@ export const noOffset = 1;
 export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>): boolean =>
   role === 'replica' && offset === noOffset;
 
-/** A replica that has had no link since its start has copied nothing: its data is from its own files. */
+/** True for a replica that has had no link since its start, so that all its data is from its own files. */
 export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean =>
   role === 'replica' && link === 'down' && linkDownSeconds === undefined;
 
-/** The origins and ends of replication IDs, newest first. Its proofs stay true, so an old or lost ledger only knows less. */
+/** Records where each replication ID began and ended, newest first. Entries stay true, so an old or lost ledger is safe. */
 export type Ledger = readonly LineageEntry[];
 
 export const entryOf = (ledger: Ledger, id: string): LineageEntry | undefined =>

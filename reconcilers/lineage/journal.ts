@@ -1,3 +1,4 @@
+/** Works out which data a Redis loaded at its start, from the node's journal of Redis starts, stops and promotions. */
 import { branchOf, endOfHistory, type History, hasOnlyItsDisk, type Server } from './history.ts';
 
 type Position = Pick<History, 'replicationId' | 'offset'>;
@@ -7,7 +8,7 @@ interface Start extends Position {
   readonly event: 'start';
   readonly runId: string;
   readonly role: 'primary' | 'replica';
-  /** It has loaded the very files that the entry before this one, a clean stop, left. */
+  /** True if Redis loaded exactly the files left by the previous entry, a clean stop. */
   readonly isClean: boolean;
   /** The position in the header of the RDB that it has loaded. */
   readonly header?: Position;
@@ -30,7 +31,7 @@ interface Promotion extends Position {
 /** What a node has noted of its own Redis, oldest first (docs/design/start-hook.md#the-journal). */
 export type Journal = readonly (Start | Stop | Promotion)[];
 
-/** The bounds of what a process has loaded. */
+/** The files that Redis loaded have every write up to `min`, and none beyond `max`. */
 interface Files {
   readonly least: Position | undefined;
   readonly most: Position;
@@ -49,7 +50,7 @@ export function filesAt(journal: Journal, start: Start): Files | undefined {
 export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
   journal.find((entry): entry is Start => entry.event === 'start' && entry.runId === runId);
 
-/** The most that a server can hold, if it has accepted no write and copied nothing since its start. */
+/** Returns the highest position that the server's data can have, if it has neither written nor replicated since start. */
 export function loadedBy(
   server: Server,
   isClosedSinceStart: boolean,
@@ -66,6 +67,6 @@ export function loadedBy(
   return most?.replicationId === replicationId ? undefined : most;
 }
 
-/** The replication ID that the node left at its last promotion without a controller. */
+/** Returns the replication ID that the node had before its last promotion without a controller. */
 export const promotedFrom = (journal: Journal): string | undefined =>
   journal.findLast((entry) => entry.event === 'promotion')?.previousReplicationId;

@@ -1,3 +1,4 @@
+/** Detects a key collapse: the primary suddenly loses most of its keys, to FLUSHALL, mass deletion or eviction. */
 import type { LastSeen } from '../../crd/status.ts';
 import { type Counted, expiredHashes } from './expiry-estimate.ts';
 import type { Server } from './history.ts';
@@ -9,10 +10,10 @@ const bytesPerDeletion = 7;
 const sampleMs = 60_000;
 const samples = 10;
 
-/** A primary's keys without a TTL, once a minute, newest first. */
+/** Samples of how many keys without a TTL a primary has: one a minute, newest first. */
 export interface KeyCounts {
   readonly replicationId: string;
-  /** When (ms) the newest was taken. */
+  /** When (ms) the newest sample was taken. */
   readonly at: number;
   readonly counts: readonly number[];
   readonly newest: Required<Pick<Counted, 'expiringHashes' | 'expiredFields'>>;
@@ -26,21 +27,19 @@ export function keyCountsAfter(before: KeyCounts | undefined, primary: Server, n
   return { replicationId, at: now, counts, newest: { expiringHashes, expiredFields } };
 }
 
-/**
- * How many keys the primary had, if its clients have just removed most of them. A restart, a failover and a restore begin
- * a new replication ID, and report their own losses.
- */
+/** Returns how many keys the primary had, if its clients have just removed most of them. */
 export function keysBeforeCollapse(
   seen: LastSeen,
   counts: KeyCounts | undefined,
   primary: Server,
 ): number | undefined {
+  // A restart, a failover and a restore begin a new replication ID, and report their own losses.
   if (seen.replicationId !== primary.replicationId || primary.offset < seen.offset) return undefined;
   if (wasFlushed(seen, primary)) return seen.keys;
   return counts?.replicationId === primary.replicationId ? steadyCountLost(counts, seen, primary) : undefined;
 }
 
-/** The stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them. */
+/** True if the replication stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them. */
 function wasFlushed(seen: LastSeen, primary: Server): boolean {
   const { keys = 0, offset } = seen;
   if (keys < minKeys || primary.hasNoBacklog === true || 2 * primary.keys >= keys) return false;

@@ -1,6 +1,6 @@
 /**
- * Which of two nodes has the better data (docs/design/lineage.md#the-ranking). Replication IDs and offsets decide where they
- * can, and otherwise an estimate. So a ranking may choose a primary, but never allows a resync.
+ * Decides which of two nodes has the better data (docs/design/lineage.md#the-ranking): by replication IDs and offsets if
+ * possible, otherwise by an estimate. So a ranking may choose a primary, but never allows a resync.
  */
 import type { LastSeen, NodeStatus } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
@@ -28,16 +28,16 @@ import { holdsDeletions, mayLoseData } from './resync-risk.ts';
 import type { Run } from './run.ts';
 import { verdictOn } from './verdict.ts';
 
-/** What the group knows of its past. */
+/** What is known of the group's earlier data. "Recorded" means stored in status. */
 export interface Past {
   readonly ledger: Ledger;
   /** The replication ID of the recorded primary. */
   readonly recordedId: string | undefined;
-  /** The probe of it in status, which may be hours old. */
+  /** The primary's last probe in status, which may be hours old. */
   readonly recorded: LastSeen | undefined;
   readonly maxLagBytes: number;
   readonly now: number;
-  /** The instant of a recorded time, on the clock of `now`. Default: the time as it reads. */
+  /** Converts a time in status to the clock of `now`. Default: `Date.parse`. */
   readonly instantOf?: (time: string) => number;
 }
 
@@ -48,10 +48,11 @@ export interface Standby {
   readonly recorded: Pick<NodeStatus, 'inSync'> | undefined;
 }
 
-/** Whether the server continues the recorded replication stream under an ID of its own. */
+/** True if the server continues the recorded replication ID under a new one, as after a promotion. */
 export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
   recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
+/** True if the server has the recorded replication ID, or one that directly continues it. */
 const hasRecordedId = (
   { recordedId, ledger }: Past,
   { replicationId, previousReplicationId }: Server,
@@ -116,7 +117,7 @@ export function outranksSource(past: Past, replica: Server, source: Server): boo
   return leadBytes > 0 || (leadBytes === 0 && mayLoseData(past.ledger, replica, source));
 }
 
-/** The primary never had what the server accepted after leaving the recorded replication ID, so it has not lost that. */
+/** True if `server` left the recorded ID before the primary did. The primary never had its later writes, so lost none. */
 function hasLeftEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
   const [left, kept] = [branchOf(server), branchOf(primary)];
   if (left.replicationId !== recordedId || kept.replicationId !== recordedId) return false;
@@ -124,6 +125,7 @@ function hasLeftEarlier({ recordedId, maxLagBytes }: Past, server: Server, prima
   return kept.offset - left.offset > (server.role === 'primary' ? maxLagBytes : 0);
 }
 
+/** Estimates from key counts and AOF sizes whether the standby is ahead, when replication IDs cannot relate the two. */
 function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, primary: Server): boolean {
   const { data, content, recorded } = standby;
   const wasInSync = recorded?.inSync === true;
@@ -133,7 +135,7 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
     wasInSync &&
     (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksNonTtlKeys(primary, data, content)));
   const isUnrelated = !hasRecordedId(past, data);
-  // It has restarted too, so either may have lost the last writes.
+  // If the standby has restarted too, either node may have lost the last writes.
   const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
   if (isUnrelated) return isFuller;
@@ -143,7 +145,7 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
   if (isFuller) return true;
   const surplus = appendOnlySurplus(past, primary, data) ?? -1;
-  // A larger file shows writes that never reached the standby. One of the expected size is refuted by its content.
+  // A larger AOF has writes that never reached the standby. An AOF of the expected size counts unless the keys differ.
   // safeguard: whole-aof
   if (surplus > 0 || (surplus === 0 && !differsSinceStart)) return false;
   return true;
@@ -160,19 +162,19 @@ function bytesBehind(past: Past, data: DataSet): number | undefined {
   return seen && missingBytes(past.ledger, seen, data);
 }
 
-/** Whether its few keys come from a loss. Data that is not behind the last probe may hold later deletions. */
+/** True if the data set has few keys because of a loss. If it is not behind the last probe, deletions may explain them. */
 function isDepleted(past: Past, data: DataSet): boolean {
   const seen = lastProbe(past);
   if (data.keys === 0 && data.aofBytes === 0) return true;
   return seen !== undefined && bytesBehind(past, data) !== 0 && hasLostMostKeys(seen, data);
 }
 
-/** How much less `one` lacks than `other`; 0 if that is unknown. */
+/** Estimates by how many bytes `one` is ahead of `other`: negative if it is behind, 0 if unknown. */
 export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
   const [own, others] = [bytesBehind(past, one), bytesBehind(past, other)];
   if (own === undefined || others === undefined || own === others) return 0;
   const [ahead, behind] = own < others ? [one, other] : [other, one];
-  // One estimate may count bytes of a stream and the other those of a file. Keys are the same measure on both.
+  // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those of a file.
   return isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2) ? own - others : others - own;
 }
 
@@ -187,14 +189,14 @@ export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): 
 export interface Incumbent {
   readonly data: Server;
   readonly run: Run | undefined;
-  /** It refuses writes without a replica. */
+  /** True if `min-replicas-to-write` makes it refuse writes without a replica. */
   readonly isFenced: boolean;
 }
 
-/** `both`: each has writes that the other lacks. `pending`: the incumbent is being asked. */
+/** `branch`: only the promoted standby. `both`: the recorded primary too. `pending`: their keys are being compared. */
 export type Writers = 'branch' | 'both' | 'pending';
 
-/** Who has accepted writes since a standby was promoted without the controller. undefined: not that standby. */
+/** Returns who has accepted writes since the standby was promoted without the controller. undefined: it has none. */
 export function writersSince(
   past: Past,
   { data, content }: Standby,

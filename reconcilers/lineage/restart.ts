@@ -1,3 +1,4 @@
+/** Estimates how much data a Redis lost in a restart, from its AOF size, key count and offset before and after. */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import { type Counts, nonTtlKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
@@ -7,7 +8,7 @@ export interface BeforeRestart extends History, Counts {
   readonly aofBytes?: number | undefined;
   /** The probe may be long before the restart, so the AOF may have been rewritten in between. */
   readonly isOld?: boolean;
-  /** It had a backlog, so its RDB files name its replication ID. */
+  /** True if Redis had a replication backlog. Only then do its RDB files contain its replication ID. */
   readonly hadBacklog: boolean;
 }
 
@@ -18,10 +19,10 @@ export function hasLostMostKeys(before: Counts, after: Sized): boolean {
   return 2 * left < expected;
 }
 
-/** The size of all its data. The offset of a server that started from an AOF began with 0 then. */
+/** Estimates the size of all data. The offset alone may be too small: it begins at 0 after a start from an AOF. */
 export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
 
-/** Estimates what a restart has cost a server that does not name its previous replication ID. */
+/** Builds the record of a restart, with the estimated loss, for a server whose replication IDs do not lead to `before`. */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId } = before;
   const { aofBytes, keys } = server;
@@ -36,7 +37,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   const byFile = lostFromFile(before, server);
   if (hasLostMostKeys(before, server)) return byFile || allBytesOf(before);
   if (byFile !== undefined) return byFile;
-  // It has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
+  // Redis has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
@@ -57,6 +58,7 @@ function lostFromFile(before: BeforeRestart, server: Server): number | undefined
     : Math.max(0, before.aofBytes - server.aofBytes);
 }
 
+/** Estimates the lost bytes from the share by which the number of keys without a TTL has changed. */
 function lostByKeys(before: BeforeRestart, server: Server): number {
   const { expected: keys, left } = nonTtlKeys(before, server);
   if (before.isOld === true || keys === left) return 0;

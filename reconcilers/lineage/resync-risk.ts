@@ -3,14 +3,15 @@ import { missingBytes, restartsBehind } from './estimate.ts';
 import { branchOf, isOnlyProtocol, type Ledger, mayBeFlushed, pingBytes, type Server } from './history.ts';
 
 /**
- * Whether a resync from `source` may destroy data that only `node` has. Every admission and REPLICAOF asks this, and only a
- * proof answers no: a position that is not ahead, equal content, or neither keys nor deletions to preserve.
+ * True if a resync from `source` may destroy data that only `node` has. Checked before every REPLICAOF or permitted resync.
+ * False needs a proof: a position that is not ahead, equal content, or neither keys nor deletions to preserve.
  */
 export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
   // The primary of a replication ID has all of its writes. A greater offset elsewhere was only read a moment later.
   const ids = [node.replicationId, node.loaded?.replicationId];
   if (source.role === 'primary' && ids.includes(source.replicationId)) return false;
   if (node.keys === 0) return holdsDeletions(ledger, node, source);
+  // Without a replication backlog, Redis may not count writes in its offset.
   if (node.hasNoBacklog === true && node.loaded === undefined) return true;
   const relation = compare(ledger, node, source);
   if (relation.kind === 'behind') return false;

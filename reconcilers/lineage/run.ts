@@ -1,7 +1,7 @@
 import { type Changes, changesOf, hasOnlyExpired } from './expiry.ts';
 import { type History, isMovedByPings, isOnlyProtocol, mayBeFlushed, type Server } from './history.ts';
 
-/** A Redis process at its last probe. */
+/** What the controller remembers of one Redis process (one `run_id`), to tell whether and when clients wrote to it. */
 export interface Run extends Changes {
   readonly runId: string;
   /** When (ms) it first answered. */
@@ -17,7 +17,7 @@ export interface Run extends Changes {
   readonly hasChanged?: boolean;
   /** Its first offset, if it had no backlog then. Loading an AOF may have advanced that. */
   readonly startOffset?: number | undefined;
-  /** Absent while its data may not match its position. */
+  /** Its replication position. Absent while a full resync may have flushed its data. */
   readonly position?: Pick<History, 'replicationId' | 'offset'> | undefined;
   /** The last probe that showed a write, or the first one: its offset and time (ms). */
   readonly written?: { readonly offset: number; readonly at: number };
@@ -55,6 +55,7 @@ export function processAfter(
   };
 }
 
+/** Returns the remembered last write if the server has had none since the previous probe; otherwise undefined. */
 function unwrittenSince(run: Run | undefined, server: Server, now: number): Run['written'] {
   const { written, position } = run ?? {};
   if (written === undefined || position === undefined || run?.keys !== server.keys) return undefined;
@@ -71,7 +72,7 @@ function unwrittenSince(run: Run | undefined, server: Server, now: number): Run[
     : undefined;
 }
 
-/** Probes may follow each other within a millisecond, which says nothing about the clients. */
+/** The shortest time (ms) without a write that counts as idle. Probes may follow each other within a millisecond. */
 const shortestIdleMs = 200;
 
 /** If the server has had no write for a while, the offset at which its writes ended. */

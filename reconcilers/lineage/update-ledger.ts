@@ -1,3 +1,4 @@
+/** Updates the ledger: the record of where each replication ID began, how it ended, and which other data it includes. */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import { compare } from './compare.ts';
@@ -14,7 +15,7 @@ export interface ProbedNode {
   readonly name: string;
   readonly data: Server | undefined;
   readonly journal?: Journal | undefined;
-  /** As of the previous probe. */
+  /** Its Redis process as of the previous probe. */
   readonly run: Run | undefined;
   /** Its last probe as a primary. */
   readonly lastSeen?: LastSeen | undefined;
@@ -42,7 +43,7 @@ function withEntry(
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
   withEntry(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
-/** Follows the journal back from this ID. Entries that do not lead to it would only push newer ones out of the ledger. */
+/** Adds the promotions and starts in the node's journal that led to this ID. Others would only push newer entries out. */
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
   let ledger = before;
   let id: string | undefined = replicationId;
@@ -99,7 +100,7 @@ export function ledgerAfter(
   return ledger;
 }
 
-/** Marks the replication ID that the node last had as a primary as ended, unless it continues or was only `renamed`. */
+/** Marks the node's last replication ID as a primary as ended, unless it continues or Redis has merely changed the ID. */
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
   const continues = server.role === 'primary' && server.replicationId === entry.replicationId;
   if (continues || entry.endedBy !== undefined) return entry;
@@ -108,6 +109,7 @@ function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, serve
   return { ...entry, node: name, endedBy, last: lastSeen };
 }
 
+/** Records a restart with its estimated loss, if replication IDs do not relate the new process to the old one. */
 function withRestart(
   entry: LineageEntry,
   ledger: Ledger,
@@ -155,8 +157,8 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
 }
 
 /**
- * A primary without a backlog takes a new ID, and forgets the previous one, when its first replica connects. It still has
- * its data: only a resync could have replaced that, and a promotion after a resync names a previous ID.
+ * Returns the previous position of a primary that has merely changed its ID. Without a backlog, Redis does that when its
+ * first replica connects. The data is intact: only a resync could replace it, and a promotion after one shows a previous ID.
  */
 function renamed(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;

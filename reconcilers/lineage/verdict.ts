@@ -1,3 +1,4 @@
+/** Judges whether a server has the writes that it should have, and counts the bytes that a change of primary lost. */
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
 import { isEarlier, missingBytes, restartsBehind } from './estimate.ts';
@@ -6,12 +7,11 @@ import { branchOf, entryOf, type History, hasNoPosition, type Ledger, type Serve
 import { allBytesOf, hasLostMostKeys } from './restart.ts';
 import type { Run } from './run.ts';
 
-/** Whether a process has the data that it should have. */
 export interface Verdict {
   readonly kind: 'whole' | 'lacksWrites' | 'unknown';
-  /** How much it lacks at least. */
+  /** A lower bound for the missing bytes. */
   readonly bytes: number;
-  /** Only `history` is a proof. The sizes of files and the counts of keys can show a loss, but not that there was none. */
+  /** The evidence. Only `history` (IDs and offsets) is proof. File sizes and key counts cannot rule a loss out. */
   readonly by: 'history' | 'files' | 'keys';
 }
 
@@ -26,10 +26,7 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
-/**
- * Whether the server seems to lack writes only because of where it was last seen before a restart. It may have received them
- * after that: neither its files nor its keys show a loss.
- */
+/** True if the server only seems behind: it may have caught up between its last probe and a restart that shows no loss. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);
   if (kind !== 'lacksWrites' || by !== 'files') return false;
@@ -41,7 +38,7 @@ export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataS
 /** The writes of an old primary that its successor is known to lack. */
 export interface Loss {
   readonly bytes: number;
-  /** False: more may have ended with the old process, unseen. */
+  /** False if the old process may have accepted more writes that no probe saw. */
   readonly isExact: boolean;
 }
 
@@ -52,6 +49,7 @@ export interface OldPrimary {
   readonly run?: Run | undefined;
 }
 
+/** Counts what `successor` lacks of the old primary's last probe and, if that node is back, of its files and new writes. */
 export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
   const lacks = (data: DataSet): number =>
     mayHaveCaughtUp(ledger, successor, data) ? 0 : (missingBytes(ledger, data, successor) ?? 0);
@@ -78,7 +76,7 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
   return { bytes: Math.max(ofBothProcesses, lacks(inAof(lastSeen, returned))), isExact: false };
 }
 
-/** An AOF grows with the replication stream, and with the deletions of what expires after a start. */
+/** Advances the last probe's offset by the AOF's growth since, unless deletions of expired keys may explain the growth. */
 function inAof(lastSeen: LastSeen, returned: Server): DataSet {
   const { aofBytes = 0 } = returned;
   const { offset, aofBytes: before = aofBytes } = lastSeen;

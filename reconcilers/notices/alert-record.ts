@@ -1,3 +1,7 @@
+/**
+ * Runs the life cycle of alerts: pending, firing, updated, resolved. They are stored in `status.notices.troubles`, where
+ * `as` is the last notification sent, `told` the sinks that got it, and `wellSince` the time when the findings cleared.
+ */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -25,7 +29,7 @@ export type Draft = Omit<Notice, 'id' | 'time'>;
 export const calmMs = 30_000;
 /** An alert that was never sent is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
-/** One that lasted less than this (ms) is not remembered. */
+/** An unsent alert that lasted less than this (ms) is forgotten at once. */
 const shortestMs = 3_000;
 /** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
 const maxDelayMs = 180_000;
@@ -37,11 +41,10 @@ export interface Context extends Clocks {
   readonly statusCommand: string;
   /** When the outage began that nothing has announced yet. The programs' grace period counts from then. */
   readonly programsDownSince?: string;
-  /** The incident that is not over yet. */
   readonly incident?: Incident | undefined;
 }
 
-/** For comparing recorded times, of which an absent one comes first. */
+/** Returns a sort key for a time in status. An absent time comes first. */
 export const orderOf = (wall: Wall, time: string | undefined): number =>
   time === undefined ? Number.NEGATIVE_INFINITY : instantOf(wall, time);
 
@@ -50,7 +53,7 @@ interface Step {
   readonly draft?: Draft;
 }
 
-/** The alerts after this pass, and the notifications that are due. */
+/** Returns the alert records after this pass, and the notifications that are due. */
 export function alertsAfter(
   context: Context,
   grouped: (findings: readonly ReportedFinding[]) => ActiveAlerts = alertsIn,
@@ -72,7 +75,7 @@ export function alertsAfter(
   };
 }
 
-/** Resolved before any sink was notified. It is remembered, so that an alert that flaps for hours is eventually sent. */
+/** Remembers an alert that cleared before it was sent, so that an alert that flaps for hours is eventually sent. */
 function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
@@ -107,7 +110,7 @@ const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord 
 const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boolean =>
   [findingId(finding), finding.reason].some((word) => ` ${toldReason} `.includes(` ${word} `));
 
-/** The reason of the notified cause, then the parts of its subject. */
+/** Returns the cause in the alert's last notification, as `[reason, ...parts of its subject]`. */
 const notifiedCause = ({ subject, toldReason = '' }: AlertRecord): string[] =>
   (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
 
@@ -129,6 +132,7 @@ function firingStep(
   const unchanged = { ...known, reasonSince: known.since };
   const entry = sent === undefined ? known : isChanged ? withChangeTime(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
+  // A sink is due after the grace period if it subscribes and has not been notified, or if the alert has changed since.
   const due = recipients.filter(({ name, kinds, afterMs }) => {
     const isNotified = told.includes(name);
     const since = isNotified || sent === undefined ? entry.reasonSince : entry.since;
@@ -171,7 +175,7 @@ function firingStep(
   };
 }
 
-/** These offer a decision, but end by themselves. */
+/** These findings offer the operator a command, but also end without one. */
 const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLease, Reason.WaitingForReplica];
 
 const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
@@ -179,7 +183,7 @@ const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.ResyncFailing ||
   (!waits.includes(reason) && remedies.some(isOperatorAnswer));
 
-/** Whether the sink knows of the incident, and these findings are only its next stage. */
+/** True if the alert can wait, because the sink knows of the incident and these findings are only its next stage. */
 function isDeferred(
   known: AlertRecord,
   findings: readonly ReportedFinding[],
@@ -228,7 +232,7 @@ const hidesOthers: readonly string[] = [
   Reason.OldPrimaryHostSilent,
 ];
 
-/** Whether a finding continues an alert whose own findings are gone: it hides them, replaces them, or is worse. */
+/** True if `finding` keeps open an alert whose own findings are gone: it hides them, replaces them, or is worse. */
 function continues(
   finding: ReportedFinding,
   entry: AlertRecord,
@@ -251,6 +255,7 @@ function continues(
   if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
   if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
+  // Otherwise only a related finding counts whose own alert began at about the time when this one cleared, or later.
   const [subject] = [...active].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
   const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, entry.reasonSince) - calmMs;

@@ -1,11 +1,11 @@
+/** Groups findings into alerts by topic, so that a cause and its consequences are sent as one notification. */
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { causeIn, findingId } from '../findings/reported.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 
-/** How some findings are notified. */
 export interface Topic {
-  /** It takes the findings that have one of these reasons, or this condition. */
+  /** The topic covers the findings that have one of these reasons, or this condition. */
   readonly reasons?: readonly string[];
   readonly condition?: ConditionType;
   /** Its findings form one alert with this subject, which is public. Absent: each is an alert, REASON/SUBJECT. */
@@ -15,7 +15,7 @@ export interface Topic {
   readonly kind: NoticeKind;
   /** How long (ms) an alert is pending before it fires. The default depends on its severity. */
   readonly graceMs?: number;
-  /** For a cause whose reason has no title. */
+  /** The alert's title, unless the reason of its cause has one. */
   readonly title: string;
   /** The reasons that prove an outage rather than a risk, one that disproves it, and the title that says so. */
   readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
@@ -39,7 +39,7 @@ export const standbyIsOut: readonly string[] = [
 
 const units = { subject: 'units', partOf: ['primary'], resolved: 'Every program runs again' } as const;
 
-/** A finding belongs to the first topic that takes it. */
+/** A finding belongs to the first topic that covers it. */
 const topics: readonly Topic[] = [
   {
     reasons: [Reason.SpecInvalid, Reason.Unconnected, Reason.OtherController],
@@ -184,7 +184,7 @@ export const topicOf = ({ reason, condition }: ReportedFinding): Topic =>
 export const topicsWith = (subject: string): readonly Topic[] =>
   topics.filter((topic) => topic.subject === subject);
 
-/** report/occurrences.ts reports these when they happen. */
+/** These raise no alert, because `report/occurrences.ts` sends them as one-time events. */
 const sentAsNews: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
 
 /** Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group unprotected. */
@@ -219,7 +219,7 @@ export const isDisruption = (finding: ReportedFinding): boolean =>
     finding.condition === 'ReplicaInSync' ||
     outageTopics.includes(topicOf(finding).subject));
 
-/** What an incident leaves behind. */
+/** True for a finding that an incident leaves behind when everything works again. */
 export const isAftermath = ({ reason }: Pick<ReportedFinding, 'reason'>): boolean =>
   reason === Reason.DataPreserved || reason === Reason.DataDiscarded || reason === Reason.ProgramsOverlapped;
 
@@ -257,6 +257,7 @@ function grouped(findings: readonly ReportedFinding[], placeOf?: typeof alertOfC
   return alerts;
 }
 
+/** Returns the subject of the alert that already contains the finding's cause. */
 function alertOfCause(
   alerts: ReadonlyMap<string, ReportedFinding[]>,
   finding: ReportedFinding,

@@ -1,4 +1,4 @@
-/** People and webhooks are notified of an alert at different times, so each audience has its own entry in status. */
+/** Keeps separate alert records (`troubles`) for webhooks and for sinks that people read, as their timing differs. */
 import type { AlertRecord } from '../../crd/status/notice-status.ts';
 import { alertsAfter, type Context, type Draft } from './alert-record.ts';
 import { separateAlertsIn } from './alerts.ts';
@@ -8,15 +8,13 @@ export interface Alerts {
   readonly drafts: readonly Draft[];
 }
 
-/**
- * The context as if the group had only webhooks, or none. `told` (the notified sinks) shows an entry's audience: before the
- * first notification it is empty for webhooks, and absent for people. An earlier release's entry may belong to both.
- */
+/** Narrows the sinks and alert records to one audience. A record of an earlier release may belong to both. */
 function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isOwn = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
   const alerts = (status.notices?.troubles ?? []).flatMap((alert) => {
+    // `told` lists the notified sinks. Before the first notification it is absent for people, and empty for webhooks.
     if (alert.told === undefined) return isWebhook ? [] : [alert];
     if (alert.told.length === 0) return isWebhook ? [alert] : [];
     const notified = alert.told.filter(isOwn);

@@ -10,7 +10,7 @@ import { isWatchdogStop } from '../transition/history.ts';
 import { allClear, type Context, orderOf, otherProblems } from './alert-record.ts';
 import { isAftermath, isAlarming } from './alerts.ts';
 
-/** An incident's last notification: what happened, the downtime, the loss, and the next steps. `remaining`: open alerts. */
+/** Writes an incident's last notification: the events, downtime, loss and next steps. `remaining`: alerts still open. */
 export function summaryOf(
   incident: Incident,
   context: Context,
@@ -99,7 +99,7 @@ interface IncidentEvent {
   readonly loss: string;
 }
 
-/** Oldest first. */
+/** Returns the incident's changes of primary and other outages, oldest first. */
 function eventsOf(
   { outages }: Incident,
   { wall }: Context,

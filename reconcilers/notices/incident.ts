@@ -24,7 +24,7 @@ interface IncidentEvent {
 
 const maxListed = 5;
 
-/** The notifications of one pass, and the records that they leave. */
+/** Returns this pass's notifications, alert records (`troubles`) and incident. `news` are its one-time events. */
 export function notificationsOf(news: readonly News[], context: Context): Notified {
   const { status, recipients } = context;
   // An outage that no controller saw is over before its incident begins.
@@ -36,6 +36,7 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
+  // `part` is the event's role in an incident. An event without one is sent on its own.
   for (const { part, variant = '', ...one } of news) {
     const id = `${one.subject}/${variant}`;
     const subscribed = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
@@ -67,6 +68,7 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     webhookAlerts(context),
     context,
   );
+  // An alert about a disruption opens an incident, or joins the open one.
   for (const alert of alerts) {
     const entry = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
     const [cause] = (alertsIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
@@ -86,7 +88,7 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
   return { incident, troubles, drafts: [...drafts, ...alerts] };
 }
 
-/** Whether the disruption continues. A node that works but is still on probation does not delay an outage's report. */
+/** True while the disruption lasts. A finding that only awaits its expiry (`until`) does not delay an outage's summary. */
 const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
   status.transition !== undefined ||
   hasOutage(status) ||
@@ -144,7 +146,7 @@ function isSentNow(
   );
 }
 
-/** Records a notification in the incident. All its recipients get the summary; `sentTo` are the people who get it too. */
+/** Records a notification in the incident. Its subscribers get the summary; `sentTo` are the people notified right now. */
 function withDraft(
   incident: Incident,
   { kind, to }: Draft,
@@ -170,7 +172,7 @@ function withDraft(
   };
 }
 
-/** Status keeps only the last outage, so the incident notes each one's downtime. */
+/** Copies each ended outage into the incident, as status keeps only the last. Sets `wellSince` once all is healthy. */
 function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
   const { startTime = '', endTime, cause = '', node, atLeast } = status.outage ?? {};
   // A host that answers late can move the start of an outage back.
@@ -194,7 +196,7 @@ function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }
   };
 }
 
-/** For people, the summary resolves the sink's alert, if it has one. For a webhook it is an event of its own. */
+/** Ends the incident with its summary. That resolves a person's open alert; other sinks get it as a one-time event. */
 function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
   const people = forPeople(context);
   const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
@@ -232,7 +234,7 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }
 
-/** The summary names what is left to do, so those findings need no notification of their own. */
+/** Marks the alerts that the summary covers, such as preserved data, so that they need no notification of their own. */
 function withSummarised({ sinks }: Incident, { status, recipients }: Context): Status {
   const { notices } = status;
   const summarised = recipients

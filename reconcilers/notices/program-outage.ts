@@ -1,4 +1,4 @@
-/** Programs that are down raise an alert, also while no finding says so (docs/design/status.md#notifications). */
+/** Raises an alert for programs that are down, even while no finding says so (docs/design/status.md#notifications). */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import { Reason } from '../reasons.ts';
@@ -9,7 +9,7 @@ import { isPlanned } from '../transition/change.ts';
 import { type Context, orderOf } from './alert-record.ts';
 import { isAlarming, topicOf } from './alerts.ts';
 
-/** These have notifications of their own. */
+/** Outages with these causes have notifications of their own. */
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
 
 /** Whether the outage is expected, as part of a switchover, a drill or a rollout, or another alert reports it. */

@@ -7,15 +7,15 @@ import {
   wantedKinds,
 } from '../../crd/spec/notify-spec.ts';
 
-/** The options of a sink that decide which notifications it gets, and when. */
+/** The options of a sink (an entry of `spec.notify`) that decide which notifications it gets, and when. */
 export interface Recipient {
   readonly name: string;
   readonly kinds: readonly NoticeKind[];
   /** How long (ms) a warning must last before it is sent. */
   readonly afterMs: number;
-  /** It shows people only the alerts that are open. */
+  /** True if the service tracks each alert until it is resolved, and shows people only the open ones. */
   readonly keepsAlerts: boolean;
-  /** A program reads it, so it gets each event. Only people's notifications are merged. */
+  /** True if a program reads the sink, which then gets every event. Only notifications for people are merged. */
   readonly isWebhook: boolean;
   readonly wantsReminders: boolean;
 }

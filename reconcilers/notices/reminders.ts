@@ -28,7 +28,7 @@ interface Problem {
   /** The present findings, the cause first. */
   readonly findings: readonly [ReportedFinding, ...ReportedFinding[]];
   readonly since: string;
-  /** Absent: it has no alert. */
+  /** Absent for a problem that raises no alert, such as a drain. */
   readonly alert?: AlertRecord;
 }
 
@@ -44,7 +44,7 @@ export function remindersOf(entries: readonly AlertRecord[], context: Context): 
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
   const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
   const quiet = quietProblems(context);
-  // A group that the controller cannot connect to has not lost its findings.
+  // Keep the recorded findings while the controller cannot connect to the group: they are unchecked, not resolved.
   const findings = isFromPass(status) || quiet.length > 0 ? quiet.map(onRecord) : noted;
   const steps = recipients.flatMap((recipient) => {
     const { name, kinds } = recipient;
@@ -68,7 +68,7 @@ export function remindersOf(entries: readonly AlertRecord[], context: Context): 
 
 const onRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
 
-/** An update of the alert counts as a reminder of it. A time in the future postpones nothing. */
+/** True a full period after both the last reminder and the alert's last update. A time in the future postpones nothing. */
 function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks: Clocks): boolean {
   const times = [remindedTime, alert?.as?.alert?.time ?? since];
   return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
@@ -89,7 +89,7 @@ function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Sta
   });
 }
 
-/** What raises no alert, but must not be forgotten: an indefinite hold or drain, and a warning sent only as an event. */
+/** Returns what raises no alert but needs reminders: an indefinite hold or drain, and a warning sent only as an event. */
 function quietProblems({ status, now, wall }: Context): Problem[] {
   const { findings = [], internal } = status;
   return findings.flatMap((finding): Problem[] => {
@@ -112,12 +112,13 @@ function quietTopic(finding: ReportedFinding, status: Status): Pick<Problem, 'ki
   return severity === 'info' ? undefined : { kind: topicOf(finding).kind, title: titleOf(finding, []) };
 }
 
-/** A sink that keeps alerts open gets them again under their keys, which reopens only one that was closed by hand. */
+/** Builds a sink's reminder: one digest of all problems, except alerts that the sink itself keeps open. */
 function draftsFor(
   { name, keepsAlerts }: Recipient,
   problems: readonly Problem[],
   context: Context,
 ): Draft[] {
+  // PagerDuty and Alertmanager get each alert again under its key, which reopens only one that was closed by hand.
   const alerts = problems.flatMap((problem): Draft[] => {
     const { as: sent, subject = '' } = problem.alert ?? {};
     if (!keepsAlerts || sent === undefined) return [];

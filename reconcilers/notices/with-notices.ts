@@ -20,8 +20,8 @@ export const longestOutbox = 100;
 const longestText = 2_000;
 
 /**
- * Status with the messages that people should get because of it. They are written in the same record as what they
- * report: none is lost when the controller exits, and the next one sends them. `before`: what is on record.
+ * Queues the notifications for the new status `after` in its `notices.outbox`. They are stored in the same write as what
+ * they report, so none is lost when the controller exits: the next one sends them.
  */
 export function withNotices(
   situation: Target & Pick<Situation, 'status' | 'now' | 'wall'>,
@@ -54,7 +54,7 @@ export function withNotices(
   return withInternal({ ...rest, notices }, { reminders, incident: details });
 }
 
-/** What happened between two records of status, as messages to people. */
+/** Returns a one-time notification for each event between two versions of status. */
 export const changeNotices = (
   before: Status,
   after: Status,
@@ -111,7 +111,7 @@ export function afterDeliveries(
     const dropped = (known?.dropped ?? 0) + lost;
     const dropCount = dropped === 0 ? {} : { dropped };
     const report = sinks[name];
-    // Without a report, this process has not tried it yet: what is on record still holds.
+    // Without a report, this process has not tried the sink yet, so the recorded failure still holds.
     if (report === undefined) return known === undefined ? [] : [{ ...known, ...dropCount }];
     if (report.failing === undefined) return [];
     const { since, problem } = report.failing;

@@ -1,3 +1,4 @@
+/** Defines which actions of a plan depend on which, and so which are skipped when an earlier one fails. */
 import type { Action } from '../action.ts';
 
 type Kind = Action['kind'];
@@ -12,23 +13,20 @@ type Kind = Action['kind'];
 type Trait = 'barrier' | 'urgent' | 'disruptive' | 'setsConfig' | 'background';
 
 interface Rule {
-  /** It is skipped if one of these, earlier in the plan and on the same node, was not done. */
+  /** The action is skipped if one of these, earlier in the plan and on the same node, was not done. */
   readonly onNode: readonly Kind[];
-  /** The same on any node. */
+  /** Like `onNode`, for an earlier action on any node. */
   readonly anywhere?: readonly Kind[];
   readonly is: readonly Trait[];
 }
 
-/** The node's data is preserved, and it has its role. Otherwise a config rewrite, for example, would record a wrong one. */
+/** These preserve a node's data and set its role. Without them, CONFIG REWRITE, for example, would save a wrong role. */
 const roleSteps: readonly Kind[] = ['preserve', 'repoint'];
 
 /** A drill injects its fault, and a working link is closed, only if all of these actions succeeded. */
 const upkeepSteps: readonly Kind[] = [...roleSteps, 'admitReplicas', 'setGuard', 'applyConfig'];
 
-/**
- * What each kind of action depends on, apart from the barriers. Upkeep of one node or of the units goes on when another
- * one's fails: a program that cannot start must not keep a replica from joining.
- */
+/** The dependencies of each kind, besides barriers. They are few: a failing program must not keep a replica out. */
 const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K }>) => Rule) } = {
   record: { onNode: [], is: ['barrier'] },
   fence: ({ method }) => ({
@@ -48,9 +46,9 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
     anywhere: ['stopUnits' /* safeguard: stop-before-start */],
     is: [],
   },
-  // A node passes the primary's data on as soon as it has its new role, so its admissions must be right by then.
+  // A node serves resyncs as soon as it has its new role, so its list of allowed replicas must be right by then.
   promote: { onNode: [...roleSteps, 'admitReplicas'], is: ['barrier'] },
-  // Without its guard, a node that is demoted while the primary is down would copy an unchecked primary.
+  // Without its resync guard, a node that is demoted while the primary is down would copy an unchecked primary.
   repoint: ({ whileDown }) => ({
     onNode: [...roleSteps, 'admitReplicas', ...(whileDown === true ? (['setGuard'] as const) : [])],
     is: ['urgent'],
@@ -83,7 +81,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
   allowStop: { onNode: [], is: [] },
   kill: { onNode: [], anywhere: upkeepSteps, is: ['disruptive'] },
   cutPower: { onNode: [], anywhere: upkeepSteps, is: ['background', 'disruptive'] },
-  // The node must be closed to writes before its data is replaced.
+  // The node must refuse writes before its data is replaced.
   loadBackup: { onNode: ['applyConfig'], is: [] },
   promoteRestored: { onNode: [], is: [] },
   setPasswordHash: { onNode: roleSteps, is: ['setsConfig'] },
@@ -110,7 +108,7 @@ function dependsOn(later: Action, failed: Action): boolean {
   return onNode.includes(failed.kind) && 'node' in later && 'node' in failed && later.node === failed.node;
 }
 
-/** The rest of a plan after these actions of it failed. */
+/** Returns the remaining actions of a plan, without those that depend on a failed one. */
 export function withoutDependents<One extends Action>(
   rest: readonly One[],
   failed: readonly Action[],

@@ -1,3 +1,7 @@
+/**
+ * Plans the resync guard, which keeps a full resync from destroying data. A "guarded" replica logs in with an ACL user of
+ * its own. A server "admits" the replica by enabling that user, which a restart disables again.
+ */
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
@@ -10,7 +14,7 @@ import { isUnlinked, type Preservation, preserveStep } from './preserve.ts';
 function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preservation | undefined {
   const { data } = node;
   if (data === undefined || source.data === undefined) return undefined;
-  // A server loses data only by a restart or as a replica, and neither a restart nor a failover keeps an admission.
+  // An admission stays safe: a source loses data only by a restart or as a replica, and restarts and failovers revoke it.
   const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
   if (isAdmitted) return undefined;
   if (node.replica !== undefined && node.content?.state === 'running')
@@ -32,7 +36,7 @@ export const canRestoreGuard = ({ nodes, status }: GroupFacts): boolean =>
 /** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
 export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preservation | undefined {
   if (node.replica === undefined || node.follows !== source.name) return undefined;
-  // One that has started from an old config file gets its guard in this pass, which ends its wait for a resync.
+  // A replica that started from an old config file counts as guarded: it gets its guard in this pass, before a resync.
   if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
   const pending = atRisk(group, node, source);
   // After a power loss the link to the previous process still shows as up for a moment.
@@ -71,21 +75,17 @@ export function separatePrimaries(group: GroupFacts): Effect[] {
   });
 }
 
-/**
- * Revokes the admission of `current`, while it is down, at an old primary that was unreachable in the failover.
- * `current` may start from a config file that makes it a replica of the old one again.
- */
+/** While the primary `current` is down, revokes its admission at an old primary that was unreachable in the failover. */
 export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effect[] {
   if (current.data !== undefined) return [];
   const others = othersThan(nodes, current);
+  // `current` may start from a config file that makes it a replica of the old primary again.
   return others.flatMap((node) => (node.primary === undefined ? [] : revokeOthers(node, others)));
 }
 
-/**
- * Whether an unreachable node stays admitted. Not if it was last seen as a primary, since it may have writes of its own,
- * nor if the primary's guard is off, since the admission may have been loaded from disk.
- */
+/** True if an unreachable node stays admitted. */
 function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
+  // A node last seen as a primary may have its own writes. An unguarded primary may have loaded the admission from disk.
   return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
 }
 
@@ -100,8 +100,8 @@ export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
 }
 
 /**
- * Admissions and logins around a healthy primary. A standby in sync admits the same nodes as its primary, so that roles can
- * be swapped without a further step, also by hand. No other node admits more, since a replica can resync through it.
+ * Plans the admissions and guards around a healthy primary. A standby in sync admits the same nodes as its primary, so roles
+ * can be swapped at once, also by hand. No other node admits more, since a replica can resync through it.
  */
 export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   const { nodes } = group;
@@ -127,12 +127,10 @@ export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeF
   return group.nodes.some(isGuarded) ? admitOnly(to, admissible(group, from)) : [];
 }
 
-/**
- * The nodes that keep their admission in a failover. The old primary and unreachable nodes may have writes that `to` lacks,
- * and a config file that points at `to` or at one of its replicas.
- */
+/** Returns the nodes that stay admitted in a failover: `to`, and the reachable replicas that have nothing to lose. */
 function admissibleInFailover(group: GroupFacts, to: NodeFacts): NodeFacts[] {
   const { data } = to;
+  // The old primary and unreachable nodes may have extra writes, and a config file that points at `to` or its replicas.
   return group.nodes.filter(
     ({ name, replica }) =>
       name === to.name ||

@@ -28,13 +28,13 @@ interface FailoverOptions {
 }
 
 /**
- * The primary is down: make sure that it accepts no more writes, promote the standby, and start the programs there.
- * Writes come back first: the old node's units are stopped after the promotion, and before any start. The finding says
- * why the old primary is not fenced yet.
+ * Plans a failover: fence the old primary, promote the standby, and start the programs there. To restore writes first, the
+ * old node's units stop after the promotion, but before any start. A returned finding says why `from` is not fenced yet.
  */
 export function failover(group: GroupFacts, { from, to, analysis }: FailoverOptions): Plan | Finding {
   const fence = fenceOldPrimary(group, from, analysis);
   if (fence.waitsFor !== undefined) return awaitFence(group, from, fence.power, fence.waitsFor);
+  // Two views of the group: one has only the virtual IP's unit, and the other only the programs.
   const [address, programs] = addressAndPrograms(group);
   const start = moveUnits(programs, to);
   const ipMove = address === undefined ? undefined : addressMove(address, { from, to });
@@ -64,7 +64,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   };
 }
 
-/** The plan until fencing is proved. A power-off needs the change on record, and needs no person unless it has failed. */
+/** Plans the wait for fencing. A power-off needs the change recorded in status, and needs no person unless it fails. */
 function awaitFence(
   group: GroupFacts,
   from: NodeFacts,
@@ -78,7 +78,7 @@ function awaitFence(
   return { actions, ...retry, ...(isTrying ? {} : { blocked }) };
 }
 
-/** The move of the virtual IP. `first` are its actions before the promotion. */
+/** The move of the virtual IP. `earlyStops` run before the promotion. */
 interface AddressMove extends UnitStart {
   readonly first: readonly Effect[];
 }
@@ -90,21 +90,19 @@ function addressMove(address: GroupFacts, { from, to }: Pick<FailoverOptions, 'f
   return { first: [stop], ...moveUnits(withoutActive(address, to.name), to) };
 }
 
-/**
- * Units that a switchover has started on `to`, which take the virtual IP as soon as that Redis is the primary. After a
- * failure the old host must have removed it first. That is done where the unit there has stopped, and happens by itself
- * where the old Redis is a replica.
- */
+/** Returns the virtual IP units that a switchover has started on `to`, if they must stop before the promotion. */
 function expectingAddress(
   address: GroupFacts,
   { from, to }: Pick<FailoverOptions, 'from' | 'to'>,
 ): readonly string[] {
+  // They take the IP as soon as `to` is primary, so the old host must have removed it first. It has if its unit has
+  // stopped, and does so by itself if its Redis is a replica.
   const isRemoved = nodeOf(address, from.name).activeUnits?.length === 0;
   // safeguard: address-removed-first
   return from.replica !== undefined || isRemoved ? [] : (nodeOf(address, to.name).activeUnits ?? []);
 }
 
-/** Stops units elsewhere and starts them beside the new primary. */
+/** Stops the units on all other nodes, and starts them on the new primary's. */
 function moveUnits(group: GroupFacts, { name }: NodeFacts): UnitStart {
   const to = nodeOf(group, name);
   const stops = stopElsewhere(group, to);
@@ -121,7 +119,7 @@ const promotion = (
   node: name,
   evenWhileSyncing: from.primary !== undefined || (from.name === name && followsOlderData(group, from)),
   ...(data === undefined ? {} : { expectedData: historyOf(data) }),
-  // The old primary may send more writes until its fence. The faults of a node whose data is accepted do not matter.
+  // Recheck for rejected writes, as the old primary may send more until fenced. Skip that if faulty data was accepted.
   ...(replica?.errorReplies !== undefined &&
     integrity?.fault === undefined && { knownErrorReplies: replica.errorReplies }),
   onlyIfPrimaryUnreachable: from.data === undefined,

@@ -21,10 +21,10 @@ import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
 import { powerSteps } from './power-off.ts';
 
-/** How the old primary is kept from accepting writes. A power fence works beside this, and the first proof counts. */
+/** How the old primary is kept from accepting writes. A power-off runs in parallel, and the first proof counts. */
 export interface Fencing {
   readonly actions: readonly Effect[];
-  /** What the power fence is to do meanwhile. Nothing in the same plan depends on it. */
+  /** The power-off or power query to send meanwhile. Nothing in the same plan depends on it. */
   readonly power: readonly Effect[];
   /** The old primary may still run, but refuses writes until a replica connects to it. */
   readonly byRefusal: boolean;
@@ -32,15 +32,16 @@ export interface Fencing {
   readonly waitsFor?: Finding;
 }
 
-/** Plans the fencing that the analysis requires, and says what the promotion must still wait for. */
+/** Plans how to fence the failed primary `from`, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
-  // Guarded replicas cannot connect to a Redis that was restarted outside its unit, so only its host would notice one.
+  // The resync guard keeps replicas off a Redis that was restarted outside its unit, so only its host would notice one.
   const mayBeBack =
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
     group.nodes.some(isGuarded);
   // safeguard: fence
   const need = mayBeBack ? 'stopRedis' : (analysis?.fence ?? 'none');
+  // `everything`: both Redis and the programs may still run. `units`: only the programs. `off`: proved powered off.
   const byRefusal = need === 'everything' && from.off === undefined;
   const noActions = { actions: [], power: [], byRefusal };
   if (need === 'none') return noActions;
@@ -54,10 +55,10 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   if (isFenced(group, from, need)) return noActions;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
-  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once.
+  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can block them at once.
   const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
-  // BestEffort counts on the write fence, which a replica on the far side of a partition keeps open.
+  // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.
   const isTrusted =
     group.spec.failover.fencing === 'BestEffort' &&
     (need === 'units' || unreachedNode(othersThan(group.nodes, from)) === undefined);
@@ -70,6 +71,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
 /** If this many commands to stop Redis have failed, its machine is switched off, if there is a fence. */
 const toleratedFailures = 2;
 
+/** True if no fence is needed any more: the machine is proved off, or only units matter and those can be stopped. */
 function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everything'): boolean {
   // A host that answers stops the units itself: the plan has them stopped before any start.
   if (need === 'units' && (spec.units.length === 0 || from.activeUnits !== undefined)) return true;
@@ -99,10 +101,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
 /** How long (ms) an isolated primary can still accept writes, if it is set to refuse them without a replica. */
 const refusalMs = (maxLagSeconds + 2) * 1000;
 
-/**
- * Time (ms) until an unreachable primary with a lease certainly refuses writes, by its own min-replicas-to-write or by
- * its watchdog. At 0 another node may accept them. This says nothing about its units, which wait for the lease.
- */
+/** Time (ms) until `min-replicas-to-write` or the watchdog stops an unreachable primary's writes. Units may run longer. */
 function refusalByLease(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   from: NodeFacts,

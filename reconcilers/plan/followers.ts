@@ -1,3 +1,4 @@
+/** Plans the REPLICAOF commands (`repoint`) that make the other nodes replicas of the primary without losing their data. */
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -97,8 +98,8 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
 }
 
 /**
- * While no primary serves, guards nodes that restarted from config files older than the resync guard. One would copy the
- * other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
+ * While no primary serves, turns the resync guard back on at nodes that restarted from a config file without it. Otherwise
+ * one would copy the other within milliseconds of its start. As guarded replicas they keep their data, and serve none.
  */
 export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
   if (!canRestoreGuard(group) || group.status.transition !== undefined) return [];
@@ -109,7 +110,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
     if (data.role === 'replica') return follows !== undefined && hasOnlyItsDisk(data) ? [guard] : [];
     const isUnused = data.replicas.length === 0 && memory.run?.hasChanged !== true;
     const wasStandby = recorded?.inSync !== undefined;
-    // An unreachable primary may be alive, and still admit the node.
+    // Demote only an unused standby, and only if the primary's port is closed: an unreachable one may still allow a resync.
     if (primary.redis.state !== 'refused' || !wasStandby || !isUnused || wasPromoted(data)) return [];
     const expected = { expectedOffset: data.offset, expectedChanges: changesOf(data) };
     return [
@@ -126,7 +127,7 @@ function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: Pri
   return hasNoBacklog === true || (backlog !== undefined && backlog.start !== previousEndOffset);
 }
 
-/** `isGivenUp`: an operator has given up data that only the node has. It may have more by now: its clients still write. */
+/** Builds the `repoint`. `isGivenUp`: the node's own data may be discarded, even if its clients have written more since. */
 function demotion(
   group: GroupFacts,
   node: NodeFacts,
@@ -158,10 +159,7 @@ function isHalfDemoted(status: Status, { name, memory }: NodeFacts, primary: str
   return status.demoting?.includes(name) === true && memory.demotedFor !== primary;
 }
 
-/**
- * Why the node's Redis refused the last command to change its role, if only a person can fix that: our ACL user lacks
- * `+replicaof`, or redis.conf renames the command.
- */
+/** Reports a refused REPLICAOF that only a person can fix: our ACL user lacks `+replicaof`, or the command is renamed. */
 export function refusedRole({ name, memory }: NodeFacts): Finding | undefined {
   const { roleRefusal } = memory;
   if (roleRefusal === undefined) return undefined;

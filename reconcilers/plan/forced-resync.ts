@@ -10,7 +10,7 @@ const none: RepairPlan = { actions: [], repairs: [] };
 
 const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', node: name });
 
-/** Resyncs a replica that lacks data, or may. One at a time: meanwhile it has no usable copy at all. */
+/** Forces a full resync of a replica that may lack data. One at a time, since it has no usable copy meanwhile. */
 export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   const { primary } = source;
   const node = awaitingResync(group, source).find(
@@ -18,7 +18,7 @@ export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   );
   if (primary === undefined || node === undefined) return none;
   if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined) return none;
-  // The write fence is lifted first, or clients would see NOREPLICAS.
+  // Wait until `min-replicas-to-write` is lifted, or clients would see NOREPLICAS.
   if (needsEveryReplica(primary) || group.nodes.some((other) => isResyncing(other, source))) return none;
   const { replicationId } = primary;
   return {

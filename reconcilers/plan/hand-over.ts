@@ -6,16 +6,16 @@ import { pingBytes } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
 
 /**
- * handOver as a pure state machine: the driver runs one command, feeds the reply back, and gets the next command or the
- * end. The old primary is demoted BEFORE the new one is promoted, so that a crash in between leaves no primary and
- * never two. docs/design/switchover.md says why the steps are in this order, and why CONFIG REWRITE is none of them.
+ * The role swap of a switchover as a pure state machine: pause writes on `from`, wait for `to` to catch up, demote, promote,
+ * disconnect clients, unpause. The caller runs each command and feeds the reply back. Demoting FIRST means that a crash
+ * leaves no primary, never two. docs/design/switchover.md explains the order, and why there is no CONFIG REWRITE.
  */
 export type HandOverCommand =
   | { readonly run: 'pauseWrites'; readonly node: 'from'; readonly milliseconds: number }
   | { readonly run: 'position'; readonly node: 'from' | 'to' }
-  /** Asks both nodes at once. */
+  /** Reads the replication positions of both nodes at once. */
   | { readonly run: 'positions'; readonly node: 'to' }
-  /** Asks the new primary for its position meanwhile. */
+  /** Demotes the old primary with REPLICAOF, and reads the new primary's position meanwhile. */
   | { readonly run: 'follow'; readonly node: 'from' }
   | { readonly run: 'promote'; readonly node: 'to' | 'from' }
   | { readonly run: 'resumeWrites'; readonly node: 'from' }
@@ -32,9 +32,9 @@ export type HandOverReply =
   | {
       readonly kind: 'done';
       readonly position?: Position;
-      /** Of the old primary, if both nodes were asked. */
+      /** The old primary's position, if both nodes were asked. */
       readonly source?: Position;
-      /** The offset at which it was demoted. */
+      /** The offset at which the old primary was demoted. */
       readonly finalOffset?: number;
     }
   | { readonly kind: 'refused' | 'unknown'; readonly reason: string; readonly message: string };
@@ -47,6 +47,7 @@ export type HandOverEnd =
   /** How far the handover got is unknown: probe again. The recorded transition finishes it. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 
+/** `drain` waits for the last bytes, `look…` checks an unknown outcome, `drop` disconnects clients, `release` unpauses. */
 type Stage =
   | 'pause'
   | 'poll'
@@ -71,8 +72,9 @@ export interface HandOverState {
   readonly history?: string | undefined;
   /** A replica with more `errorReplies` has rejected a write since the last probe. */
   readonly knownErrorReplies?: number | undefined;
-  /** Likewise for evictions. */
+  /** A replica with more `evictedKeys` has evicted keys since the last probe. */
   readonly knownEvictedKeys?: number | undefined;
+  /** The paused primary's position, which the replica must reach. */
   readonly target?: Position;
   readonly demoted?: { readonly offset: number; readonly at: number };
   readonly promotedAt?: number;
@@ -110,10 +112,7 @@ export function isEnd(next: HandOverCommand | HandOverEnd): next is HandOverEnd 
   return 'kind' in next;
 }
 
-/**
- * `reserveMs` must be at least as long as one command can take (the adapter's command timeout). `history` is the old
- * primary's replication id at the last probe.
- */
+/** Returns the first step, CLIENT PAUSE. `reserveMs` must be at least the adapter's command timeout. */
 export function beginHandOver(
   now: number,
   budgetMs: number,
@@ -147,14 +146,14 @@ const incomplete = refused(
   'The replica rejected writes, evicted keys or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
 );
 
-/** Feeds the reply to the last command; `now` in ms of the clock that beginHandOver got. */
+/** Returns the next step, given the reply to the last command. `now` (ms) is on the clock that `beginHandOver` got. */
 export function advanceHandOver(state: HandOverState, reply: HandOverReply, now: number): HandOverStep {
   return stages[state.stage](state, reply, now);
 }
 
 type Advance = (state: HandOverState, reply: HandOverReply, now: number) => HandOverStep;
 
-/** The answer to the pause includes the old primary's position. */
+/** Takes the old primary's position, which comes with the reply to the pause, as the target for the replica. */
 const afterPause: Advance = (state, reply, now) => {
   if (reply.kind === 'refused') return finish(state, refused(reply.reason, reply.message));
   const position = positionOf(reply);
@@ -167,11 +166,11 @@ const afterPause: Advance = (state, reply, now) => {
   return withinPause({ ...state, target: position }, 'poll', now);
 };
 
-/** A PING to the replicas moves the offset even while writes are paused. No write is that short. */
+/** True if at most one PING follows `target`. PINGs move the offset even during a pause, and no write is that short. */
 const hasNoWritesSince = (target: Position, offset: number): boolean =>
   [0, pingBytes].includes(offset - target.offset);
 
-/** The old primary is asked each time too: it may have died, or somebody may have ended its pause. */
+/** Demotes once the replica has caught up. Rechecks the old primary too: it may have died, or been unpaused. */
 const afterPoll: Advance = (state, reply, now) => {
   const { position, source } = reply.kind === 'done' ? reply : {};
   if (position === undefined || source === undefined || state.target === undefined)
@@ -218,7 +217,7 @@ const afterDemote: Advance = (state, reply, now) => {
     : go(state, 'lookDemoted');
 };
 
-/** The old primary can continue the new one's stream only if that has its very last byte, even that of a PING. */
+/** Waits for the demoted primary's last byte, even of a PING. Without it, that node would need a full resync. */
 const afterDrain: Advance = (state, reply, now) => {
   const { target, demoted } = state;
   const position = positionOf(reply);
@@ -280,10 +279,7 @@ const afterRollBack: Advance = (state, reply) => {
   return finish(state, { ...end, message: `${end.message} Writes resume when the pause ends.` });
 };
 
-/**
- * The roles are swapped. Clients are disconnected before their pause ends: a write that waits there would be refused.
- * If one of the remaining steps fails, the recorded transition finishes it.
- */
+/** Unpauses only once the clients are disconnected, because the demoted node would refuse their waiting writes. */
 const afterDrop: Advance = (state, reply) =>
   reply.kind === 'done'
     ? go(state, 'release')

@@ -9,8 +9,8 @@ import { admissible, guardActions, heldBack, releaseGuard } from './admission.ts
 import type { Plan } from './plan.ts';
 
 /**
- * The resync guard of a paused group. A person may change roles meanwhile, so it follows the roles that the servers have,
- * not the recorded ones. A group that has been paused from the start is left as it is.
+ * Plans the resync guard of a paused group. The guard lets a replica connect ("admits" it) only if a resync would lose no
+ * data. It follows the actual roles, which a person may change meanwhile. A group paused from the start is left alone.
  */
 export function guardWhilePaused(group: GroupFacts): Plan {
   const { nodes, status } = group;
@@ -24,7 +24,7 @@ export function guardWhilePaused(group: GroupFacts): Plan {
   return held[0] === undefined ? { actions } : { actions, notFollowing, blocked: held[0] };
 }
 
-/** Each primary decides for itself and its replicas. A sole primary also decides for replicas of another server. */
+/** Plans whom each primary and its replicas admit. A sole primary also decides for replicas of another server. */
 function admissions(group: GroupFacts): Effect[] {
   const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
   return primaries.flatMap((primary) => {
@@ -42,7 +42,7 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   const { name, data, replica, follows } = node;
   if (data === undefined) return [];
   const set = (on: boolean): Effect[] => [{ kind: 'setGuard', node: name, on }];
-  // A server outside the group does not know the guard users.
+  // Unguard a replica of a server outside the group, because that server lacks the guard's ACL users.
   if (replica !== undefined && follows === undefined)
     return isGuarded(node) && isSafeToRelease(group, node) ? set(false) : [];
   if (isGuarded(node)) return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? set(true) : [];
@@ -50,7 +50,7 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   return replica !== undefined || name === group.status.currentPrimary ? set(true) : [];
 }
 
-/** Another node has just started as an unguarded primary. The primary's own old file would make it resync from that one. */
+/** True for the primary if another node just started as an unguarded one: an old config file could make it copy that. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);

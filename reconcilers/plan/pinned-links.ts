@@ -4,19 +4,18 @@ import { hasWrongPin, needsName, sharedIp } from '../facts/replication/node-addr
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { couldReconnect } from './stalled-links.ts';
 
-/**
- * Keeps the replicas of a primary with a host name pinned to an address that works. Only guarded replicas are pinned: the
- * address may later lead to another server.
- */
+/** Points ("pins") the replicas of a primary that has a host name at an IP address that works, so they need no DNS. */
 export function pinLinks(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[] {
   if (primary.primary?.ip === undefined) return [];
   return group.nodes.flatMap((node) => {
+    // Pin only replicas with the resync guard on, because the address may later lead to another server.
     const isDue = node.follows === primary.name && isGuarded(node) && couldReconnect(node, primary);
     const host = isDue ? nextAddress(group, node, primary) : undefined;
     return host === undefined ? [] : [{ kind: 'readdress', node: node.name, to: primary.name, host }];
   });
 }
 
+/** Returns the address for the replica's REPLICAOF: an IP, the host name if the pinned IP is wrong, or undefined to stay. */
 function nextAddress(group: GroupFacts, node: NodeFacts, primary: NodeFacts): string | undefined {
   const { replica, spec } = node;
   if (replica === undefined || replica.link === 'syncing') return undefined;

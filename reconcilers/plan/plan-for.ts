@@ -40,7 +40,10 @@ import { arrangeAround } from './steady-state.ts';
 import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
-/** The actions of one pass, in order: the lift of a write fence, the plan for the verdict, then those due in any state. */
+/**
+ * Returns the actions of one pass: first the removal (`lift`) of the primary's `min-replicas-to-write`, then the plan for
+ * the verdict on which node is primary, then the actions that are due in any state.
+ */
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
   const plan = withSafeResyncs(group, mainPlan(group, verdict, lift));
@@ -53,7 +56,7 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...last];
   if (lift === undefined) return { ...plan, actions };
-  // Only status shows the next controller that the config file still has the write fence.
+  // If it can, the lift waits for the status write: only that tells the next controller that the config file has the fence.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
@@ -64,7 +67,7 @@ function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict,
   return !actions.some(({ kind }) => kind === 'promote' || kind === 'repoint');
 }
 
-/** The write fence is ours, so it is lifted whatever else is going on, even beside another failover agent. */
+/** Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another agent. */
 function fenceLift(
   group: GroupFacts,
   { current, settled, blocked }: PrimaryVerdict,
@@ -74,7 +77,7 @@ function fenceLift(
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 
-/** The only primary, if somebody else chose it. Its host does not open it to writes while a controller is connected. */
+/** Returns the sole primary if somebody else chose it and it still refuses writes: its host leaves that to a controller. */
 function startedAlone({ nodes }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
@@ -90,6 +93,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   if (spec.paused) return pausedPlan(group, current, lift);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
   if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current), lift);
+  // From here on, no primary is confirmed and none can be promoted yet. `group.held`: units stopped by `understudy hold`.
   const held = group.held.map(({ name }) => name);
   const others = [
     ...stopDuplicates(nodes, current ?? spec.primary),
@@ -106,7 +110,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   if (remedy !== undefined) return { actions: [...others, remedy] };
   // The first choice of primary waits for every node. An unreachable one might resync old data from the crashed one.
   const isFirstChoice = current === undefined && nodes.filter(({ data }) => data === undefined).length <= 1;
-  // A primary that has restarted waits for its standby.
+  // Start a crashed Redis only for that choice, or if a restarted primary waits for its standby.
   if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };
@@ -118,24 +122,19 @@ function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect
   return { ...guard, actions: [...guard.actions, ...opening, ...temporaryChanges(group).actions] };
 }
 
-/**
- * The primary of a paused group accepts writes without a replica, also after a restart: no failover can lose them.
- * Roles that a person changes meanwhile are left alone.
- */
+/** Lets a paused group's primary accept writes without a replica, also after a restart: no failover can lose them. */
 function openWhilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
+  // Leave alone roles that a person has changed.
   if (primary?.primary === undefined) return [];
-  // The controller or the watchdog has closed it. Unlike the lift of a write fence, this waits for the record.
+  // The controller or the watchdog has blocked its writes. Unlike a lift, this waits for the status write.
   if (hasWriteFence(primary.primary)) return [openToWrites(primary.name)];
   const waking = dormancyChange(primary, false);
   if (waking.length > 0 || primary.memory.isRoleWritten === false) return waking;
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }
 
-/**
- * The primary restarted without data that only its replicas have, and none of them may take over, as `refusal` says.
- * Their data is preserved, and then they resync.
- */
+/** Preserves and resyncs the replicas of a primary that restarted without their data. `refusal`: why none may take over. */
 function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
   // A standby that is shutting down keeps its data, and the primary then waits for its return.
   if (!group.nodes.some(isGuarded) || group.nodes.some(({ isLeaving }) => isLeaving)) return { actions: [] };
@@ -166,7 +165,7 @@ function drillFault({ status, spec }: Pick<GroupFacts, 'status' | 'spec'>): Effe
 /** How long (ms) a stopping primary's host waits for an absent standby: longer than a reboot takes. */
 const standbyWaitMs = 60_000;
 
-/** Hosts on which Redis waits for another primary before it stops, and that need not wait any more. */
+/** Lets Redis stop on hosts that delay their shutdown for a switchover, once there is nothing more to wait for. */
 function allowStop(
   group: GroupFacts,
   { current, change }: Pick<PrimaryVerdict, 'current' | 'change'>,
@@ -197,7 +196,7 @@ function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   });
 }
 
-/** A change of primary, from its record to the last repointed replica. */
+/** Plans a switchover or failover. For a new one, `opened` is the status that records it under a new epoch. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {
   const { spec, nodes } = group;
   const from = nodeOf(group, change.from);

@@ -6,9 +6,9 @@ import type { Finding } from '../reasons.ts';
 /** The fewest actions from the observed state to the wanted one, in order, and what blocks the others. */
 export interface Plan {
   readonly actions: readonly Effect[];
-  /** The first action, if it lifts the primary's write fence and cannot wait for the record. */
+  /** The first action, if it lifts the primary's `min-replicas-to-write` and cannot wait for the status write. */
   readonly lift?: Effect;
-  /** The record that a change of primary begins with: it is durable before the first action is done. */
+  /** The status that begins a change of primary. It is stored before the first action runs. */
   readonly opened?: Status;
   /** Why the plan does not reach the whole wanted state. */
   readonly blocked?: Finding;

@@ -1,3 +1,4 @@
+/** Decides when a power fence switches an unreachable node off, and when it only queries the power state. */
 import type { Effect } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
@@ -9,14 +10,12 @@ const maxRebootMs = 120_000;
 /** How often (ms) a fence is asked for the proof that an unreachable node is off. */
 const askAgainMs = 10_000;
 
-/**
- * Whether an unreachable machine may be booting: it will come back by itself, unless a fence switches it off. Signs are
- * that its Redis was stopped cleanly just before, or that Redis refused connections while sshd did not answer.
- */
+/** True if an unreachable machine may be rebooting. It then comes back by itself, unless a fence switches it off. */
 function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
   const { restartingAt, redisProcess, hostUnreachableSince } = memory;
   const { says } = redisProcess ?? {};
   const shutDownAt = says === 'stoppedCleanly' || says === 'stopping' ? hostUnreachableSince : undefined;
+  // The evidence: Redis refused connections while sshd did not answer (`restartingAt`), or had just been stopped cleanly.
   const wentDownAt = restartingAt ?? shutDownAt;
   return wentDownAt !== undefined && now - wentDownAt < maxRebootMs;
 }
@@ -29,7 +28,7 @@ const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
     ? [{ kind: 'askWhetherOff', node: name }]
     : [];
 
-/** What the fence of a failed primary is to do. A booting machine is spared only if its lease will prove the same. */
+/** Powers a failed primary off. A rebooting machine is only queried, provided that its lease expiry will fence it too. */
 export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: boolean): Effect[] {
   if (!isFenceInUse(from)) return [];
   const isSpared = hasWatchdog(from) && willLeaseProve && mayBeBooting(from, group.now);
@@ -39,7 +38,7 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: b
 const isUnproved = (node: NodeFacts): boolean =>
   isUnreachable(node) && node.off === undefined && isFenceInUse(node);
 
-/** For programs that await proof that they run nowhere else: repeats a failover's power-off, or else queries the fence. */
+/** Seeks proof that programs run nowhere else: repeats a failover's power-off, or else queries the power state. */
 export function proofsByFence(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
@@ -55,7 +54,7 @@ export function proofsByFence(
 /** A machine that is on but unreachable for this long (ms) no longer counts as booting. */
 const bootedMs = 60_000;
 
-/** The lease has moved the programs, but a frozen machine would still run them if it resumed. So its fence is retried. */
+/** Retries failed power-offs after lease expiry has moved the programs: a frozen machine would run them if it resumed. */
 export function overduePowerOffs(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
@@ -65,7 +64,7 @@ export function overduePowerOffs(
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&
     now - (powerFence.onSince ?? now) >= bootedMs;
-  // Without a host, a closed port is all that shows a machine that runs.
+  // Without host access, only a refused connection shows that the machine runs.
   const mayBeFrozen = (node: NodeFacts): boolean =>
     node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);
   return othersThan(nodes, primary)

@@ -1,3 +1,7 @@
+/**
+ * Plans the RDB snapshot that preserves data which only one node has, before a full resync overwrites it. The steps are
+ * `save`, then `copy` on the host, or `pull` without host access. `hold` extends the pause of writes meanwhile.
+ */
 import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
@@ -27,19 +31,15 @@ export interface Preservation {
   readonly finding: Finding;
   /** The next step towards a snapshot. Absent while Redis or the host works on one, and in backoff after a failure. */
   readonly action?: Preserve;
-  /** When (ms) to probe again. */
   readonly retryInMs?: number;
 }
 
-/**
- * The next step for data that only `node` has, before `node` becomes a replica of `primary`: the data is preserved, or
- * an operator gives it up. undefined: one of the two is done, or there is no such data.
- */
+/** Returns the next step before `node` may replicate from `primary`. undefined: its data is preserved or may be lost. */
 export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string): Preservation | undefined {
   const { name, data: view } = node;
   if (view === undefined || copyHolding(group, view) !== undefined) return undefined;
   if (isExpendable(group.status, name, view)) return undefined;
-  // Its journal may yet prove that it has nothing to lose.
+  // Wait for the node's journal of Redis starts, which may yet prove that it has nothing to lose.
   if ((isUnlinked(view) || isClosedSinceStart(view)) && isStartPending(group, node))
     return { finding: copying(group, node, primary), retryInMs: 200 };
   if (discardsData(group)) return undefined;
@@ -62,7 +62,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
   return { finding, action: prune === undefined ? action : { ...action, prune } };
 }
 
-/** Never in a paused group: nothing would promote a replica with the better data, so it keeps that data. */
+/** True if diverged data gets no snapshot. Never while paused: nothing would promote a replica with the better data. */
 export const discardsData = ({ spec }: GroupFacts): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
@@ -131,19 +131,17 @@ function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerV
   return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / maxCompression;
 }
 
-/**
- * Whether a replica of `to`, which is about to be promoted, has data that `to` lacks. Up to maxLagBytes more of the
- * same replication stream does not count: the policy gives that up, so writers need not wait for a snapshot.
- */
+/** True if a replica of `to`, which is about to be promoted, has data that `to` lacks and would lose it by a resync. */
 export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts): boolean {
   const { replica, follows } = node;
-  // The failover revokes its admission first.
+  // With the resync guard on, the failover locks this replica out first.
   if (isGuarded(node) && !group.nodes.some(cannotAdmit)) return false;
   const target = to.data;
   if (replica === undefined || target === undefined || target.role === 'primary') return false;
   if (replica.link !== 'down' || replica.keys === 0 || follows !== to.name) return false;
   const relation = compare(ledgerOf(group), replica, target);
   if (relation.kind !== 'contains') return mayLoseData(ledgerOf(group), replica, target);
+  // The policy gives up `maxLagBytes` of the same replication stream, so that writers need not wait for a snapshot.
   return extraBytesOf(relation) > group.spec.failover.maxLagBytes;
 }
 

@@ -1,3 +1,4 @@
+/** Restarts warm programs (preloaded on a standby, waiting to be released) whose files have changed since they started. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { RepairPlan } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
@@ -17,7 +18,6 @@ const settledMs = 60_000;
 /** Why a waiting program with old code is not restarted. With the first three, it may be the last copy that works. */
 export type WhyKept = 'rolloutFailed' | 'failsOnPrimary' | 'checkFailed' | 'turnedOff';
 
-/** A program that waits at its gate, and whose files have changed since it started. */
 export interface OutdatedProgram {
   readonly unit: UnitSpec;
   readonly kept: WhyKept | undefined;
@@ -54,7 +54,7 @@ function whyKept(
 
 /** Stops the outdated programs on the standbys. warm-standby.ts then starts them again, like any that is down. */
 export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): RepairPlan {
-  // A switchover on trial may still go back to the waiting programs.
+  // Not during a switchover's `trialSeconds`, for example: the primary may still move back to the waiting programs.
   const standbys = mayStart(group, 'restartOutdated') ? othersThan(group.nodes, primary) : [];
   const repairs = standbys
     .filter((node) => !node.isDrained && !node.isLeaving)
