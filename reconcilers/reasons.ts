@@ -11,17 +11,17 @@ export const Reason = Object.fromEntries(Object.keys(catalogue).map((name) => [n
 interface Traits {
   /** The reason in plain words, for notifications and the web UI. */
   readonly title?: string;
-  /** Of its findings, unless the check sets one. */
+  /** The default severity of findings with this reason. */
   readonly severity?: Severity;
-  /** Its findings advise commands. safe: they resolve it and lose no write. judgement: a person must decide or diagnose. */
+  /** The kind of commands that it advises. `safe`: they fix it and lose no write. `judgement`: an operator must decide. */
   readonly advice?: 'safe' | 'judgement';
   /** It follows from a node's configuration alone, parts of which the controller reads only now and then. */
   readonly configFault?: true;
   /** `doctor` lists it as a problem even with severity info, which is otherwise a note. */
   readonly failsDoctor?: true;
-  /** Released values of `doctor --json` that differ from its name and severity. */
+  /** What `doctor --json` prints in place of the reason's name and severity, to stay compatible with earlier releases. */
   readonly inDoctor?: { readonly subject?: string; readonly reason?: string; readonly urgency?: 1 | 2 | 3 };
-  /** This check of `doctor` knows more about that fault. It replaces the group's finding, and takes its reason. */
+  /** The reason for which this `doctor` check has more detail. The check replaces that finding, and takes its reason. */
   readonly sameFault?: Reason;
   /**
    * What resolves it, for `status.settling`. start, data: it resolves itself, in the time of a start or of a data transfer.
@@ -32,7 +32,7 @@ interface Traits {
   readonly setup?: 'fixes' | 'warns';
 }
 
-/** What the catalogue says about a reason. A record from another version may have one that it does not know. */
+/** Looks a reason up in the catalogue. Returns no traits for an unknown one, which another version may have recorded. */
 export const traitsOf = (reason: string): Traits =>
   Object.hasOwn(catalogue, reason) ? catalogue[reason as Reason] : {};
 
@@ -42,14 +42,14 @@ export interface Advice {
   readonly remedies?: readonly Remedy[] | undefined;
 }
 
-/** A reason with its message: the fact, the reason for it, and the next step. Reason and subject identify it. */
+/** A problem or a wait to report. The message gives the fact, its cause and the next step. Its key is reason and subject. */
 export interface Finding extends Advice {
   readonly reason: Reason;
   /** A node, a unit, a sink, or NODE/DETAIL. Default: the group. */
   readonly subject?: string;
   /** Default: that of the reason, usually warning. */
   readonly severity?: Severity;
-  /** The operator is asked whose data may be given up; an answer holds as long as that is asked. */
+  /** True if it waits for `accept-data-of`. The operator's choice stays valid for as long as such a finding lasts. */
   readonly asksForData?: boolean;
   /** The node whose data the operator is asked to give up without a snapshot. */
   readonly uncopied?: string;

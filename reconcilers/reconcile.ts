@@ -39,11 +39,10 @@ import { withoutFailedChange } from './transition/roll-back.ts';
 export interface Decision {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /** In order. If status must be written, only the lift of a write fence precedes that `record`. Empty in steady state. */
+  /** What to execute, in order. `record` writes status, and only the lift of a write fence may precede it. */
   readonly actions: readonly Action[];
   /** All actions are done under this epoch: a node that has seen a higher one refuses. */
   readonly epoch: number;
-  /** Status as it should read now. */
   readonly status: Status;
   readonly memory: Memory;
   /** The delay (ms) until the next probe, even if nothing reports a change. undefined: the usual interval. */
@@ -51,8 +50,8 @@ export interface Decision {
 }
 
 /**
- * Each step advances one kind of recorded work, and sees the status that the step before it left. So of two requests that
- * exclude each other and arrive in the same pass, the earlier one here begins. A backup has begun already, beside the loop.
+ * The steps that advance long-running work in status. Each sees the result of the one before, so of two conflicting requests
+ * in one pass, the earlier step wins. A backup comes early because it has begun already, outside the loop.
  */
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
@@ -85,7 +84,7 @@ interface Planned {
   readonly group: GroupFacts;
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /** The status with the transition that the plan opens or completes, and with its question. */
+  /** Status with the change of primary that the plan begins or ends, and the nodes that wait for `accept-data-of`. */
   readonly outcome: Status;
 }
 
@@ -109,6 +108,7 @@ function report(situation: Situation, { group, verdict, plan, outcome }: Planned
   );
 }
 
+/** Updates `status.source`, the state of the Git repository that the spec comes from. */
 function withSource({ observation }: Situation, { source: recorded, ...status }: Status): Status {
   const { source = recorded ?? 'none' } = observation;
   return source === 'none' ? status : { ...status, source };
@@ -121,9 +121,11 @@ function decision(
   status: Status,
 ): Decision {
   const hasChanged = isWorthWriting(situation.status, status, situation.wall);
+  // Postpone the status write if nothing is planned and the difference may last only a moment.
   const isPutOff = hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const due = withoutBackedOff(group, plan);
   const lookAgainInMs = nextProbe(group, verdict, due, isPutOff);
+  // Before a lift of the write fence that risks a split brain, write status to prove that this controller still leads.
   const needsStore = situation.isElected === true && due.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
   const first = due.actions.filter((action) => action === plan.lift && mayPrecede);
@@ -143,8 +145,8 @@ function decision(
 }
 
 /**
- * Whether status names the same primary before and after this pass, and no change of primary. Then lifting its write fence
- * need not wait for the store: only the record of a change makes another controller rely on that fence.
+ * True if the primary and the epoch stay the same in this pass, and no change of primary may be in status. Its write fence
+ * can then be lifted before status is written: only a recorded change makes another controller rely on that fence.
  */
 const hasStablePrimary = ({ status: before, memory }: Situation, after: Status): boolean =>
   before.currentPrimary === after.currentPrimary &&
@@ -152,10 +154,7 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
   before.transition === undefined &&
   memory.isChangeInDoubt !== true;
 
-/**
- * Replaces `reconcile` for one pass when another process began the open change: it only gives that change a newer epoch, and
- * decides nothing from this probe. undefined when there is no such change.
- */
+/** Takes over a change of primary that another controller began, by raising its epoch. undefined: there is none. */
 export function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
   const known = derive(situation);
@@ -164,6 +163,7 @@ export function takeOver(situation: Situation): Decision | undefined {
   const group = withProbe(known);
   return {
     verdict: decidePrimary(group),
+    // This replaces `reconcile` for one pass, and acts on nothing that this probe shows.
     plan: { actions: [] },
     actions: [{ kind: 'record', status, opens: true }],
     epoch: epochOf(status),
@@ -175,7 +175,7 @@ export function takeOver(situation: Situation): Decision | undefined {
 
 const withProbe = (group: GroupFacts): GroupFacts => withMemory(group, noteProbe(group));
 
-/** The status after this pass. While the group is paused, an open change stays open: nothing is planned or settled. */
+/** Closes the change of primary in status if it has finished. While the group is paused, it stays open. */
 function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {
   const mayClose = !group.spec.paused && verdict.change === undefined && observation.isPlacingUnits !== true;
   return mayClose && isFinished(group, plan.actions) ? closeTransition(group) : group.status;
@@ -187,7 +187,7 @@ function recordAction(before: Status, status: Status): Action {
   return { kind: 'record', status, ...(opens ? { opens } : {}) };
 }
 
-/** Another process began this change, and its new node is already primary. This process now tracks the remaining steps. */
+/** Starts to track the remaining steps of a change that another controller began, once its target is the primary. */
 function memoryAfter(
   { status, memory, now }: Pick<GroupFacts, 'status' | 'memory' | 'now'>,
   verdict: PrimaryVerdict,

@@ -1,3 +1,4 @@
+/** Decides which stopped Redis servers the controller starts, and makes sure that an old primary returns as a standby. */
 import type { Effect, RepairPlan } from '../action.ts';
 import { isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -6,13 +7,13 @@ import { isOursToStart, willRestart } from '../primary/remedy.ts';
 
 const start = (node: string): Effect => ({ kind: 'startRedis', node });
 
-/** Whether a node replicates from this one. A restart may lose data, and that replica would resync and lose it too. */
+/** True if a node replicates from this one. A restart here may lose data, and the replica would resync and lose it too. */
 const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
 /**
- * Assigns the standby role to each previous primary whose Redis is down or has started closed, so that its host never
- * opens it. Without `primary`, no node may accept writes.
+ * Tells the host of each previous primary to start Redis as a standby, so that the host never lets it accept writes. Applies
+ * if that Redis is down, or has refused all writes since its start. Without `primary`, no node is exempt.
  */
 export function assignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
@@ -21,6 +22,7 @@ export function assignments(nodes: readonly NodeFacts[], primary?: string): Effe
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }
 
+/** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. */
 export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   const repairs = group.nodes
     .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
@@ -29,7 +31,7 @@ export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   return { actions: repairs.map(({ node }) => start(node)), repairs };
 }
 
-/** The Redis servers to start beside a living primary. One that a person stopped is left alone. */
+/** Plans to start each Redis that crashed, that fencing stopped, or that has never run. Skips those an operator stopped. */
 export function redisStarts(group: GroupFacts): RepairPlan {
   const ours = group.nodes.filter((node) => isOursToStart(group, node) && !isFollowed(group, node));
   const { actions, repairs } = crashedRedisStarts(group);

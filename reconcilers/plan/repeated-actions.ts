@@ -1,3 +1,4 @@
+/** Detects actions that keep succeeding without effect, as when another tool undoes them. They back off and are reported. */
 import type { Action, Effect, Outcome } from '../action.ts';
 import { backoffMs } from '../backoff.ts';
 import { say } from '../facts/advice.ts';
@@ -11,23 +12,23 @@ import { type Finding, Reason } from '../reasons.ts';
 import { hasTrait, withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
 
-/** An action that succeeds this often in a row, and is still needed, has no effect. */
+/** An action that succeeds this often in a row, and is still needed, counts as ineffective. */
 const maxRepetitions = 10;
 /** An action that is not needed for this long (ms) has had its effect. */
 const forgetAfterMs = 5_000;
 const firstBackoffMs = 1_000;
 const longestBackoffMs = 30_000;
 
-/** Offsets and replication IDs may move while the action stays the same. */
+/** Fields that the comparison of actions ignores: offsets and replication IDs move while the action stays the same. */
 const volatileFields: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
 
-/** Equal for actions that do the same. */
+/** Returns a key that is equal for actions that do the same. */
 export const identityOf = (action: Action): string =>
   action.kind === 'record'
     ? action.kind
     : JSON.stringify(action, (key, value: unknown) => (volatileFields.includes(key) ? undefined : value));
 
-/** The plan without the actions that have to wait. What depends on them waits too, as if they had failed. */
+/** Removes the `waiting` actions from `planned`, and also the actions that depend on them. */
 export function withoutWaiting<One extends Action>(
   planned: readonly One[],
   waiting: readonly Action[],
@@ -37,12 +38,12 @@ export function withoutWaiting<One extends Action>(
   for (let [next, ...rest] = planned; next !== undefined; [next, ...rest] = rest)
     if (ids.length > 0 && ids.includes(identityOf(next))) rest = withoutDependents(rest, [next]);
     else actions.push(next);
-  // The virtual IP is held ready for a handover. While that waits, every pass would repeat the step.
+  // `expectAddress` readies the virtual IP for a handover. Drop it while that waits, or every pass would repeat it.
   const handsOver = actions.some(({ kind }) => kind === 'handOver');
   return actions.filter(({ kind }) => handsOver || kind !== 'expectAddress');
 }
 
-/** What the action is for, in the manual's words. Values of settings may be secret. */
+/** Describes the action for a message. Omits the values of settings, which may be secret. */
 function purposeOf(action: Effect): string {
   if (action.kind === 'applyConfig') {
     const login = action.replicationLogin ? ['masteruser', 'masterauth'] : [];
@@ -62,7 +63,7 @@ function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose'
   return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
 }
 
-/** Counts an action that succeeded. A failure explains why the steps before it are repeated, and has its own backoff. */
+/** Counts a successful action. A failure clears all counts: it explains the repetitions, and has its own backoff. */
 export function noteRepetition(
   memory: Memory,
   action: Effect,
@@ -70,7 +71,7 @@ export function noteRepetition(
   { endedAt, epoch }: { readonly endedAt: number; readonly epoch: number },
 ): Memory {
   if (outcome.kind !== 'done') return withFields(memory, { repetitions: undefined });
-  // A worker may need any number of starts. One that does not last has a backoff of its own.
+  // Do not count starts: a worker may need any number of them, and failed starts have their own backoff.
   if (action.kind === 'startUnits') return memory;
   const id = identityOf(action);
   const { repetitions = [] } = memory;
@@ -95,7 +96,7 @@ export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan,
   return withFields(memory, { repetitions: current });
 }
 
-/** Whether a snapshot helped shows only when it has been written and copied, which can take minutes. */
+/** True while a snapshot is being written and copied. That can take minutes, and only then does its effect show. */
 const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): boolean =>
   step === 'save' && notFollowing?.[node]?.reason === Reason.PreservingData;
 
@@ -107,7 +108,7 @@ function retryAt({ count, doneAt }: Repetition, action: Effect): number {
   return doneAt + backoffMs(count - maxRepetitions + 1, firstBackoffMs, longestMs);
 }
 
-/** The plan without the actions that are in backoff. */
+/** Removes the actions that are in backoff from the plan, and sets `retryInMs` to when the first is due again. */
 export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
   const { memory, now } = group;
   const repeated = ineffective(memory);
@@ -126,7 +127,7 @@ export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>
   ineffective(group.memory)
     .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > maxRepetitions)
-    // stopUnits and shutOut have one purpose.
+    // Report each purpose once per node: `stopUnits` and `shutOut` have the same one.
     .filter(
       (one, at, all) =>
         at === all.findIndex(({ node, purpose }) => node === one.node && purpose === one.purpose),

@@ -1,4 +1,4 @@
-/** A replaced primary that rejects the controller cannot be closed or demoted, so it is restarted through its host. */
+/** Stops a previous primary through its host if it rejects the controller's connections, and so cannot be demoted. */
 import type { Effect } from '../action.ts';
 import { mayBeAboutToListen } from '../facts/clients/open-port.ts';
 import { turnsControllerAway } from '../facts/clients/turned-away.ts';
@@ -8,6 +8,7 @@ import { hasUnitEnded, processEvidence } from '../facts/process-evidence.ts';
 import { hasRejoined } from '../fencing/lease.ts';
 import { isPlanned } from '../transition/change.ts';
 
+/** For a standby whose Redis has exited: returns `closed` if the next process will refuse writes, otherwise `open`. */
 export function restartsAsNow(
   { name, data, host, memory }: NodeFacts,
   primary: string | undefined,
@@ -24,7 +25,7 @@ function runsAndTurnsAway(node: NodeFacts): boolean {
   return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
 }
 
-/** A restart has not helped, so the controller does not try another one. */
+/** True if Redis still rejects the controller after a restart. The controller does not try another one. */
 export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
   node.memory.restartsAs !== undefined && runsAndTurnsAway(node);
 
@@ -42,7 +43,7 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
   return !hasRejoined(memory, recorded) && isAttached === false;
 }
 
-/** Stops replaced primaries that reject the controller. One that started closed accepts no write, and is left running. */
+/** Plans to stop replaced primaries that reject the controller. Skips those that have restarted refusing all writes. */
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
   return othersThan(group.nodes, primary)
@@ -51,10 +52,10 @@ export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Eff
     .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
 }
 
-/** Longer (ms) than a stop waits for replicas (redis.conf: shutdown-timeout). */
+/** A time (ms) longer than Redis waits for its replicas when it stops (redis.conf: shutdown-timeout). */
 const stopWaitsMs = 15_000;
 
-/** Kills a replaced primary whose stop was aborted by a failed save. The sign is a reply: Redis gives none while saving. */
+/** Kills a replaced primary whose shutdown was aborted by a failed save. Any reply shows that: a saving Redis gives none. */
 export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   const hasAborted = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&

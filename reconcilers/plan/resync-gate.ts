@@ -9,8 +9,8 @@ import type { Plan } from './plan.ts';
 import { preserveStep } from './preserve.ts';
 
 /**
- * Every admission and REPLICAOF of a plan passes here. One that lets a node copy other data stays only with proof that the
- * node has nothing to lose, or once its data is preserved or given up. Otherwise it is dropped, with what depends on it.
+ * Drops from a plan each action that could make a node lose data in a resync, and the actions that depend on it. Checks
+ * REPLICAOF (`repoint`), forced resyncs and `admitReplicas`, which enables the ACL user that a replica needs to sync.
  */
 export function withSafeResyncs(group: GroupFacts, plan: Plan): Plan {
   const { actions } = plan;
@@ -35,7 +35,7 @@ function isSafe(group: GroupFacts, action: Effect, actions: readonly Effect[], i
 function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: readonly Effect[]): boolean {
   const node = nodeOf(group, action.node);
   if (node.follows === action.to) return true;
-  // Its source is down, and will admit it only through this gate.
+  // The source is down. With the resync guard on, the node cannot sync until a later `admitReplicas` passes this check.
   if (action.whileDown === true)
     return earlier.some((other) => other.kind === 'setGuard' && other.node === node.name && other.on);
   return mayCopy(group, node, nodeOf(group, action.to));
@@ -52,13 +52,14 @@ function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions:
     .every((node) => hasAccess(node, origin) || mayCopy(group, node, origin));
 }
 
-/** Nothing keeps the node from copying `origin` now, so a further admission changes nothing. */
+/** True if the node can already sync from `origin`, so a further admission changes nothing. */
 function hasAccess(node: NodeFacts, origin: NodeFacts): boolean {
   const isAdmitted = admittedBy(origin).includes(node.name);
   if (node.data === undefined) return isAdmitted;
   return node.follows === origin.name && (isAdmitted || !isGuarded(node));
 }
 
+/** True if `node` loses nothing by syncing from `source`, or if its data has been preserved or given up. */
 function mayCopy(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   if (node.data === undefined || source.data === undefined) return false;
   return (

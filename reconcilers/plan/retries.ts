@@ -1,3 +1,4 @@
+/** Decides when to retry a failed backup, program check or BGSAVE. */
 import type { Status } from '../../crd/status.ts';
 import type { RepairPlan } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -6,26 +7,24 @@ import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 import { type Clocks, instantOf, offWall, pastInstantOf } from '../facts/time/wall-clock.ts';
 
 const shortestWaitMs = 60_000;
-/** A run that fails this long (ms) after the first one is the last retry. */
+/** Retries end once a run fails this long (ms) after the first failure. */
 const retryWindowMs = 450_000;
 
-/**
- * Whether a scheduled job that has failed since `firstAt`, last at `lastAt`, runs again before its next turn. The wait
- * doubles, which gives at most four retries: after about 1, 2, 4 and 8 minutes.
- */
+/** True if a scheduled job that first failed at `firstAt`, and last at `lastAt`, should be retried now. */
 export function isRetryDue(firstAt: number, lastAt: number, now: number): boolean {
   const failingMs = lastAt - firstAt;
+  // The wait doubles, which gives at most four retries: after about 1, 2, 4 and 8 minutes.
   return failingMs < retryWindowMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
 }
 
-/** Whether status records a retry that is newer than the backup of this time. The backup poller carries it out. */
+/** True if `status.repairs` has a backup retry newer than `lastTime`. The backup poller carries it out. */
 export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, clocks: Clocks): boolean =>
   repairs.some(
     ({ kind, time }) =>
       kind === 'failedBackups' && pastInstantOf(clocks, time) > instantOf(clocks.wall, lastTime),
   );
 
-/** Repeats a scheduled backup that stored nothing. A stored one is not repeated: its copies would displace older ones. */
+/** Retries a failed scheduled backup, unless it stored something: repeats of that would displace older backups. */
 export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
   const { status, now, wall } = group;
   const due = group.reports.backupDue;
@@ -38,10 +37,10 @@ export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
   return lastAt >= dueAt && isRetryDue(dueAt, lastAt, now) && mayRepair(group, repair) ? [repair] : [];
 }
 
-/** A switchover gets this long (ms) to relieve a primary that cannot save. */
+/** How long (ms) to wait before retrying a save on the primary, so that a switchover can move the clients away first. */
 const switchoverFirstMs = 30_000;
 
-/** Retries failed snapshots. Redis reports the failure until one succeeds, and itself retries only at a save point. */
+/** Plans a BGSAVE where a save failed. Redis reports the failure until one succeeds, but retries only at save points. */
 export function saveRetries(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const repairs = group.nodes
     .filter((node) => couldSaveNow(node) && !node.isDrained && isSafeToSave(group, node, primary))
@@ -59,7 +58,7 @@ function couldSaveNow({ data, host }: NodeFacts): boolean {
   return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
 }
 
-/** The snapshot replaces the node's file. On a standby out of sync, that file may be the only copy of some writes. */
+/** BGSAVE overwrites the RDB, so a standby must be in sync: otherwise that file may be the only copy of some writes. */
 function isSafeToSave({ now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   if (node.name !== primary.name) return node.inSyncWith === primary.name;
   return now - (node.memory.diskFailingSince ?? now) >= switchoverFirstMs;

@@ -4,20 +4,19 @@ import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-fa
 import { assignedPrimary } from '../primary/assigned-primary.ts';
 import { isManaged } from './settings/overrides.ts';
 
-/**
- * While no primary is settled, closes all open primaries but the one that is assigned or most in use. Servers that have
- * never been a group keep their clients.
- */
+/** Limits a split brain while the primary is undecided: makes all writable primaries but one refuse writes. */
 export function closeRivals(group: GroupFacts, expected: string | undefined): Effect[] {
   const { nodes, spec, status } = group;
   const open = nodes.filter(({ primary }) => primary !== undefined && !isClosedToWrites(primary));
+  // Servers that no controller has ever managed keep their clients.
   if (open.length < 2 || (highestEpoch(group) === 0 && !open.some(isManaged))) return [];
+  // Which primary stays writable: the first criterion that any of them meets decides.
   const criteria: readonly ((node: NodeFacts) => boolean)[] = [
     ({ name }) => name === expected,
     (node) => status.currentPrimary === undefined && node === assignedPrimary(group),
     ({ activeUnits = [] }) => activeUnits.length > 0,
     ({ name }) => nodes.some(({ inSyncWith }) => inSyncWith === name),
-    // The recorded one was away, and the clients have moved.
+    // Prefer another node to `status.currentPrimary`: that one was away, and the clients have moved.
     ({ name }) => status.currentPrimary !== undefined && name !== status.currentPrimary,
     ({ name }) => name === spec.primary,
   ];

@@ -1,6 +1,7 @@
 /**
- * Records which snapshots the operator was asked to give up (docs/design/requests.md#giving-up-a-snapshot). The annotation
- * names only a node and an epoch, so the record tells an answer to this question from an answer to any other.
+ * Records which nodes wait for `accept-data-of` because no snapshot of their data can be preserved (the "question"). The
+ * operator's annotation (the "answer") names only a node and an epoch, so this record ties it to the data that it gives up
+ * (docs/design/requests.md#giving-up-a-snapshot).
  */
 import type { SnapshotQuestion } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -11,7 +12,7 @@ import { epochBeforeQuestion, epochOf, isDataAccepted, type Overrides } from '..
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Plan } from './plan.ts';
 
-/** The recorded question, if still open. A primary that has restarted may lack the data that the operator preferred. */
+/** Returns the question, without nodes now in sync. A restart of the primary voids it: the chosen data may be gone. */
 function openQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
   const question = group.status.internal?.snapshotQuestion;
   if (question?.primary !== primary) return undefined;
@@ -22,7 +23,7 @@ function openQuestion(group: GroupFacts, primary: string): SnapshotQuestion | un
   return runId === question.runId && nodes.length > 0 ? { ...question, nodes } : undefined;
 }
 
-/** The nodes whose data an answer for `primary` gives up. */
+/** Returns the nodes whose data `accept-data-of` for `primary` would give up. */
 export const nodesInQuestion = (group: GroupFacts, primary: string): readonly string[] =>
   openQuestion(group, primary)?.nodes ?? [];
 
@@ -40,7 +41,7 @@ export interface Decided {
   readonly asked: Overrides;
 }
 
-/** The status with the question of this pass. It begins a new epoch if an answer for the present one was meant otherwise. */
+/** Updates the question in status. Starts a new epoch if an earlier answer could be mistaken for one to this question. */
 export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
   const { status, overrides } = group;
   const primary = verdict.change?.to ?? verdict.current ?? '';
@@ -57,7 +58,7 @@ export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }
     return status.internal?.snapshotQuestion === undefined
       ? status
       : withInternal(status, { snapshotQuestion: open });
-  // An answer to the narrower question may still be on its way, as through Git.
+  // An answer to the previous question, about fewer nodes, may still be on its way, for example through Git.
   const isEpochSpent = isAnswered || open !== undefined;
   const epoch = isEpochSpent ? highestEpoch(group) + 1 : epochOf(status);
   const fromEpoch = epochBeforeQuestion(status, primary);

@@ -18,8 +18,8 @@ const spareShare = 0.1;
 const healedCheckMs = 250;
 
 /**
- * After a partition, TCP's retransmission backoff keeps a replication link idle for up to as long again. A new connection
- * resumes at once. The old one buffers more than the backlog does, so it is closed only when a partial resync can follow.
+ * Plans CLIENT KILL for replication links that stay stalled after a network partition has healed. TCP's retransmission
+ * backoff would keep them idle for up to as long again, whereas a new connection resumes at once.
  */
 export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   const resumable = group.nodes.flatMap((node) => {
@@ -30,17 +30,18 @@ export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   return resumable.length === 0 ? { actions } : { actions, retryInMs: healedCheckMs };
 }
 
+/** Returns the action only if a partial resync can follow, because the old connection buffers more than the backlog does. */
 function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Reconnect | undefined {
   const { name, replica, follows, host } = node;
   const { primary } = source;
   if (replica === undefined || primary?.backlog === undefined || follows !== source.name) return undefined;
-  // Only its host can show that the partition has healed. An unreachable host may be about to answer again.
+  // Only the replica's host can show that the partition has healed. An unreachable host may be about to answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
   if (!mayRunCommands(replica, 'client|kill') || !mayRunCommands(primary, 'client|kill')) return undefined;
   if (!couldReconnect(node, source)) return undefined;
-  // Its clients would see NOREPLICAS until the replica is back. The controller lifts that setting during a stall.
+  // Wait until the controller has lifted `min-replicas-to-write`, or clients would see NOREPLICAS during the reconnect.
   if (refusesAlone(primary)) return undefined;
-  // Redis 7 keeps more than `bytes`, but only while the old connection is open.
+  // Rely only on the configured backlog size. Redis 7 keeps more, but only while the old connection is open.
   const { start, bytes } = primary.backlog;
   const pace = fastestPace(group.memory, group.now) ?? 0;
   const maxLagBytes = Math.floor(bytes - Math.max(pace * spareSeconds, bytes * spareShare));

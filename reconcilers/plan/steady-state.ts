@@ -29,12 +29,12 @@ import { configActions, refusedSetting } from './settings/redis-config.ts';
 import { reconnectStalled } from './stalled-links.ts';
 import { switchOn } from './switched-off.ts';
 
-/** Why programs wait for an unreachable node. */
+/** The reasons with which programs wait for proof that they have stopped on an unreachable node. */
 const proofWaits: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
 
 /**
- * The plan while the right node is primary: replicas, units and settings are arranged around it. `lift` is the lift of its
- * write fence, if one precedes this plan.
+ * Plans a pass in which the primary stays: moves the programs to it, points replicas at it, applies settings and runs
+ * repairs. `lift` is the action that turns off its `min-replicas-to-write`, if one precedes this plan.
  */
 export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
   const stops = stopElsewhere(group, primary);
@@ -47,7 +47,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
     isWithheld(group, node, setting),
   );
-  // Programs must be able to write when they start.
+  // If the primary refuses all writes, apply its settings first: programs must be able to write when they start.
   const isClosed = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const mainActions: readonly Effect[] = [
     ...(isClosed ? settings : []),
@@ -105,7 +105,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...saves.actions,
       ...temporary.actions,
       ...resync.actions,
-      // Last, because nothing follows a fence that has failed.
+      // These kills are `fence` actions. They come last, because a failed fence skips everything after it.
       ...failedStops(group, primary),
     ],
     notFollowing: replicas.notFollowing,
@@ -116,7 +116,7 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
   };
 }
 
-/** The units to stop: those that an operator holds, and hung ones, which start again once they have exited. */
+/** Returns the units that an operator keeps stopped (`held`), and hung ones, which start again once they have exited. */
 function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;

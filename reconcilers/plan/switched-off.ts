@@ -1,3 +1,4 @@
+/** Powers machines on again after power fencing (STONITH) has switched them off, and reports those that stay off. */
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say, theController } from '../facts/advice.ts';
@@ -18,11 +19,11 @@ export const isUnreachable = ({ host, data }: NodeFacts): boolean =>
 const isOffByCommand = (node: NodeFacts): boolean =>
   isUnreachable(node) && node.powerFence?.offByOrder === true /* safeguard: only-our-power-off */;
 
-/** Our command switched the node off, and it has not answered since. */
+/** True if the controller has powered the node off, and it has not answered since. */
 const isSwitchedOff = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' && isOffByCommand(node);
 
-/** How a person switches on the machine that a fence points at. */
+/** Tells the operator how to power a fenced machine on, with the ssh command if that can be derived from the fence. */
 export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice {
   if (ssh === undefined || (powerOn === undefined && !command.includes('stop')))
     return { message: 'Switch it on again.' };
@@ -48,7 +49,7 @@ function whatNext(node: NodeFacts, fence: FenceSpec): Advice | string {
   return fence.ssh === undefined ? byItself : say`${byItself} ${powerOnAdvice(fence)}`;
 }
 
-/** We have powered it on again, and its fence agrees. */
+/** True if the controller has powered the node on again, and the fence device reports "on". */
 const isBooting = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' &&
   node.powerFence?.answer === 'on' &&
@@ -73,7 +74,6 @@ export function switchedOff(node: NodeFacts): Finding | undefined {
   return { reason: Reason.NodeSwitchedOff, ...advice };
 }
 
-/** The backoff (ms) after a failed power-on. */
 const retryMs = 20_000;
 
 const maySwitchOn = (node: NodeFacts, now: number): boolean =>
@@ -81,7 +81,7 @@ const maySwitchOn = (node: NodeFacts, now: number): boolean =>
   canPowerOn(node.spec.fence) &&
   now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (powerOnFailed(node) ? retryMs : bootMs);
 
-/** Switches a fenced node on again, once another node is primary and its programs run. */
+/** Plans to power fenced nodes on again once the change of primary is complete, if their spec or a drill asks for that. */
 export function switchOn(
   { status, nodes, now }: Pick<GroupFacts, 'status' | 'nodes' | 'now'>,
   primary: NodeFacts,
@@ -94,7 +94,7 @@ export function switchOn(
     .map(({ name: node }) => ({ kind: 'switchOn', node }));
 }
 
-/** If the power-off command for `node` has switched another node off: the node whose fence points at that one. */
+/** If the fence of `node` has powered off the wrong machine (`hit`), returns the node whose fence can power that on. */
 export function switchedOffBy({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): NodeFacts | undefined {
   const hit = node.powerFence?.hit;
   if (hit?.byOrder !== true) return undefined;
@@ -115,10 +115,7 @@ export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'n
 /** How long (ms) after a drill failed its machine is still switched on again: later, a person may have switched it off. */
 const afterDrillMs = 3_600_000;
 
-/**
- * The machine that a drill switched off comes back even when nobody can take over. That is likely under a new
- * controller, which has never seen that primary.
- */
+/** Powers on the machine that a power-off drill switched off, even if no node could take over. */
 export function switchOnAfterDrill(
   {
     status: { drills },
@@ -133,6 +130,7 @@ export function switchOnAfterDrill(
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
   if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
+  // Do so after a failed drill, or in mid-drill if this controller never saw that primary: a failover is then unlikely.
   const { redisHeardAt, hostHeardAt } = node.memory;
   const wasNeverSeen = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

@@ -12,8 +12,8 @@ import { stillStopping } from './programs/unit-stop.ts';
 import { streamOptions } from './settings/raised-backlog.ts';
 
 /**
- * A planned change: stop the programs on the primary, wait until the replica has caught up,
- * promote it, start the programs there, and make the old primary a replica. The finding says what is waited for.
+ * Plans a switchover: stop the programs, swap the Redis roles once the replica has caught up, move the virtual IP, start the
+ * programs on `to`, repoint other replicas and save the roles. Returns a finding instead if it has to wait.
  */
 export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | Finding {
   const [address, programs] = addressAndPrograms(group);
@@ -23,6 +23,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
   const stops = stopElsewhere(programs, target);
   const start = startBeside(programs, target, stops);
   const saveOldRole = { kind: 'persistRole', node: from.name } as const;
+  // Save the old primary's role before a slow start. If it restarted meanwhile, its config file would make it primary again.
   const isSlow = haveSlowStart(to);
   return {
     actions: [
@@ -35,6 +36,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         from: from.name,
         to: to.name,
         budgetMs: group.spec.switchover.catchUpTimeoutSeconds * 1000,
+        // What this probe saw, so that the handover can notice if a node has changed since.
         ...(from.primary === undefined ? {} : { history: from.primary.replicationId }),
         ...(to.integrity === undefined ? {} : { knownErrorReplies: to.integrity.errorReplies }),
         ...(to.data?.evictedKeys === undefined ? {} : { knownEvictedKeys: to.data.evictedKeys }),
@@ -59,11 +61,7 @@ const addressMove = ({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Effe
   units: spec.units.map(({ name }) => name),
 });
 
-/**
- * Whether the group has units that report when they are ready (Type=notify): starting them takes until then. If the old
- * primary restarted meanwhile, its old config file would make it a primary again, so that file is written first. Other units
- * start faster than a file is written.
- */
+/** True if a unit has Type=notify, so that its start lasts until it is ready. Others start faster than a file is written. */
 function haveSlowStart({ host }: NodeFacts): boolean {
   return host.state === 'answers' && host.units.some(({ notifiesReady }) => notifiesReady === true);
 }

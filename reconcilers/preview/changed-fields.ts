@@ -9,7 +9,7 @@ export interface FieldChange {
   readonly to?: unknown;
 }
 
-/** The differences in what the controller reads, with defaults applied and secrets masked. */
+/** Lists the spec fields and `understudy.dev/` annotations that differ, with defaults applied and secrets masked. */
 export const changedFields = (live: FailoverGroup, next: FailoverGroup): FieldChange[] => [
   ...differences('metadata.annotations', requestsOf(live), requestsOf(next)),
   ...differences('spec', live.spec, next.spec),
@@ -39,7 +39,7 @@ function differences(field: string, from: unknown, to: unknown): FieldChange[] {
   return [{ field, from: from.map(({ name }) => name), to: to.map(({ name }) => name) }];
 }
 
-/** Fields whose secrets no pattern can detect: a Redis setting, a password's hash, and the arguments of a fence. */
+/** Fields masked whole, since no pattern could find their secrets: Redis credentials, a password hash, fence commands. */
 const opaque = /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;
 
 function masked(field: string, value: unknown): unknown {

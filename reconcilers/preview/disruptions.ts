@@ -5,7 +5,7 @@ import type { Situation } from '../facts/situation.ts';
 import { isFailbackUpToPerson, requestOf } from '../primary/request.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
 
-/** A consequence of a change that a reviewer must know about. */
+/** A consequence of a proposed edit of the group that its reviewer must know about. */
 export interface Disruption {
   /** `primary` and `standby`: that node is removed, or gets another address. */
   readonly kind:
@@ -39,7 +39,7 @@ export function runningOn(group: GroupFacts, { name, activeUnits, recorded }: No
   return activeUnits ?? group.spec.units.map((unit) => unit.name).filter(isRunning);
 }
 
-/** The moves and stops that follow from a situation. The planner is asked only if the nodes were probed. */
+/** Predicts whether the primary would move and which programs would stop. Runs `reconcile` only if nodes were probed. */
 export function movesAndStops(situation: Situation): Disruption[] {
   if (situation.spec.paused)
     return movesAndStops({ ...situation, spec: { ...situation.spec, paused: false } }).map((one) => ({

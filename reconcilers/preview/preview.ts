@@ -20,11 +20,11 @@ export interface Preview {
   readonly notes: readonly string[];
 }
 
-/** What a proposal would do to a running group. If `live` has observed no node, the answer comes from its status. */
+/** Predicts what a proposed spec and annotations would do to a running group. Without probes, it relies on status. */
 export function preview(live: Situation, proposal: Proposal): Preview {
   const { spec, status } = withMembers({ spec: proposal.spec, status: live.status });
   const unprobed = spec.nodes.filter((node) => !live.spec.nodes.some((known) => isSameNode(known, node)));
-  // The planner would take a node that was not probed for one that has failed.
+  // Use no probes at all if one is missing, because the planner would treat that node as failed.
   const nodes = unprobed.length > 0 ? [] : live.observation.nodes.flatMap((node) => seenWith(spec, node));
   const { problem: _replaced, ...valid } = live;
   const next = {
@@ -72,7 +72,7 @@ const stopped: Omit<UnitView, 'name'> = {
   restartsItself: false,
 };
 
-/** The observation that a controller with this spec would make. */
+/** Adapts a node's probe to the proposed spec: drops a removed node, and assumes that new units are stopped. */
 function seenWith(spec: FailoverGroupSpec, node: NodeObservation): NodeObservation[] {
   const { host } = node;
   if (!spec.nodes.some(({ name }) => name === node.name)) return [];
@@ -89,7 +89,7 @@ function seenWith(spec: FailoverGroupSpec, node: NodeObservation): NodeObservati
   return [{ ...node, redis, host: { ...host, units } }];
 }
 
-/** A node's entry in another spec: by its name, or else by its address. */
+/** Finds a node in another spec: by its name, or else by its address. */
 const entryOf = (node: NodeSpec, { nodes }: FailoverGroupSpec): NodeSpec | undefined =>
   nodes.find(({ name }) => name === node.name) ?? nodes.find((other) => isSameMachine(node, other));
 
@@ -144,7 +144,7 @@ function tooLittleMemory(live: Situation, { redis, paused }: FailoverGroupSpec):
   return isTooLow ? [{ kind: 'memory', when: paused ? 'later' : 'now', message }] : [];
 }
 
-/** What the changed Redis settings would cost. For a node that was not probed, the running spec stands for its settings. */
+/** Predicts what the changed Redis settings would cost. A node that was not probed is assumed to match the live spec. */
 function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   const { nodes } = derive(live);
   const primary = nodes.find(({ name }) => name === primaryIn(live))?.data;
@@ -164,7 +164,7 @@ function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   });
 }
 
-/** These take several passes, and whether they count depends on the time and the epoch of the merge. */
+/** Annotations that only get a warning: they take several passes, and their validity depends on when they are merged. */
 const requests = [
   ['drill', 'requests a drill, which may move the primary and stop programs'],
   ['rollout', 'requests a rollout, which moves the primary and restarts programs'],

@@ -8,9 +8,9 @@ import type { Evidence } from './evidence.ts';
 type FenceNeed =
   /** Its process is proved dead, or it is about to be demoted like any replica. */
   | 'none'
-  /** Stop its Redis over its own host. */
+  /** Stop its Redis through its host. */
   | 'stopRedis'
-  /** Two of the three witnesses show that its process is dead, but its units may still run. */
+  /** Its Redis is dead by two of the three witnesses (port, host, replicas), but its units may still run. */
   | 'units'
   /** Nothing is proved: it may be alive and accepting writes. */
   | 'everything';
@@ -35,17 +35,14 @@ export interface Row {
   /** Further evidence that the row asks for. */
   readonly only?: 'unverified' | 'stale' | 'diskFailing';
   readonly verdict: 'alive' | 'dead' | 'wait';
-  /** How long the row's evidence must last before the verdict counts, from when its last piece appeared. */
+  /** How long all of the row's evidence must have lasted before the verdict counts. */
   readonly after?: keyof typeof limits;
-  /** The same where a failover would promote the node that an operator asks for. */
+  /** Replaces `after` if the failover would promote the node that an operator has requested. */
   readonly afterRequest?: keyof typeof limits;
-  /** The setting that says how long the row holds, give or take a probe. */
+  /** The row stops matching once the port has been down for about the time of this setting. */
   readonly until?: 'unreachableAfterSeconds';
   readonly fence?: FenceNeed;
-  /**
-   * The fact, and what to do. `{node}` stands for the name of the primary, `{trouble}` for what is wrong with its Redis,
-   * `{failedSave}` for why it cannot save, `{PING}` for the redis-cli command that sends PING there.
-   */
+  /** Placeholders: `{node}`, `{trouble}` (Redis's fault), `{failedSave}` (why saves fail), or a command like `{PING}`. */
   readonly message: string;
 }
 
@@ -53,7 +50,10 @@ const closedPort = ['refused'] as const;
 const unreachable = ['silent'] as const;
 const noHost = ['silent', 'none'] as const;
 
-/** The first row that fits is the analysis; 2 of 3 witnesses decide. docs/design/failover.md says why. */
+/**
+ * Decides whether the primary is dead, from three witnesses: its Redis port, its host, and its replicas' links. The first
+ * matching row wins. Two of the three must agree on a failure (docs/design/failover.md).
+ */
 export const analysisTable: readonly Row[] = [
   {
     reason: Reason.PrimaryUnverified,
@@ -148,7 +148,7 @@ export const analysisTable: readonly Row[] = [
     host: noHost,
     links: ['down'],
     verdict: 'dead',
-    // It may be restarting behind a tunnel, or running behind a broken one.
+    // Redis may be restarting behind a tunnel, or running behind a broken one.
     after: 'longerOfUnreachableAndGrace',
     fence: 'everything',
     message: 'The Redis port of {node} closes each connection at once, and its replicas have lost contact.',

@@ -1,4 +1,4 @@
-/** The primary as the nodes' start records remember it (docs/design/requests.md#when-status-is-lost). */
+/** Finds the primary from the role and epoch that each host has stored (docs/design/requests.md#when-status-is-lost). */
 import { fenceNamed, isClosedSinceStart, requiredReplicas } from '../facts/closed-to-writes.ts';
 import { assignmentOf, type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { showsPromotion } from '../facts/replication/node-journal.ts';
@@ -7,21 +7,19 @@ export const assignedEpoch = (node: NodeFacts): number => assignmentOf(node)?.ep
 
 export const runsPrograms = ({ activeUnits = [] }: NodeFacts): boolean => activeUnits.length > 0;
 
-/**
- * The node that was assigned as the primary in the highest epoch, if it answers as one and no node shows a later change.
- * A node that cannot be asked shows nothing: the caller decides whether to wait for it.
- */
+/** Returns the node assigned as primary in the highest epoch, if it answers as one and no node shows a later change. */
 export function assignedPrimary({ nodes }: Pick<GroupFacts, 'nodes'>): NodeFacts | undefined {
   const [latest] = nodes
     .filter((node) => assignmentOf(node)?.role === 'primary')
     .sort((one, other) => assignedEpoch(other) - assignedEpoch(one));
   if (latest?.primary === undefined || !areOfOneGroup(nodes)) return undefined;
-  // Clients have been left to another primary since.
+  // A controller has since made it refuse writes, in favour of another primary.
   if (fenceNamed(requiredReplicas(latest.primary)) === 'closedByController') return undefined;
+  // An unreachable node shows no change. The caller decides whether to wait for it.
   return othersThan(nodes, latest).some((node) => mayBeLater(node, latest)) ? undefined : latest;
 }
 
-/** The epochs of two groups cannot be compared. */
+/** True unless a server carries another group's ID. The epochs of two groups cannot be compared. */
 function areOfOneGroup(nodes: readonly NodeFacts[]): boolean {
   const marks = new Set(nodes.flatMap(({ data }) => data?.guard?.groupId ?? []));
   return marks.size <= 1 && !nodes.some(({ redis }) => 'isForeign' in redis);
@@ -34,11 +32,11 @@ function mayBeLater(node: NodeFacts, latest: NodeFacts): boolean {
   const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);
   if (epochsAhead > 0) return true;
   if (replica !== undefined) return false;
-  // Both are left by `take-over`, which promotes nothing on a node that is a primary already.
+  // Detect a manual `take-over` by its promotion, or by running programs: it does not promote a node that is primary.
   if (showsPromotion(host)) return true;
   if (runsPrograms(node) && !runsPrograms(latest)) return true;
   const role = assignmentOf(node)?.role;
   if (role === 'primary') return epochsAhead === 0;
-  // A replaced primary starts closed. Any other has a promotion that was never saved, or no start hook.
+  // A replaced primary starts refusing writes. Any other primary has an unsaved promotion, or no start hook.
   return primary !== undefined && (role === undefined || !isClosedSinceStart(primary));
 }

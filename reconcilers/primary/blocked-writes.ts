@@ -1,3 +1,4 @@
+/** Handles a primary that answers but accepts no writes: ends a stuck pause, or switches over to a standby. */
 import type { RepairPlan } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { NodeMemory } from '../facts/memory.ts';
@@ -11,7 +12,7 @@ import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
 import { begunRequest, type Request } from './request.ts';
 
-/** Since when the same cause has kept this node from accepting writes as a primary. */
+/** Tracks what blocks a primary's writes (CLIENT PAUSE, FAILOVER, a failing disk, maxmemory), and since when. */
 export function writeBlockNow({ primary, memory }: NodeFacts, now: number): NodeMemory['writeBlock'] {
   const cause = primary?.writeBlock;
   if (cause === undefined) return undefined;
@@ -32,7 +33,7 @@ export function lastingBlock(
 export const stuckAfterSeconds = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
   Math.max(spec.failover.blockedAfterSeconds / 2, spec.switchover.catchUpTimeoutSeconds);
 
-/** Why the controller leaves a pause alone, however long it lasts. */
+/** Returns why the controller must not end a write pause, however long it lasts, or undefined if it may. */
 export function whyPauseStays(group: GroupFacts, primary: NodeFacts): string | undefined {
   if (group.spec.paused) return 'the group is paused';
   if (!isRepairOn(group.spec, 'pausedWrites')) return 'spec.repair.pausedWrites is false';
@@ -54,17 +55,14 @@ export function resumedWrites(group: GroupFacts, primary: NodeFacts): RepairPlan
 
 const cause = Reason.PrimaryRefusesWrites;
 
-/** A restart hides a failing disk until the next save, so two broken nodes could take turns for ever. */
+/** Limits switchovers per hour. A restart hides a failing disk until the next save, so two broken nodes could alternate. */
 const maxMoves = 2;
 const moveWindowMs = 3_600_000;
 
 /** A standby must stay below this part of its maxmemory, or it would soon refuse writes too. */
 const maxMemoryShare = 0.9;
 
-/**
- * The primary refuses writes for a cause of its own node: a switchover to a standby that would accept them. `asked` goes
- * first if it is possible, since it moves the primary as well.
- */
+/** Requests a switchover if the primary refuses writes because of its disk or maxmemory, and a standby would accept them. */
 export function requestForRefusing(
   group: GroupFacts,
   from: NodeFacts,
@@ -78,8 +76,9 @@ export function requestForRefusing(
   const eligible = successorsOf(group, from).filter(
     (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
   );
+  // Yield to a pending request that can be carried out, since it moves the primary as well.
   if (eligible.some(({ name }) => name === asked?.to)) return undefined;
-  // The guards have checked the standby's disk.
+  // `whyNotSwitchOver` has checked the standby's disk. Skip a target whose last attempt failed and needs an operator.
   const to = eligible.find(
     (node) =>
       !(attempt?.to === node.name && waitsForPerson(attempt)) &&

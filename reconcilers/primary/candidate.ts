@@ -1,3 +1,4 @@
+/** Decides whether a node is eligible for promotion. `whyNotTakeOver` runs the list of `checks`. */
 import { plural } from '../../crd/plural.ts';
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
@@ -41,7 +42,7 @@ const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
       }
     : undefined;
 
-/** Only for a switchover. In a failover a node with a failing disk takes over if it has the most data. */
+/** Refuses a switchover to a node that cannot save. In a failover, such a node takes over if it has the most data. */
 // safeguard: data-before-disk
 const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
@@ -59,6 +60,7 @@ const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
 const staysOn: Check<Candidacy> = ({ group, node, planned }) =>
   planned ? pendingPowerOff(group, node) : undefined;
 
+/** Rejects a node that is not a replica of the old primary. `accepted`: the operator has run `accept-data-of` for it. */
 const followsPrimary: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data } = candidacy;
   // A switchover needs a replica, even if an operator has accepted the node's data.
@@ -68,21 +70,20 @@ const followsPrimary: Check<Candidacy> = (candidacy) => {
     reason: Reason.CandidateNotReplica,
     message: `${node.name} is not a replica of ${from.name}.`,
   };
-  // The old primary is off for good, as an operator says: whether to go on with other data is the next question.
+  // If the old primary is known to be off, offer `accept-data-of` to continue with this node's data.
   return !planned && from.off !== undefined && data.keys > 0 ? withGiveUpAdvice(candidacy, finding) : finding;
 };
 
-/**
- * Whether the node was promoted by hand after the primary died: its replication stream branched off the old primary's.
- * Or the open change promoted that one, and it died at once: then what it was promoted with is all that is known of it.
- */
+/** True if the node's replication stream continues the old primary's, as after a manual promotion when that died. */
 function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
   if (branchedOff(group.status, data, name)) return true;
+  // If the old primary died right after its own promotion, only the position at which it was promoted is known.
   return [lastSeen, handedTo(group, name), promotionOf(group, name)].some(
     (held) => held !== undefined && verdictOn(ledgerOf(group), data, held).by === 'history',
   );
 }
 
+/** If the primary has lost data in a restart, rejects a node that does not have that data either. */
 const holdsWhatWasLost: Check<Candidacy> = ({ node, from, planned, isStale: lost, rescues }) => {
   if (planned || !lost || rescues) return undefined;
   return {
@@ -99,15 +100,13 @@ const isNotSyncing: Check<Candidacy> = ({ node, data, rescues }) =>
       }
     : undefined;
 
-/**
- * A replica may have half a data set. A primary always has a whole one, and its replication ID shows which. A replica
- * takes the ID of its primary only when it has copied all of it.
- */
+/** Rejects a replica that was never in sync, because it may have half a data set. A primary always has a whole one. */
 const wasInSync: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const wasPrimary = node.name === group.status.currentPrimary;
   if (accepted || node.name === from.name || wasPrimary || data.role === 'primary') return undefined;
   if (node.recorded?.inSync !== undefined || rescues) return undefined;
+  // A replica takes its primary's replication ID only after a complete sync.
   if (data.replicationId === lastSeenOf(group.status, from)?.replicationId) return undefined;
   const finding = {
     reason: Reason.CandidateNeverInSync,
@@ -116,6 +115,7 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
   return planned || data.keys === 0 ? finding : withGiveUpAdvice(candidacy, finding);
 };
 
+/** Refuses a switchover to a replica whose `master_link_status` is down, and names the likely cause. */
 const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
@@ -136,7 +136,7 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   return { reason: Reason.CandidateLinkDown, message };
 };
 
-/** In this order: the first reason is the one that is reported. */
+/** The conditions for a promotion. Each returns a finding if it is not met, and the first finding is reported. */
 const checks: readonly Check<Candidacy>[] = [
   followsPrimary,
   holdsWhatWasLost,
@@ -155,11 +155,11 @@ const checks: readonly Check<Candidacy>[] = [
   mayBePromoted,
 ];
 
-/** Why a node may not take over, or nothing. */
+/** Returns why `node` may not replace the primary `from`, or undefined if it may. `planned` means a switchover. */
 export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { group, node, from, planned } = succession;
   const { name, data } = node;
-  // If programs do not stay up on the new primary, the previous one is better than none.
+  // A rollback may return to a drained node: if programs fail on the new primary, the previous one is better than none.
   const isFallback = name === from.name || group.status.failedAttempt?.back === name;
   if (node.isDrained && !isFallback && succession.despiteDrain !== true)
     return {
@@ -187,6 +187,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const accepted = isDataAccepted(group, name);
   const lost = isStale(group, from) ? from.primary : undefined;
   const hasLostData = lost !== undefined && canRescue(pastOf(group), node, lost);
+  // A node "rescues" if it has the best data left after a restart lost some. Several checks are then waived.
   const rescues =
     !planned &&
     (hasLostData ||
@@ -197,10 +198,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);
 }
 
-/**
- * Why the units could not run on a node that may become primary, or nothing. It keeps a switchover from beginning. After a
- * failover it is reported, and the other units start.
- */
+/** Returns why the units could not run on `node`. That blocks a switchover, but after a failover it is only reported. */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, host, data } = node;
   const { units } = group.spec;
@@ -222,11 +220,7 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
 /** A node that was found too small counts as large enough again only below this part of its limit: memory use varies. */
 const recoveryShare = 0.95;
 
-/**
- * Why `node` would drop keys, or refuse writes, as the primary in place of `from`. A replica ignores maxmemory (redis.conf:
- * replica-ignore-maxmemory). When it is promoted, it evicts everything above the limit at once. A cache that is full on both
- * nodes, with equal limits, loses nothing by the change.
- */
+/** Reports a node whose data exceeds its `maxmemory`. A replica ignores the limit, but evicts or refuses once promoted. */
 export function tooSmallFor(
   node: NodeFacts,
   { name: from, data: present }: NodeFacts,
@@ -235,6 +229,7 @@ export function tooSmallFor(
   const { name, data } = node;
   const limit = data?.maxMemoryBytes;
   if (limit === undefined || present === undefined) return undefined;
+  // A cache that is full on both nodes, with equal limits, loses nothing by the change.
   if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
   const wasTooSmall = faultOn(status, name, Reason.CandidateTooSmall) !== undefined;
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? recoveryShare : 1)) return undefined;

@@ -7,15 +7,15 @@ import { whyNotTakeOver } from './candidate.ts';
 import { isStale } from './stale-primary.ts';
 
 /**
- * The best node to take over from a dead `from` (or `from` itself, if it was only demoted). First counts who has the most
- * data, as far as it can be compared: any write may have been confirmed to WAIT. Among equals `asked` wins, and then
- * the order of preference.
+ * Chooses the node to promote in place of the failed primary `from`, or returns why each node is refused. The most data
+ * wins, since any write may have been confirmed to WAIT. Ties go to the `requested` node, then follow `byPreference`.
  */
 export function chooseSuccessor(
   group: GroupFacts,
   from: NodeFacts,
   asked?: string,
 ): { readonly name: string } | { readonly refusals: readonly Finding[] } {
+  // If `from` has only become a replica, it is a candidate itself.
   const isDemoted = from.replica !== undefined && from.spec !== undefined;
   const refused: { readonly node: NodeFacts; readonly finding: Finding }[] = [];
   const allowed: NodeFacts[] = [];
@@ -25,14 +25,17 @@ export function chooseSuccessor(
     else refused.push({ node, finding });
   }
   const refusals = refused.map(({ finding }) => finding);
+  // If a node was refused because it may lack recent writes, also drop those behind it, unless `accept-data-of` names them.
+  // Their own link time can mislead: after a long script, Redis says that its link was lost just now.
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
   const current = allowed.filter(
     (node) => isDataAccepted(group, node.name) || !stale.some((other) => isBehind(group, node, other.node)),
   );
-  // The replica of a node that was promoted by hand has no more data than that node, and its promotion would be refused.
+  // Drop replicas of a manually promoted candidate: they have no more data, and their promotion would be refused.
   const eligible = current.filter(
     ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
   );
+  // An operator's choice also wins over a drained node with more data.
   const isChosenByPerson = eligible.some(({ name }) => name === asked || isDataAccepted(group, name));
   const rescuers = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
   const preferred = byPreference(group, [...eligible, ...rescuers], from);
@@ -47,7 +50,7 @@ export function chooseSuccessor(
   return { name: best.name };
 }
 
-/** A drained node takes over only if another node would otherwise serve older data. The drain then moves the primary on. */
+/** Returns the drained nodes with more data than all candidates. They may take over; the drain then moves the primary on. */
 function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly NodeFacts[]): NodeFacts[] {
   const others = from.replica === undefined ? eligible : [...eligible, from];
   if (others.length === 0 && !isStale(group, from)) return [];
@@ -59,10 +62,6 @@ function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly 
   );
 }
 
-/**
- * The node has less of the same replication stream than the other. If that one may be missing recent writes, so may
- * this one: after a long script, Redis says that its link was lost just now.
- */
 function isBehind(group: GroupFacts, node: NodeFacts, other: NodeFacts): boolean {
   return node.data?.replicationId === other.data?.replicationId && outranks(group, other, node);
 }
@@ -75,20 +74,18 @@ function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[])
 const outranks = (group: GroupFacts, { data: one }: NodeFacts, { data: other }: NodeFacts): boolean =>
   one !== undefined && (other === undefined || holdsMore(pastOf(group), one, other));
 
-/**
- * The one order in which nodes are offered the primary, whatever the cause of the change: a working disk, the target of the
- * open change, `from` itself, the lower replica-priority, spec.primary, and the order in the spec.
- */
+/** Sorts nodes by preference as the next primary, whatever the cause of the change. Ties keep their order. */
 export function byPreference(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
   nodes: readonly NodeFacts[],
   from?: Pick<NodeFacts, 'name'>,
 ): NodeFacts[] {
+  // The first criterion that differs decides. False, or the lower number, wins.
   const ranks: readonly ((node: NodeFacts) => boolean | number)[] = [
     ({ data }) => data?.diskFailing === true,
     ({ name }) => name !== status.transition?.to,
     ({ name }) => name !== from?.name,
-    // Priority 0 means never, and an unreachable node has none.
+    // `replica-priority` 0 means never, and an unreachable node has no priority.
     ({ data }) => data?.priority || Number.MAX_SAFE_INTEGER,
     ({ name }) => name !== spec.primary,
   ];
@@ -97,11 +94,11 @@ export function byPreference(
   );
 }
 
-/** The nodes that a planned change may choose from, the preferred one first. */
+/** Returns the possible targets of a switchover, the preferred one first. */
 export const successorsOf = (group: GroupFacts, from: Pick<NodeFacts, 'name'>): NodeFacts[] =>
   byPreference(group, othersThan(group.nodes, from));
 
-/** The preferred standby that is in sync. One that is fit to take over comes before one that is not. */
+/** Returns the preferred standby among those in sync, if possible one that is eligible for a switchover. */
 export function preferredStandby(group: GroupFacts, from: NodeFacts): NodeFacts | undefined {
   const synced = successorsOf(group, from).filter(({ inSyncWith }) => inSyncWith === from.name);
   return (

@@ -1,4 +1,4 @@
-/** A cleanly stopped primary has saved its writes, so no standby that lacks any replaces it (docs/design/failover.md). */
+/** Blocks a failover to a standby that lacks writes which the primary saved at a clean stop (docs/design/failover.md). */
 
 import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
@@ -20,7 +20,7 @@ import { verdictOn } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
 import type { Candidacy } from './enough-data.ts';
 
-/** The clean stop of the recorded primary, from its announcement until that node or another one is the primary. */
+/** Computes `status.internal.cleanStop`: where the primary's stream ended at its shutdown. Kept until a primary is back. */
 export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { status } = group;
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
@@ -31,7 +31,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { replicationId } = seen;
   const recorded = status.internal?.cleanStop;
   const known = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
-  // A pod returns as a replica, and has yet to be promoted.
+  // Keep the record for a restarted pod, which returns as a replica and has yet to be promoted.
   if (data?.role === 'replica')
     return hasOnlyItsDisk(data) && data.runId !== known?.runId ? known : undefined;
   const runId = memory.run?.runId;
@@ -39,6 +39,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   if (data !== undefined) return isAboutToStop(node, known) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
   if (journaled === undefined && !seemsStopped(group, node, known)) return undefined;
+  // Replicas that were connected until the end show the final offset, which makes the record complete.
   const linked = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&
     other.replica.replicationId === replicationId &&
@@ -53,7 +54,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   };
 }
 
-/** In a shutdown, sshd may exit before Redis does. */
+/** True if a Redis that still answers is shutting down. Without a host report the record decides: sshd may exit first. */
 function isAboutToStop({ isLeaving, host, data }: NodeFacts, known: CleanStop | undefined): boolean {
   const evidence = processEvidence(host);
   return isLeaving || evidence === 'stopping' || (evidence === undefined && known?.runId === data?.runId);
@@ -72,7 +73,7 @@ function seemsStopped(
   known: CleanStop | undefined,
 ): boolean {
   if (known !== undefined) return processEvidence(host) !== 'crashed';
-  // A host that shuts down may report the stop only once.
+  // Use the remembered report, because a host that shuts down may report the stop only once.
   const { hostHeardAt = 0, redisHeardAt = 0 } = memory;
   const evidence = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
   // After a power loss the unit is inactive too, but has not run since the boot.
@@ -82,13 +83,13 @@ function seemsStopped(
   return saves && (evidence === 'stopping' || (evidence === 'stoppedCleanly' && hasRun));
 }
 
-/** The candidate has every write that the old primary saved at its clean stop. */
+/** Rejects a candidate that lacks, or may lack, writes that the old primary saved at its clean stop. */
 export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, accepted }) => {
   const { status } = group;
   const { name } = node;
   if (accepted || name === from.name || from.primary !== undefined) return undefined;
   const isChosen = status.transition?.kind === 'Failover' && status.transition.to === name;
-  // A person has promoted it, and clients may have written to it.
+  // Too late to object if the failover has begun, or an operator has promoted the node and clients may have written to it.
   if (isChosen || (data.role === 'primary' && !refusesAlone(data))) return undefined;
   const [stop, seen] = [cleanStopOf(group), lastSeenOf(status, from)];
   if (stop?.node !== from.name || seen === undefined) return undefined;

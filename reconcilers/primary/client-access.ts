@@ -6,7 +6,7 @@ import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 
-/** Whether a pass begins a switchover that can wait, or a drill or rollout that leads to one. */
+/** True if the pass from `before` to `after` begins a non-urgent switchover, or a drill or rollout that leads to one. */
 export function beginsDeferrableMove(before: Status, after: Status): boolean {
   const opens = (of: (status: Status) => object | undefined): boolean =>
     of(before) === undefined && of(after) !== undefined;
@@ -16,15 +16,13 @@ export function beginsDeferrableMove(before: Status, after: Status): boolean {
   return open !== undefined && isNew && switchoverCause(open.cause).canWait === true;
 }
 
-/**
- * Why a connected client of `from` would not work on `to`. A probe has `connectedUsers` only if the loop has asked for them,
- * as it does before every move that can wait (controller/loop/pass/client-needs.ts).
- */
+/** Reports clients of `from` that a switchover would lock out, because their ACL user is missing or differs on `to`. */
 export function lockedOutClients(
   { spec }: Pick<GroupFacts, 'spec'>,
   from: NodeFacts,
   to: NodeFacts,
 ): Finding | undefined {
+  // The loop reads `connectedUsers` only on demand, as before a non-urgent move (controller/loop/pass/client-needs.ts).
   const connected = from.data?.connectedUsers;
   if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
   const gaps = userGaps(from.data, to.data).filter(({ user }) => connected.includes(user));

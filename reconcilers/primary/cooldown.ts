@@ -7,8 +7,9 @@ import { isOwnRestart } from '../transition/restart-loss.ts';
 import { analyse } from './analysis.ts';
 import { evidenceOf } from './evidence.ts';
 
-/** When (ms) the cooldown after the last failover ends. undefined: there is none now. */
+/** Returns when (ms) `failover.cooldownSeconds` after the last failover ends, or undefined outside a cooldown. */
 export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | undefined {
+  // Skip drills, and records in which the primary did not change.
   const last = [status.lastTransition, ...(status.history ?? [])].find(
     (record) =>
       record !== undefined &&
@@ -21,7 +22,7 @@ export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | u
   return now < end ? end : undefined;
 }
 
-/** The cooldown as a finding. It is no obstacle to a failover, so it belongs to no condition. */
+/** Reports a running cooldown. It does not prevent a failover, so it affects no status condition. */
 export function cooldownFindings(group: GroupFacts): Finding[] {
   const end = cooldownEnd(group);
   if (end === undefined) return [];
@@ -29,12 +30,10 @@ export function cooldownFindings(group: GroupFacts): Finding[] {
   return [{ reason: Reason.CoolingDown, message }];
 }
 
-/**
- * The longer wait for a primary that is only unresponsive: it may recover, and what stalled the last primary may stall the
- * next one too. One that has exited or is powered off cannot recover, so waiting for it would only add downtime.
- */
+/** Doubles the wait for an unresponsive primary in a cooldown: it may recover, and the same cause may stall the next one. */
 export function cooldownWait(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const end = cooldownEnd(group);
+  // primary.off| A primary that is powered off or has exited cannot recover, so a longer wait would only add downtime.
   if (end === undefined || primary.off !== undefined) return undefined;
   const { failover } = group.spec;
   const { decidesInMs = 0 } = analyse(evidenceOf(group, primary), {

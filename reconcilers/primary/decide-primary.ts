@@ -40,16 +40,17 @@ import { whyUnverified } from './stale-primary.ts';
 export interface PrimaryVerdict {
   /** The recorded primary; undefined when none can be determined. */
   readonly current?: string;
-  /** `current` answers as the primary: units and replicas are arranged around it. */
+  /** True if `current` is alive and answers as the primary, so programs and replicas can be pointed at it. */
   readonly settled: boolean;
   readonly analysis?: Analysis;
   readonly change?: Change;
   /** Why a needed or requested change is not made now. */
   readonly blocked?: Finding;
+  /** Set if `current` was found on the nodes, not in status. `byHand`: it was promoted without the controller. */
   readonly adopted?: 'first' | 'byHand';
   /** An action that may bring Redis back without a change of primary. */
   readonly remedy?: Remedy;
-  /** When (ms from now) the answer may change by the mere passing of time. */
+  /** The time (ms from now) after which a timeout may change this verdict. */
   readonly decidesInMs?: number;
 }
 
@@ -86,7 +87,7 @@ type Answer = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remed
 const blockedBy = ({ retryInMs, ...blocked }: Finding): Answer =>
   withFields<Answer>({ blocked }, { decidesInMs: retryInMs });
 
-/** The analysis with a message about this node. A refused login needs another remedy than an unreachable host. */
+/** Fills in the placeholders of the analysis's message, or says why a host that is not unreachable gave no report. */
 function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const isUnreachable = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
@@ -118,6 +119,7 @@ function whyNoHostEvidence(host: HostView): string | undefined {
 /** How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again. */
 const localAnswerMs = 5_000;
 
+/** Blocks the failover if the primary's host has just found that Redis still answers locally. */
 function blockIfIsolated({ name, memory }: NodeFacts, now: number): Answer | undefined {
   const left = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + localAnswerMs - now;
   if (left <= 0) return undefined;
@@ -125,6 +127,7 @@ function blockIfIsolated({ name, memory }: NodeFacts, now: number): Answer | und
   return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: left };
 }
 
+/** For a primary that is neither usable nor proved dead: says what the controller waits for, and picks a remedy. */
 function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis): Answer {
   const { reason } = analysis;
   const unverified = whyUnverified(group, current);
@@ -143,7 +146,7 @@ function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis)
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
-/** Advice for a primary that drops connections. No witness can tell it from a Redis at maxclients, so a person has to. */
+/** Advises on a primary that drops connections. Only an operator can tell an exited Redis from one at maxclients. */
 function adviceIfExited(
   group: GroupFacts,
   { name, redis, host, memory }: NodeFacts,
@@ -155,18 +158,16 @@ function adviceIfExited(
     : '';
 }
 
-/**
- * Advice for an unreachable primary. Another node may have data without replicating from it, and so cannot confirm
- * whether it is alive. Example: the new primary dies right after a failover, and the old one is back.
- */
+/** Advises on an unreachable primary that no replica can confirm as dead. */
 function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
+  // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (heir === undefined || host.state !== 'silent')
     return ` Start ${name} or its replica, or repair the network.`;
   return say` Start ${name}. To continue with the data of ${heir.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
 }
 
-/** The primary is alive: does somebody request another one, and can it take over? */
+/** For a live primary: picks the most urgent switchover request, and returns that change or what blocks it. */
 function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   const asked = requestOf(group, current.name);
   const request =
@@ -190,18 +191,16 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }
 
-/**
- * Whether a request would keep the primary on a drained node, because its target is drained too. A node that has left the
- * spec may stop at any moment, so it waits for no target at all while another node can take over.
- */
+/** True if the request would keep the primary on a node that it should leave, because the target is drained or not ready. */
 function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
   if (from.isDrained && nodeOf(group, asked.to).isDrained) return true;
+  // A node that has left the spec may stop at any moment, so it does not wait for the target while another is ready.
   if (!isRemoved(from.spec) || group.status.transition !== undefined) return false;
   const isReady = (to: NodeFacts): boolean => whyNotSwitchOver({ group, from, to }) === undefined;
   return !isReady(nodeOf(group, asked.to)) && successorsOf(group, from).some(isReady);
 }
 
-/** The primary is dead, demoted or stale: which node takes over, and may it do so now? */
+/** For a primary that is dead, demoted or has lost data in a restart: returns the promotion, or what blocks it. */
 function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answer {
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: busyScriptFinding(group, from.name), remedy: script };
@@ -226,7 +225,7 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
   return finding === undefined ? { change } : blockedBy(finding);
 }
 
-/** Chooses the successor. While the primary is dead, a requested node that can take over is the operator's own choice. */
+/** Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested is preferred. */
 function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof chooseSuccessor> {
   const asked = from.replica === undefined ? askedInstead(group, from.name) : undefined;
   return chooseSuccessor(group, from, asked);
@@ -258,7 +257,6 @@ function noCandidate(
   return remedy === undefined ? { blocked } : { blocked, remedy };
 }
 
-/** Nodes that answer as a primary, and are not the recorded one. */
 export function extraPrimaries(nodes: readonly NodeFacts[], current: string): NodeFacts[] {
   return nodes.filter(({ name, primary }) => name !== current && primary !== undefined);
 }
@@ -269,7 +267,7 @@ function departureCause(group: GroupFacts, node: NodeFacts): Request['cause'] | 
   return awaitsPowerOff(group, node) ? Reason.PowerOffPending : undefined;
 }
 
-/** A switchover away from a node that is drained, stopping or to be powered off. It prefers a target that is ready. */
+/** Requests a switchover away from a node that is drained, stopping or to be powered off. Prefers a target that is ready. */
 function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'departure');
   if (begun !== undefined) return begun;
@@ -277,7 +275,7 @@ function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefi
   if (cause === undefined) return undefined;
   const attempt = group.status.failedAttempt;
   const successors = successorsOf(group, from);
-  // Where an attempt has failed for good, only a person can help. The nodes before that one have had their turn.
+  // Skip a target whose failed attempt needs an operator. In a drain, also skip those before it: they have had their turn.
   const givenUp = attempt !== undefined && waitsForPerson(attempt) ? attempt.to : undefined;
   const failedAt = successors.findIndex(({ name }) => name === givenUp);
   const untried = successors.filter((_, at) =>

@@ -21,31 +21,28 @@ export interface Succession {
   readonly group: GroupFacts;
   readonly node: NodeFacts;
   readonly from: NodeFacts;
-  /** `from` is alive and hands over. */
+  /** True for a switchover, in which `from` is alive. False for a failover. */
   readonly planned: boolean;
   /** The switchover waits for what the node lacks, so its lag is no obstacle. */
   readonly catchesUp?: boolean;
   readonly despiteDrain?: boolean;
 }
 
-/** A `Succession` with the facts that several checks need. Each check returns a finding if the candidate fails it. */
+/** The input of the checks that decide whether a node has enough data to be promoted. A failed check returns a finding. */
 export interface Candidacy extends Succession {
   readonly data: ServerView;
-  /** The operator accepts what this node holds. */
+  /** True if the operator has run `accept-data-of` for this node. */
   readonly accepted: boolean;
-  /** The old primary came back without data that its replicas still hold. */
+  /** True if the old primary has restarted without data that its replicas still have. */
   readonly isStale: boolean;
-  /** This node holds that data: it may take over even in mid-sync. */
+  /** True if this node has the best data left after such a restart. It may then take over even in mid-sync. */
   readonly rescues: boolean;
 }
 
-/**
- * How long (s) the old primary may have accepted writes that no node received, in addition to the waits in the policy. It
- * covers the time that a takeover by another controller and a fence need.
- */
+/** Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a fence. */
 export const longestUnreplicatedSeconds = 30;
 
-/** The candidate lacks at most maxLagBytes of the data that the old primary was seen with. */
+/** Rejects a candidate that lacks more than `failover.maxLagBytes` of the old primary's last known data. */
 export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const { maxLagBytes } = group.spec.failover;
@@ -63,6 +60,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
     lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
+  // `by: 'history'` means that replication IDs link the two data sets. Otherwise their offsets cannot be compared.
   if (verdict.by !== 'history') {
     // The old primary was demoted by hand and replicates from a node whose replication ID is not recorded.
     if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
@@ -97,9 +95,9 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   if (lastSeen === undefined) return undefined;
   const { kind, bytes, by } = verdictOn(ledgerOf(group), data, lastSeen);
   const lacks = by === 'history' && bytes > group.spec.failover.maxLagBytes;
-  // The probe may be from a time without data, so an empty server shows nothing.
+  // Trust a restart from an AOF only if it has keys: the last probe may be from a time without data.
   const hasWholeFile = kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
-  // It died right after a handover, whose old primary still has the data.
+  // The node died right after a switchover to it, and the primary before it still has the data.
   const lostHandover = lastSeen !== own && hasMoreKeys(lastSeen, data, 2);
   const isAsBefore = hasWholeFile || dataIfContinuous(group, node) !== undefined;
   if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
@@ -111,7 +109,7 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   };
 }
 
-/** The node has restarted since it became a replica of its successor, which may have accepted writes all the while. */
+/** True if the node restarted after its demotion in a switchover, and its successor may have taken writes for too long. */
 function hasHandedOverLongAgo(
   { status, spec, now, wall }: GroupFacts,
   name: string,
@@ -126,7 +124,7 @@ function hasHandedOverLongAgo(
 const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (longestUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
-/** Adds the operator's choices to the finding. While the primary is alive there are none: its replica will catch up. */
+/** Adds the advice to run `accept-data-of`, unless the primary is alive with its data: then the replica will catch up. */
 export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
   if (dataIfContinuous(group, from) !== undefined && !candidacy.isStale) return finding;
@@ -138,11 +136,11 @@ export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Findin
   return { ...finding, ...say`${finding} ${wayOut}`, asksForData: true };
 }
 
-/** The candidate lost contact only recently. However close it was then, the primary may have accepted many writes since. */
+/** Rejects a candidate that lost its link long before the primary died, which may have accepted many writes in between. */
 export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
-  // Otherwise a long wait for another replica would itself disqualify every candidate.
+  // Add `waitForReplicaSeconds`, or that wait would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
   // safeguard: unreplicated-time
   if (unreplicatedMs(node, from, group, endByLinks(group, from)) <= tolerated) return undefined;
@@ -165,7 +163,7 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   });
 };
 
-/** Rejects a replica with an integrity fault. Its offset hides that, since it advances over commands that failed. */
+/** Rejects a replica that dropped writes or keys. Its offset hides that, since it advances over commands that failed. */
 export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   const { node, from, data, accepted, planned, rescues } = candidacy;
   const fault = node.integrity?.fault;

@@ -7,11 +7,11 @@ import { pastBlackoutMs } from '../facts/time/blackout.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
-/** The reports of the three witnesses (port, host, replicas) on a node that should be the primary. */
+/** What three witnesses (the Redis port, the host, the replicas) say about the primary. analysis.ts gives the verdict. */
 export interface Evidence {
   /** `dropped`: it closes each connection at once, and nothing suggests that this is a Redis at maxclients. */
   readonly port: ServerView['role'] | Exclude<RedisView['state'], 'answers'> | 'dropped';
-  /** `processWorks`: the process is running and uses the processor, though its port times out. */
+  /** `processWorks`: Redis is loading or using CPU time, though its port times out. `silent`: the host gave no report. */
   readonly host: ProcessEvidence | 'processWorks' | 'silent';
   /** The other nodes' replication links to it; unknown when no replica of it answers, unless the node is proved off. */
   readonly links: 'up' | 'down' | 'unknown';
@@ -37,7 +37,7 @@ const forever: Evidence['heldMs'] = {
 export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
   const { now } = group;
   const { data } = node;
-  // The change has begun, and then our own power-off has changed what the witnesses say.
+  // Our own power-off during a failover changes what the witnesses say. That must not restart the timeouts.
   const isFenced = node.off === 'PoweredOff' && group.status.transition?.from === node.name;
   return {
     port: portEvidence(group, node),
@@ -56,6 +56,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
   };
 }
 
+/** How long the replicas have had no contact. If no Redis was reachable (a blackout), the count may start over after it. */
 function linksDownMs(group: GroupFacts, node: NodeFacts): number {
   const { lostSince: lost } = node.memory;
   if (lost === undefined && isOff(node)) return Number.POSITIVE_INFINITY;
@@ -70,15 +71,13 @@ function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {
   return dropsConnections(redis) && (isOff(node) || lostLinkWithPort(group, node)) ? 'dropped' : redis.state;
 }
 
-/**
- * Since when (ms) the port has been in its present state. Earlier timeouts do not count as time spent loading or busy.
- * A Redis that has just reported that it is loading is not dead after half a second without a reply.
- */
+/** Returns since when (ms) the port has been in its current state. Earlier timeouts do not count as loading or busy. */
 function portSince({ redis, memory }: NodeFacts, now: number): number {
   const { redisDownSince: down = now, loadingSince = down, busySince = down } = memory;
   if (redis.state === 'loading') return loadingSince;
   if (redis.state === 'busy') return busySince;
   if (dropsConnections(redis)) return memory.drops?.since ?? now;
+  // Count from the last LOADING or BUSY reply, so that one missed reply after it does not make Redis dead.
   return Math.max(down, memory.reportedBusyAt ?? Number.NEGATIVE_INFINITY);
 }
 
@@ -93,8 +92,8 @@ function hostEvidence({ host, memory }: NodeFacts): Evidence['host'] {
 /** Since when (ms) the host has reported the same about the process, or has been unreachable. */
 function hostSince({ memory }: NodeFacts, now: number): number {
   const { redisProcess, hostUnreachableSince, hostHeardAt, cpu } = memory;
-  // A process that has just ended its long command answers in a moment: it hangs only if it stays idle and
-  // unresponsive. One that was idle before it began to compute was cut off then, not blocked.
+  // Restart the clock when CPU use changes. A process that has just ended a long command will answer in a moment,
+  // and a process that was idle before it began to compute was cut off during that time, not blocked.
   const changedAt = cpu?.works === true ? cpu.worksSince : cpu?.idleSince;
   if (hostUnreachableSince === undefined)
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
@@ -110,7 +109,7 @@ function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
   return lost.includes('heard') ? 'up' : 'down';
 }
 
-/** For each replica that is a witness: since when (ms) it has not heard from the node. */
+/** Returns, for each replica of the node, when (ms) it lost contact, or 'heard' if it still has contact. */
 function lostContactTimes(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
   node: NodeFacts,
@@ -152,29 +151,24 @@ function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number):
   return Math.max(now - (replica.linkDownSeconds ?? 0) * 1000, probedAt);
 }
 
-/**
- * Since when (ms) no replica has heard the node; undefined while one hears it, or when none answers. The time is kept
- * in memory, since the replicas' own count starts again whenever a link flaps. A replica that has just become
- * unreachable may have heard the node until then.
- */
+/** Returns since when (ms) no replica has heard from the node. undefined while one does, or if no replica answers. */
 export function lostSince(group: GroupFacts, node: NodeFacts): number | undefined {
   if (node.data !== undefined) return undefined;
   const lost = lostContactTimes(group, node);
   // safeguard: heard-is-not-lost
   if (lost.length === 0 || lost.includes('heard')) return undefined;
+  // Keep the remembered time, because the replicas' own counters restart whenever a link flaps.
   if (node.memory.lostSince !== undefined) return node.memory.lostSince;
+  // A replica that has just become unreachable may have heard from the node until then.
   const lastContacts = othersThan(group.nodes, node).flatMap(({ data, memory }) =>
     data === undefined && memory.heard !== undefined ? [memory.heard.at] : [],
   );
   return Math.max(...lost.filter((at) => at !== 'heard'), ...lastContacts);
 }
 
-/**
- * The part of a replica's link downtime (ms) that may only be the wait for a full resync. A primary delays that resync,
- * and the replica's link counts as down until it begins: the delay, a second until the replica connects, and two until
- * the transfer begins.
- */
+/** Returns how much link downtime (ms) may only be the wait for a full resync, during which INFO shows the link as down. */
 export function resyncDelayMs(nodes: readonly NodeFacts[], primary: string): number {
+  // The 3 s on top of the sync delay are one for the replica to connect, and two for the transfer to begin.
   const waits = nodes.flatMap(({ replica, follows }) =>
     replica?.isInHandshake === true && follows === primary
       ? [Number(replica.config['repl-diskless-sync-delay'] ?? 5) * 1000 + 3000]

@@ -22,14 +22,15 @@ import { assignedEpoch, assignedPrimary, runsPrograms } from './assigned-primary
 import { byPreference } from './choose-successor.ts';
 import { followsOlderData } from './stale-primary.ts';
 
-/**
- * The node that should be primary: the one that the record names, or, where there is no record,
- * the one that the nodes remember or whose data contains everybody else's. All other answering primaries are extra ones.
- */
+/** `adopted` is set if the node was chosen anew (`first`), or was promoted without the controller (`byHand`). */
 export type Expected =
   | { readonly kind: 'node'; readonly node: string; readonly adopted?: 'first' | 'byHand' }
   | { readonly kind: 'none'; readonly finding: Finding };
 
+/**
+ * Decides which node should be primary: normally `status.currentPrimary` (the "recorded" one). If status is missing or
+ * outdated, it goes by the roles that the hosts have stored (the "assigned" one), or by which node has all the data.
+ */
 export function expectedPrimary(group: GroupFacts): Expected {
   const { transition, currentPrimary } = group.status;
   if (transition !== undefined && isTargetPrimary(group, transition))
@@ -43,13 +44,13 @@ export function expectedPrimary(group: GroupFacts): Expected {
     : afterDemotion(group, recorded, recorded.replica);
 }
 
-/** The recorded primary is back, and a standby was promoted in its absence and has accepted writes. */
+/** Handles a standby that was promoted and written to while the recorded primary was away. undefined: there is none. */
 function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // The controller's own fence says nothing about the time before it.
+  // True if it could not write alone while away. A block by the controller says nothing about the time before it.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
@@ -61,6 +62,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undef
   const [first, second] = branches;
   if (first === undefined) return undefined;
   const { node, writers } = first;
+  // `branch`: only the promoted standby has accepted writes, so adopting it loses nothing.
   if (writers === 'branch' && second === undefined)
     return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
   const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
@@ -68,7 +70,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undef
   return operatorChoice(group) ?? { kind: 'none', finding };
 }
 
-/** The primary that was assigned after the record was written, so the record is from an older backup. */
+/** Returns the real primary if the hosts know a newer epoch than status, as when status comes from an old backup. */
 function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undefined {
   if (recorded.replica !== undefined || highestEpoch(group) <= epochOf(group.status)) return undefined;
   const assigned = assignedPrimary(group);
@@ -79,7 +81,7 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
     const remembered = rememberedPrimary(group, assigned);
     if (remembered !== undefined) return remembered;
   }
-  // The start records are inconclusive, but the hosts have seen a newer epoch, so the primary has changed since. If the
+  // The stored roles are inconclusive, but the hosts have seen a newer epoch, so the primary has changed since. If the
   // recorded one is unreachable, choose the only node that answers as a primary, with a replica or the group's units.
   if (recorded.data !== undefined) return undefined;
   const [only, ...others] = group.nodes.filter(({ primary }) => primary !== undefined);
@@ -87,15 +89,13 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;
 }
 
-/**
- * Whether the target of the recorded transition is primary already. In a planned change, both nodes can be primary only
- * if the target restarted.
- */
+/** True if the target of the change in progress has already become the primary. */
 function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);
   const oldRemains = transition.from !== undefined && nodeOf(group, transition.from).primary !== undefined;
   const to = nodeOf(group, transition.to);
+  // In a switchover, both nodes can be primary only if the target has restarted. That is no promotion.
   if (to.primary !== undefined) return !(planned && oldRemains);
   // safeguard: handed-over
   if (planned) return !oldRemains && progress?.handedOver === true;
@@ -104,10 +104,7 @@ function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
   return progress?.promotedAt !== undefined && to.data === undefined;
 }
 
-/**
- * The recorded primary answers as a replica. The node that it replicates from may be the primary, even if it is
- * unreachable. Only a node that answers as a replica too is certainly not.
- */
+/** Finds the primary when the recorded one answers as a replica. */
 function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
@@ -118,6 +115,7 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
     );
   if (followsOlderData(group, recorded)) return { kind: 'node', node: recorded.name };
   if (leader.primary !== undefined) return { kind: 'node', node: leader.name, adopted: 'byHand' };
+  // Its source may be the primary even while unreachable. Only a source that answers as a replica is certainly not.
   const mayBePrimary = leader.data === undefined && !followsByOldConfig(leader, demoted);
   if (mayBePrimary) return { kind: 'node', node: leader.name };
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
@@ -126,10 +124,7 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
   return hasPrimary ? firstPrimary(group) : { kind: 'node', node: recorded.name };
 }
 
-/**
- * The recorded primary restarted, and its config file still had an old role: it has never had a link to the node that
- * it replicates from, and no Redis runs there. That one has only older data.
- */
+/** True if a stale config file made it a replica: it has had no link since its start, and its outdated source is down. */
 const followsByOldConfig = ({ redis }: NodeFacts, { link, linkDownSeconds }: ReplicaView): boolean =>
   redis.state === 'refused' && link === 'down' && linkDownSeconds === undefined;
 
@@ -146,14 +141,14 @@ function primaryOf(
   );
 }
 
-/** The node that a replica replicates from. If that is only a replica of the primary, the primary itself. */
+/** Like `primaryOf`, but follows one more hop if the source is itself a replica of a primary. */
 function leaderOf(nodes: readonly NodeFacts[], node: NodeFacts, replica: ReplicaView): NodeFacts | undefined {
   const source = primaryOf(nodes, node, replica);
   const next = source?.replica === undefined ? undefined : primaryOf(nodes, source, source.replica);
   return next?.primary === undefined ? source : next;
 }
 
-/** The node replicates from a server outside the group: promoting a node here would cut the group off from that server. */
+/** Reports a node that replicates from outside the group. A promotion here would cut the group off from that server. */
 function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaView): Finding {
   const { host, port } = replica.of;
   const fact = `${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted.`;
@@ -178,7 +173,7 @@ function detachAdvice({ name, spec }: NodeFacts, { of, link }: ReplicaView): str
   return `If that server belongs to another group, leave it alone: the command below only detaches ${name}. ${move} To give it up instead, first stop the programs and Redis there, then run`;
 }
 
-/** The node whose data the operator has accepted for the present epoch. */
+/** Returns the node that the operator has chosen with `accept-data-of` in the current epoch, if it answers. */
 function operatorChoice(group: GroupFacts): Expected | undefined {
   const answer = group.overrides.acceptDataOf;
   const asked = { ...group.status, epoch: askedEpoch(group) };
@@ -188,19 +183,18 @@ function operatorChoice(group: GroupFacts): Expected | undefined {
     : undefined;
 }
 
-/**
- * The named node replicates from a primary that has everybody's data, so there is nothing to choose. Such an answer is
- * a leftover: only the lost record knew that it had expired.
- */
+/** True if `accept-data-of` names a replica of a primary that has everybody's data, so there is nothing to choose. */
 function isAnswerNeedless(group: GroupFacts): boolean {
   const { follows, replica } = nodeOf(group, group.overrides.acceptDataOf?.node ?? '');
   const source = group.nodes.find(({ name, primary }) => name === follows && primary !== undefined);
   return replica?.link === 'up' && source !== undefined && containsAllOthers(group, source);
 }
 
+/** Chooses a primary without status: by `accept-data-of`, then by the hosts' stored roles, then by the data. */
 function firstPrimary(group: GroupFacts): Expected {
   const { nodes } = group;
   const answer = operatorChoice(group);
+  // A needless annotation is a leftover: only the lost status knew that it had expired.
   if (answer !== undefined && !isAnswerNeedless(group)) return answer;
   for (const node of nodes)
     if (
@@ -217,7 +211,6 @@ function firstPrimary(group: GroupFacts): Expected {
   return { kind: 'none', finding: unreachable.length > 0 ? awaitsAll(group, unreachable) : undecided(group) };
 }
 
-/** The node whose data contains everybody else's. */
 function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
   const whole = group.nodes.filter((node) => containsAllOthers(group, node));
   const primaries = whole.filter(({ primary }) => primary !== undefined);
@@ -228,8 +221,8 @@ function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
 }
 
 /**
- * The one node that replicates from itself, as a pod does that was saved as the primary. It decides where no replication ID
- * does, as after a start from an AOF. The guard holds the others back until their data is compared or preserved.
+ * Returns the only node that replicates from itself, as a restarted primary pod does. This decides where replication IDs
+ * cannot, as after a start from an AOF. The resync guard holds the others back until their data is compared or preserved.
  */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);
@@ -240,7 +233,7 @@ function restartedPod(group: GroupFacts): NodeFacts | undefined {
   return othersThan(group.nodes, pod).every(wasStandby) ? pod : undefined;
 }
 
-/** The assigned primary, or its replica if that has data which it has lost. undefined: the data speaks against both. */
+/** Returns the assigned primary, or its replica if that has data which it lost. undefined: another node may have more. */
 function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
   const side = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
   const choice = nodeWithAllData({ ...group, nodes: side });
@@ -257,13 +250,13 @@ function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | 
   return group.nodes.some((node) => !side.includes(node) && mayBeBetter(node)) ? undefined : choice;
 }
 
-/** Whether it accepts writes, and has programs or a replica in sync. A replaced primary has lost both. */
+/** True if the node accepts writes, and has programs or a replica in sync. A replaced primary has neither. */
 function isInUse({ nodes }: GroupFacts, node: NodeFacts): boolean {
   if (node.primary === undefined || refusesAll(node.primary)) return false;
   return runsPrograms(node) || nodes.some(({ inSyncWith }) => inSyncWith === node.name);
 }
 
-/** Nothing shows that it has restarted as the primary after a crash. */
+/** True for a primary unless there is evidence that it restarted in that role after a crash. */
 function hasKeptItsData({ primary, host }: NodeFacts): boolean {
   if (primary === undefined) return false;
   const start = journaledStart(host, primary);
@@ -295,7 +288,7 @@ function undecided(group: GroupFacts): Finding {
   return { reason: Reason.SplitBrainUndecided, ...advice, asksForData: true };
 }
 
-/** Every other node is empty, replicates from this one, or has only a part of this one's replication stream. */
+/** True if every other node is empty, replicates from this one, or has only a part of this one's replication stream. */
 function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   const { data } = node;
   if (data === undefined) return false;
@@ -311,7 +304,7 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
 const replicatesFrom = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 
-/** The resync guard holds the replica back from a primary that has restarted with less. */
+/** True if the resync guard keeps the replica from syncing with a primary that has restarted with less data. */
 function hasWhatWasLost(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   const [{ replica }, { primary }] = [node, source];
   if (replica === undefined || primary === undefined || !isGuarded(node)) return false;

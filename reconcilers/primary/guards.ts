@@ -1,3 +1,4 @@
+/** Lists the guards: the checks that can block or delay a failover or a switchover. */
 import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -18,13 +19,11 @@ import { cooldownWait } from './cooldown.ts';
 import { askedInstead } from './request.ts';
 import { isStale } from './stale-primary.ts';
 
-/**
- * A failover that is due now. Without `to` it is checked in advance, for FailoverReady. Without `from` as well: no
- * primary is known.
- */
+/** A failover to check. `from` is undefined if no primary is known. */
 export interface Failover {
   readonly group: GroupFacts;
   readonly from: NodeFacts | undefined;
+  /** Absent when the guards run in advance, for the FailoverReady condition. */
   readonly to?: NodeFacts;
 }
 
@@ -59,23 +58,18 @@ const replicasAnswer: Check<Failover> = (failover) => {
   return awaitedReplica(group, from);
 };
 
-/**
- * Guards of the operator's policy: they hold until a person edits the spec. FailoverReady runs both lists without `to`, so a
- * check of the node that takes over belongs in candidate.ts.
- */
+/** Guards that block until the spec is edited. FailoverReady passes no `to`, so checks of the target go in candidate.ts. */
 export const policyGuards: readonly Check<Failover>[] = [modeAllows];
 
-/** Guards that end by themselves. They say when, by retryInMs, if that is known. */
+/** Guards that only delay a failover. Their `retryInMs` says for how long, if that is known. */
 export const temporaryGuards: readonly Check<Failover>[] = [cooldownAllows, replicasAnswer];
 
-/**
- * Why a failover that is due waits, with the command that does not wait. The guards do not apply when the primary restarted
- * with less data than a replica still has: waiting would lose that data.
- */
+/** Returns why a due failover has to wait, with the command that forces it, or undefined if it may begin. */
 export function whyNotFailOver(
   failover: Required<Failover> & { readonly from: NodeFacts },
 ): Finding | undefined {
   const { group, from, to } = failover;
+  // Never wait if the primary has restarted with less data than a replica still has: waiting would lose that data.
   if (isStale(group, from)) return undefined;
   const finding = firstFinding([...policyGuards, ...temporaryGuards], failover);
   if (finding === undefined) return undefined;
@@ -86,12 +80,11 @@ export function whyNotFailOver(
   };
 }
 
-/** A switchover that is asked for. */
 interface Switchover {
   readonly group: GroupFacts;
   readonly from: NodeFacts;
   readonly to: NodeFacts;
-  /** Absent: one that can wait. */
+  /** Default: `Requested`, which is not urgent. */
   readonly cause?: Reason;
 }
 
@@ -113,7 +106,7 @@ const targetCanTakeOver: Check<Switchover> = ({ group, from, to }) => {
   return finding && { subject: to.name, ...finding };
 };
 
-/** Units can be moved only from hosts that say whether they run. */
+/** Blocks a switchover while another host neither reports its units nor is fenced. */
 const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
   if (group.spec.units.length === 0) return undefined;
   const unreachable = othersThan(group.nodes, to).find(
@@ -133,7 +126,7 @@ const oldPrimaryWillRefuseWrites: Check<Switchover> = ({ from }) => {
   return { reason: Reason.ReplicaWritable, message };
 };
 
-/** Healthy programs are not stopped for a node where they would fail. In a shutdown or a rollback they are down anyway. */
+/** Blocks a switchover to a node whose `check` units failed, except in a shutdown or rollback: programs are down anyway. */
 const checksPass: Check<Switchover> = ({ group, from, to }) => {
   const failed = failedChecks(group, to);
   if (failed.length === 0 || from.isLeaving || group.status.failedAttempt?.back === to.name) return undefined;
@@ -169,7 +162,7 @@ const hostReasons: readonly (Reason | undefined)[] = [
   Reason.CandidateHostSilent,
 ];
 
-/** What blocks a switchover. A recorded one has passed all guards, and stops only if it cannot finish without loss. */
+/** Returns what blocks a switchover. Once begun, it has passed all guards, and stops only if it cannot end without loss. */
 export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const { group, to } = switchover;
   const open = group.status.transition;
@@ -180,15 +173,13 @@ export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   return isBrief ? undefined : finding;
 }
 
-/**
- * The wait of failover.waitForReplicaSeconds. A replica that the controller cannot reach may be the only one that confirmed
- * a write to WAIT 1. The time counts from the loss of the primary.
- */
+/** Delays a failover for an unreachable replica, which may be the only one that confirmed a write to WAIT 1. */
 function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined {
   const { spec, nodes } = group;
   const { waitForReplicaSeconds: seconds = 0 } = spec.failover;
   const { redisDownSince, lostSince = 0 } = from.memory;
   if (seconds === 0 || redisDownSince === undefined) return undefined;
+  // The wait counts from the loss of the primary.
   const retryInMs = seconds * 1000 - observedMs(group, Math.max(redisDownSince, lostSince));
   const absent = nodes.find(
     ({ name, data, recorded }) => name !== from.name && data === undefined && recorded?.inSync !== undefined,
@@ -201,15 +192,12 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
   };
 }
 
-/**
- * The finding while a host is only briefly unreachable. A switchover that waits for a slow program probes the hosts a
- * hundred times, and one timeout is no reason to roll it back. undefined: all hosts answer, or one has been unreachable
- * for too long.
- */
+/** Returns a finding that pauses a switchover while a host has been unreachable for less than `unreachableAfterSeconds`. */
 export function briefHostTimeout(
   group: Pick<GroupFacts, 'nodes' | 'now' | 'absences' | 'spec'>,
 ): Finding | undefined {
   const { nodes, spec } = group;
+  // A switchover that waits for a slow program probes a hundred times. One timeout is no reason to roll it back.
   const toleratedMs = spec.failover.unreachableAfterSeconds * 1000;
   const timedOut = nodes.find(({ host, memory }) => {
     const since = memory.hostUnreachableSince ?? Number.NEGATIVE_INFINITY;

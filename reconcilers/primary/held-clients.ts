@@ -7,14 +7,15 @@ import type { Request } from './request.ts';
 const maxChildSeconds = 300;
 
 /**
- * A switchover does not begin while the old primary's clients could not be disconnected. One that has begun goes on, since
- * its programs may have stopped (docs/design/switchover.md#during-a-snapshot).
+ * Delays a non-urgent switchover while the primary runs BGSAVE or an AOF rewrite. Before Redis 7.2 the child process holds
+ * the clients' sockets, so CLIENT KILL cannot disconnect them (docs/design/switchover.md#during-a-snapshot).
  */
 export function waitForSnapshot(
   { status }: Pick<GroupFacts, 'status'>,
   { name, data, isLeaving }: NodeFacts,
   { cause }: Request,
 ): Finding | undefined {
+  // A switchover that has begun goes on, since its programs may have stopped.
   if (status.transition !== undefined || isLeaving || !switchoverCause(cause).canWait) return undefined;
   if ((data?.socketsHeldSeconds ?? maxChildSeconds) >= maxChildSeconds) return undefined;
   return {

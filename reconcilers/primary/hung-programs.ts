@@ -1,3 +1,4 @@
+/** Decides what to do about a program that hangs or keeps failing: restart it, switch over, or only report it. */
 import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -18,13 +19,13 @@ import { whyNotSwitchOver } from './guards.ts';
 import { type ProgramProblem, wouldMoveHelp } from './program-problem.ts';
 import { begunRequest, type Request } from './request.ts';
 
-/** A program that runs beside the primary and has written no heartbeat for too long. */
+/** A program on the primary's node that has written no heartbeat for too long. */
 export interface HungProgram {
   readonly name: string;
   /** The time of its last heartbeat (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** The next step. report: only report it. stay: nothing ties it to the node. doubt: no heartbeat yet, so maybe no hang. */
+  /** `move`: switch over. `stay`: no other node would do better. `doubt`: no heartbeat was ever seen, so it may not hang. */
   readonly next: 'restart' | 'move' | 'wait' | 'report' | 'stay' | 'doubt';
 }
 
@@ -56,21 +57,21 @@ function monitored(group: GroupFacts, primary: NodeFacts): Monitored[] {
 }
 
 /**
- * Whether the heartbeat was stale at the last successful read of its source; anything later is unknown. A program that
- * writes less often than the spec says gets 1.5 times its usual interval.
+ * True if the heartbeat had not changed (`movedAt`) for too long at the last successful read (`goodAt`). Anything later is
+ * unknown. A program that writes less often than the spec says gets 1.5 times its usual interval.
  */
 const isOverdue = ({ known, spec }: Monitored, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
   times * Math.max(spec.staleAfterSeconds * 1000, 1.5 * (known.paceMs ?? 0));
 
-/** The hung programs beside this primary, each with the next step, once the one before did not help. */
+/** Finds the hung programs on the primary's node, each with its next step: first restarts, then a switchover. */
 export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram[] {
   const all = monitored(group, primary);
   return all
     .filter((program) => isOverdue(program))
     .map((program) => {
       const { name, known } = program;
-      // Steps on another node say nothing of this one, unless the primary has moved because of them.
+      // Ignore restarts on another node, unless the primary has moved because of this program.
       const recorded = group.status.hungUnits?.find((unit) => unit.name === name);
       const appliesHere = recorded?.moved === true || recorded?.node === primary.name;
       const record = appliesHere ? recorded : undefined;
@@ -117,7 +118,7 @@ function nextStep(
 /** A program that is missing on the primary's host, does not start there or keeps exiting. */
 export interface FailedProgram extends UnitFailure {
   readonly name: string;
-  /** Its supervisor or the controller has restarted it already, so only a move is left. */
+  /** As in `HungProgram`, but restarts have been tried already. Every value except `move` is a reason not to switch over. */
   readonly next: 'move' | 'stay' | 'moved' | 'untried' | 'manual' | 'turnedOff';
 }
 
@@ -126,7 +127,7 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
   const nextFor = (program: Failing): FailedProgram['next'] => {
     const { name } = program;
     if (status.hungUnits?.some((unit) => unit.name === name && unit.moved === true)) return 'moved';
-    // Nothing suggests that it would run anywhere else.
+    // A new program that has never stayed up is no more likely to run on another node.
     if (primary.memory.untriedUnits?.includes(name)) return 'untried';
     if (spec.failover.mode !== 'Automatic') return 'manual';
     if (!isRepairOn(spec, 'failedPrograms')) return 'turnedOff';
@@ -140,7 +141,7 @@ type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 /** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
 const startMs = 3_000;
 
-/** Whether every other program fails on the node too, or is held. */
+/** True if every other program fails on the node too, or is kept stopped by an operator. */
 const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
   programsOf(group.spec).every(
     ({ name }) =>
@@ -171,7 +172,7 @@ export function problemSince(group: GroupFacts, primary: NodeFacts, unit: string
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
 }
 
-/** Restarts did not help: a switchover to a node that is ready for it, once for each program. undefined if there is none. */
+/** Requests a switchover for a hung or failing program that restarts did not help, at most once per program. */
 export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'programs');
   if (begun !== undefined) return begun;
@@ -189,7 +190,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   // A rollout may be bringing the fix.
   if (!mayStart(group, 'moveForProgram')) return undefined;
   const standbys = failedPrograms(group, from)
-    // Only at a probe that finds the program failing, since its latest start may work.
+    // Move only if this very probe found the program failing, since its latest start may work.
     .filter(({ next, at }) => next === 'move' && at === group.now)
     .flatMap((program) => betterNodes(group, from, asFailure(group, from, program)));
   return moveTo(
@@ -198,7 +199,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   );
 }
 
-/** Programs failed there lately, so a move would stop healthy ones for nothing. Guards cover checks and missing units. */
+/** True if programs failed on the node lately, so a move would be useless. guards.ts covers checks and missing units. */
 function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   const { spec, status } = group;
   const { failedAttempt: attempt, rollouts } = status;

@@ -6,9 +6,8 @@ import { instantOf } from '../facts/time/wall-clock.ts';
 /** A program that hangs or fails on the primary's node. */
 export interface ProgramProblem {
   readonly name: string;
-  /** When it began (ms). */
   readonly since: number;
-  /** Its restarts get nowhere, and no other program works there: trying another node interrupts no program. */
+  /** True if it cannot even start and no other program works there, so a switchover would interrupt no program. */
   readonly isNothingWorking: boolean;
 }
 
@@ -24,7 +23,7 @@ const deploymentMs = 60_000;
 
 const specOf = ({ group, problem }: Comparison) => group.spec.units.find(({ name }) => name === problem.name);
 
-/** Checks only the primary's node: the guards of a switchover require the unit on the other one. */
+/** True if the unit is missing on the primary's node. A switchover itself checks that the target has it. */
 const isMissingHere = ({ from, problem }: Comparison): boolean =>
   missingUnit([problem.name], from) !== undefined;
 
@@ -47,7 +46,7 @@ function filesDiffer(comparison: Comparison): boolean {
   });
 }
 
-/** Whether the problem began right after a failover from `to`, where the program worked. A failover has no trial. */
+/** True if the problem began right after a failover from `to`, where the program worked. No rollback covers a failover. */
 function beganWithFailover({ group, to, problem }: Comparison): boolean {
   const last = group.status.lastTransition;
   if (last?.kind !== 'Failover' || last.from !== to.name) return false;
@@ -55,6 +54,7 @@ function beganWithFailover({ group, to, problem }: Comparison): boolean {
   return afterMs >= 0 && afterMs < retriedWithinMs;
 }
 
+/** Something must tell the nodes apart: a bad deployment, a poison job or a dead third party would follow the program. */
 const evidence: readonly ((comparison: Comparison) => boolean)[] = [
   isMissingHere,
   checkFailsOnlyHere,
@@ -62,9 +62,6 @@ const evidence: readonly ((comparison: Comparison) => boolean)[] = [
   beganWithFailover,
 ];
 
-/**
- * Whether a program's problem is a reason to move the primary to that node. A bad deployment, a poison job or a dead
- * third party would follow it there, so something must tell the two nodes apart.
- */
+/** Decides whether a switchover to `to` could cure a program that hangs or fails on the primary's node. */
 export const wouldMoveHelp = (comparison: Comparison): boolean =>
   comparison.problem.isNothingWorking || evidence.some((shows) => shows(comparison));

@@ -15,7 +15,7 @@ import { lossByRestart, lossFound, restartRecord } from '../transition/restart-l
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import type { PrimaryVerdict } from './decide-primary.ts';
 
-/** The record, updated with everything that this probe settles: the primary, fulfilled requests, and finished changes. */
+/** Updates status with what this pass has established: the primary, fulfilled requests, and changes that have ended. */
 export function recordVerdict(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -27,10 +27,11 @@ export function recordVerdict(
       ? settledStatus(group, judged, { verdict, current: nodeOf(judged, verdict.current) })
       : unsettledStatus(judged, verdict);
   const recorded = withoutOldSaves(withStatus(judged, status), judged.status);
+  // A superseded change still belongs in `status.history`.
   return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
 
-/** Forgets our earlier config file writes on nodes whose roles may have changed without us. */
+/** Marks the files of `configNotSaved` as outdated in memory too, since those roles may have changed without us. */
 function withoutOldSaves(group: GroupFacts, before: Status): GroupFacts {
   if (group.status.configNotSaved === before.configNotSaved) return group;
   const { memory, status } = group;
@@ -43,10 +44,7 @@ function withoutOldSaves(group: GroupFacts, before: Status): GroupFacts {
   );
 }
 
-/**
- * Whether the new primary of the open change is replaced before that ends: another node is requested, or the new
- * primary dies before the last step, or while its programs are on trial. The open change still belongs in the history.
- */
+/** True if the target of the change in progress became primary, but is being replaced: it died, or another is requested. */
 function isSuperseded(
   { status, spec }: Pick<GroupFacts, 'status' | 'spec'>,
   { settled, current, change }: PrimaryVerdict,
@@ -61,14 +59,11 @@ function isSuperseded(
 const unsettledStatus = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
-/**
- * The record with the highest epoch that the hosts know. A record from a restored backup may be older than they are,
- * and they would refuse every command under its epoch. Such a record also does not show which nodes have changed roles
- * since, or whether the new roles are in their config files.
- */
+/** Raises the epoch above the hosts' if status is behind, as after its restore from a backup. They refuse older epochs. */
 function withSeenEpoch(group: GroupFacts, status: Status): Status {
   const highest = highestEpoch(group);
   if (highest <= epochOf(status)) return status;
+  // Such a status also does not show which roles have changed since, so save every config file again.
   return { ...status, epoch: highest + 1, configNotSaved: namesOf(group) };
 }
 
@@ -77,7 +72,7 @@ interface Settled {
   readonly current: NodeFacts;
 }
 
-/** The status for a primary that answers. `before`: the facts with the record as it was before this probe. */
+/** Computes status for a live primary. `before` has the status from before this probe, `probed` has the new node entries. */
 function settledStatus(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
   const { spec } = before;
   const { name } = current;
@@ -91,39 +86,37 @@ function settledStatus(before: GroupFacts, judged: GroupFacts, { verdict, curren
   const { change } = verdict;
   const left = transition?.to === name ? undefined : transition;
   if (left !== undefined && change === undefined) status = withoutChange({ ...judged, status }, verdict);
-  // Only a failover that goes on counts its loss itself. A planned change that takes its place does not.
+  // A continuing failover counts its own lost writes. If a switchover replaces it, they must be counted here.
   const goesOn = change !== undefined && !isPlanned(change);
   status = withRestartLoss({ ...judged, status }, current, goesOn ? undefined : left);
   if (status.currentPrimary !== name) status = withPrimary(before, status, { verdict, current });
   status = withSeenEpoch(before, status);
   status = withReplicationId(status, current);
   const isReached = transition !== undefined && transition.to === name && isPlanned(transition);
-  // After a move that nobody asked for, the last request stays answered: otherwise it would be carried out again.
+  // Leave `lastRequestedPrimary` alone after a move that nobody requested, or the old request would be carried out again.
   const fulfilled = isReached && switchoverCause(transition.cause).request === 'answers';
   if (spec.primary === name || fulfilled) return withRequested(status, name);
-  // After the record was lost, the primary stays where it is found. Only an edit of spec.primary moves it.
+  // An adopted primary stays where it was found, as after a loss of status. Only an edit of `spec.primary` moves it.
   return verdict.adopted === undefined ? status : withRequested(status, spec.primary);
 }
 
 const withRequested = (status: Status, primary: string): Status =>
   status.lastRequestedPrimary === primary ? status : { ...status, lastRequestedPrimary: primary };
 
-/** Adds the loss of a restart. Call it before the primary's present replication ID is recorded. */
+/** Records the writes that the primary lost in a restart. Call it before the new replication ID is recorded. */
 function withRestartLoss(group: GroupFacts, current: NodeFacts, dropped?: Transition): Status {
   const { status } = group;
   const loss = lossByRestart(group, current, dropped);
   return loss === undefined ? status : { ...status, ...withRecord(status, loss) };
 }
 
-/**
- * Records the primary's replication ID. After a restart, its previous ID is its own. Any other means that it was a
- * replica between two probes: unless we promoted it, its config file may still say so.
- */
+/** Records the primary's `master_replid`, and flags its config file if that may still make it a replica. */
 function withReplicationId(status: Status, { name, primary }: NodeFacts): Status {
   const { replicationId, previousReplicationId } = primary ?? {};
   const { primaryReplicationId: own, configNotSaved = [], transition } = status;
   if (replicationId === undefined || replicationId === own) return status;
   const changed = { ...status, primaryReplicationId: replicationId };
+  // After a restart, `master_replid2` is the recorded ID. Any other means that it was a replica between two probes.
   const isFromOther = own !== undefined && (previousReplicationId ?? own) !== own;
   return isFromOther && transition?.to !== name && !configNotSaved.includes(name)
     ? { ...changed, configNotSaved: [...configNotSaved, name] }
@@ -139,15 +132,13 @@ function withoutChange(group: GroupFacts, { blocked }: PrimaryVerdict): Status {
   return group.progress === undefined ? { ...left, epoch: highestEpoch(group) + 1 } : left;
 }
 
-/**
- * A new primary is on record: the first one, the target of the open change, or an adopted one. Where no
- * change of ours led to it, nothing shows whether the nodes' roles are in their config files.
- */
+/** Records a new primary: the first one, the target of the change in progress, or one found in that role (adopted). */
 function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Settled): Status {
   const { name } = current;
   if (status.transition?.to === name) return { ...status, currentPrimary: name };
   const epoch = highestEpoch(group) + 1;
   const { currentPrimary: from } = status;
+  // No change of ours led here, so the nodes' roles may not be in their config files.
   const adopted = { ...status, currentPrimary: name, epoch, configNotSaved: namesOf(group) };
   if (from === undefined) {
     const loss = restartRecord(group, current);
@@ -164,7 +155,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Se
     completionTime: time,
     ...lossFound(group, current) /* safeguard: report-found-loss */,
   };
-  // Whoever changed the roles has left the clients of the previous primary there.
+  // A manual role change leaves clients connected to the previous primary, so its demotion must still be completed.
   const demoting = verdict.adopted === 'byHand' && {
     demoting: [...new Set([...(status.demoting ?? []), from])],
   };

@@ -1,3 +1,4 @@
+/** Decides how to bring a stopped or blocked Redis back without a failover, and what to advise if that takes an operator. */
 import type { Status } from '../../crd/status.ts';
 import { backoffLeftMs } from '../backoff.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -10,19 +11,18 @@ import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import type { Advice } from '../reasons.ts';
 
-/** An action that may bring Redis back on a node without a change of primary. */
 export interface Remedy {
   readonly kind: 'endScript' | 'makeRoom' | 'startRedis';
   readonly node: string;
 }
 
-/** A script that wrote nothing can be killed, and the primary goes on. undefined: none runs, or the kill has failed. */
+/** Returns SCRIPT KILL as the remedy for a BUSY Redis, unless that has failed already because the script has written. */
 export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefined {
   const canEnd = redis.state === 'busy' && memory.scriptStays !== true;
   return canEnd ? { kind: 'endScript', node: name } : undefined;
 }
 
-/** Frees connections on a self-fenced primary at maxclients. It stays fenced until the controller or a replica gets one. */
+/** Frees connections on a primary at maxclients that refuses writes until the controller or a replica can connect. */
 export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | undefined {
   // safeguard: make-room
   const isStranded =
@@ -31,8 +31,8 @@ export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | und
 }
 
 /**
- * When no node can take over from a dead primary: starts a Redis that crashed or that a fence of ours stopped, the last
- * primary first. A Redis that a person stopped is left alone. `others`: the nodes whose data counts too.
+ * Chooses a Redis to start when no node can replace the dead primary, preferably that primary. It must have crashed or been
+ * fenced, not stopped by an operator. No start may overwrite the newer data of the primary or of `others`.
  */
 export function redisToStart(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
@@ -48,17 +48,14 @@ export function redisToStart(
   return { kind: 'startRedis', node: node.name };
 }
 
-/**
- * The last primary came back as a replica of this node, since its new role was not in its config file. It would replace its
- * newer data by this node's as soon as that one starts.
- */
+/** True if a stale config file made the last primary a replica of `name`, whose start would overwrite its newer data. */
 const wouldOverwrite = (name: string, { data, follows }: NodeFacts): boolean =>
   data !== undefined && data.keys > 0 && follows === name;
 
 /** Whether its Redis has crashed, and nothing is starting it. */
 function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: NodeFacts): boolean {
   if (!hasFailed(node)) return false;
-  // A stop that took too long ends in a timeout too. Only after a start of ours is it known to be no person's stop.
+  // An operator's slow stop also ends as `timeout`. So a timeout counts as a crash only after a start of ours.
   const isTimeout = node.host.state === 'answers' && node.host.redisUnit?.result === 'timeout';
   return !isTimeout || recentRepair(group, { kind: 'crashedRedis', node: node.name }) !== undefined;
 }
@@ -67,7 +64,7 @@ function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: No
 export const willRestart = (group: GroupFacts, node: NodeFacts): boolean =>
   isRepairOn(group.spec, 'crashedRedis') && !node.isDrained && hasCrashed(group, node);
 
-/** The next step for a standby whose Redis has exited, by the controller or by a person. */
+/** Says what the controller will do, or the operator must do, about a standby whose Redis has exited. */
 export function standbyAdvice(group: GroupFacts, node: NodeFacts): Advice | undefined {
   if (group.whyIdle !== undefined || !willRestart(group, node)) return manualStartAdvice(group, node);
   if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
@@ -75,7 +72,6 @@ export function standbyAdvice(group: GroupFacts, node: NodeFacts): Advice | unde
   return say`It does not stay up, and the controller keeps starting it. ${redisLog(group.spec, node)}`;
 }
 
-/** A standby's Redis that has exited, and that the controller does not start as a repair. */
 function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
   if (node.spec?.local === undefined) return howToStart(node);
   if (status.stoppedRedis?.includes(node.name)) return undefined;
@@ -95,13 +91,13 @@ function hasFailed({ redis, host }: NodeFacts): boolean {
   return unit.state === 'failed' || (unit.state === 'stopped' && unit.result !== 'success');
 }
 
-/** A fence of ours stopped it, or its first start is up to the controller. */
+/** True if the controller must start this Redis: fencing stopped it, or it is a local one that has never run. */
 export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): boolean {
   const isFenced = status.stoppedRedis?.includes(node.name) === true || isStoppedByWatchdog(node);
   return (isFenced && endedUnit(node) !== undefined) || isNeverStarted(node);
 }
 
-/** A Redis that was never started, while no primary is known. */
+/** Picks a local Redis that has never run, to start while no primary is known. */
 export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): Remedy | undefined {
   const node = nodes.find((one) => isNeverStarted(one) && !inBackoff(one, now));
   return node === undefined ? undefined : { kind: 'startRedis', node: node.name };
@@ -109,14 +105,11 @@ export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): R
 
 const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
 
-/**
- * Whether starting the primary could destroy newer data on a replica. Without an append-only file the primary comes
- * back with its last snapshot, and its replicas then replace their newer data with that, unless the resync guard holds
- * them back. An unreachable replica may still replicate from the primary.
- */
+/** True if starting the primary could destroy newer data: without an AOF it loads its last RDB, which replicas then copy. */
 function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
+  // A replica is safe if the resync guard holds it back. An unreachable one may still replicate from the primary.
   return others.some(({ data, follows, redis, off, recorded }) => {
     if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
@@ -124,7 +117,7 @@ function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[
   });
 }
 
-/** The next step while no node can take over from a dead Redis, by the controller or by a person. */
+/** Says what the controller will do, or the operator must do, about a dead primary that no node can replace. */
 export function startAdvice(
   { whyIdle, spec, status, nodes }: GroupFacts,
   primary: NodeFacts,
@@ -150,7 +143,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   const { name, spec } = node;
   const unit = endedUnit(node);
   if (unit === undefined || isNeverStarted(node)) return undefined;
-  // No systemd starts it there. Without a record it counts as never started, and the controller starts it.
+  // A local node has no systemd. Without its record file, Redis counts as never started, and the controller starts it.
   if (spec?.local !== undefined)
     return say`To have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
   const timeout =
@@ -160,7 +153,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   return say`${timeout}To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
 }
 
-/** The next step for a standby that is unreachable. Its data comes from the primary, so Redis may be restarted there. */
+/** Advises on an unreachable standby. Its data comes from the primary, so a restart of Redis is safe to suggest. */
 export function howToReach(
   { name, redis, host, spec }: NodeFacts,
   { primary }: NodeFacts,
@@ -185,10 +178,7 @@ export function howToReach(
   return say`Its machine answers, so Redis hangs or a firewall drops its packets. If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
 }
 
-/**
- * Whether Redis is a unit on the controller's own machine that was never started since that booted. No systemd does that
- * there: the controller does (spec.nodes[].local).
- */
+/** True if Redis has not run since boot on a node with `spec.nodes[].local`, where the controller starts it, not systemd. */
 function isNeverStarted(node: NodeFacts): boolean {
   const unit = node.spec?.local === undefined ? undefined : endedUnit(node);
   return unit?.state === 'stopped' && unit.result === 'success' && unit.endedSeconds === undefined;

@@ -16,34 +16,34 @@ import {
 } from '../transition/switchover-causes.ts';
 import { cooldownEnd } from './cooldown.ts';
 
-/** A change of primary that somebody, or the policy, asks for. */
+/** A planned change of primary that an operator or a policy asks for. A failback is a return to `spec.primary`. */
 export interface Request {
   readonly kind: 'Switchover' | 'Failback';
   readonly to: string;
   readonly cause: SwitchoverCause;
 }
 
-/**
- * `spec.primary` is a request while it differs from `status.lastRequestedPrimary`. When they agree
- * and the primary is elsewhere, an automatic failover moved it, and only the failback policy moves it back.
- */
+/** Returns the pending move away from the primary `current`: a rollback, an edit of `spec.primary`, or a failback. */
 export function requestOf(group: GroupFacts, current: string): Request | undefined {
   const { spec, status, overrides, memory, now } = group;
   const attempt = status.failedAttempt;
+  // A switchover failed after its promotion, so roll back to the old primary (`back`).
   if (attempt?.back !== undefined && attempt.to === current)
     return { kind: 'Switchover', to: attempt.back, cause: Reason.PutBack };
   const to = spec.primary;
-  // Without a record the primary stays where it is found: nobody knows whether spec.primary was edited since.
+  // Without a primary in status, leave it where it is: nobody knows whether `spec.primary` has been edited.
   if (to === current || status.currentPrimary === undefined) return undefined;
   if (to !== status.lastRequestedPrimary) return { kind: 'Switchover', to, cause: Reason.Requested };
-  // A rolled-back attempt has raised the epoch, but its request still counts.
+  // `spec.primary` was not edited, so the controller moved the primary. `understudy failback` asks to move it back, and
+  // names an epoch. That request still counts if only a rolled-back attempt has raised the epoch since.
   const tried = status.failedAttempt?.to === to ? status.failedAttempt.fromEpoch : undefined;
   const asked = overrides.failbackEpoch;
   if (asked !== undefined && (asked === epochOf(status) || asked === tried))
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
-  // A recorded failback continues under its own epoch, which is newer than the one that was requested.
+  // A failback in progress continues, although it has raised the epoch above the requested one.
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
+  // Only an automatic failback is left. It needs a target without known faults that has been in sync for long enough.
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   if (isFailbackUpToPerson(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (nodeOf(group, to).isDrained) return undefined;
@@ -54,15 +54,15 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
     : undefined;
 }
 
-/** Whether the primary left `node` for a cause that an automatic failback would return to. */
+/** True if only an operator may fail back to `node`, because the fault that moved the primary away may still be there. */
 export function isFailbackUpToPerson(group: GroupFacts, node: string): boolean {
   const { transition, lastTransition: last } = group.status;
   if ([transition, last].some((change) => switchoverCause(change?.cause).blocksFailback)) return true;
-  // A rollout moves the primary itself, and only to programs that have loaded.
+  // After an aborted rollout, the programs there may not work. A rollout moves the primary itself, once they have loaded.
   return hasAbortedRollout(group, node);
 }
 
-/** The node that a person requests in place of the present primary, by a new spec.primary or by a failback. */
+/** Returns the node that an operator wants instead of `current`, by an edit of `spec.primary` or `understudy failback`. */
 export function askedInstead(
   { spec, status, overrides }: Pick<GroupFacts, 'spec' | 'status' | 'overrides'>,
   current: string,
@@ -84,7 +84,7 @@ interface FailbackWait {
   readonly until: number;
 }
 
-/** What an automatic failback waits for, apart from a stable standby. A failback that a person requests does not wait. */
+/** Returns until when the cooldown or `failback.window` delays an automatic failback. A manual one does not wait. */
 export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   const { window } = group.spec.failback;
   const cooled = cooldownEnd(group);
@@ -95,7 +95,7 @@ export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   return cooled === undefined ? undefined : { cause: 'cooldown', until: cooled };
 }
 
-/** The switchover that the drill under way needs next. */
+/** Returns the switchover that a running drill needs next: to the standby in step TakeOver, and back in step Return. */
 export function requestForDrill(
   { status }: Pick<GroupFacts, 'status'>,
   current: NodeFacts,
@@ -108,7 +108,7 @@ export function requestForDrill(
   return { kind: 'Switchover', to, cause: Reason.Drill };
 }
 
-/** The switchover that the open rollout needs next. Running programs stop only while their successors wait, loaded. */
+/** Returns the switchover of a running rollout (a deployment), once the new programs have loaded on its target. */
 export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
   const cause = Reason.Rollout;
   // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
@@ -120,7 +120,7 @@ export function requestForRollout(group: GroupFacts, current: NodeFacts): Reques
   return isReady ? { kind: 'Switchover', to: open.node, cause } : undefined;
 }
 
-/** The open switchover away from this node, if it has that origin. It continues even if the cause is gone. */
+/** Returns the switchover in progress from this node, if `origin` started it. It continues even if its cause is gone. */
 export function begunRequest(
   { transition: open }: Status,
   from: NodeFacts,

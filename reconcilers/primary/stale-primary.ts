@@ -1,3 +1,4 @@
+/** Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses it too. */
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
@@ -22,14 +23,13 @@ import {
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Advice, Reason } from '../reasons.ts';
 
-/** The server was a replica of the recorded primary `name` and is a primary now: its stream continues the recorded one. */
+/** True if the server was a replica of the recorded primary `name` and has been promoted, as its replication IDs show. */
 export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
   status.currentPrimary === name && hasBranchedOff(view, status.primaryReplicationId);
 
 /**
- * Whether the node came back with less data than one of its replicas still has. As soon as that replica syncs, it loses the
- * better copy. A restarted primary always has a new replication id, and continues the old one only up to its last snapshot
- * (Redis 7 keeps id and offset in the RDB, not in the AOF).
+ * True if the primary restarted with less data than a replica still has, which that replica would lose in its next sync. A
+ * restarted primary continues its old replication ID only up to its last snapshot (the RDB has ID and offset, an AOF not).
  */
 export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const { name, primary } = node;
@@ -52,17 +52,18 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/** The key counts of a held replica and its smaller primary. They stay as first seen, or every write would change status. */
+/** Returns the key counts shown to the operator if a replica that may not resync has more keys than its primary. */
 export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | undefined): Fault['offer'] {
   const { name, replica, follows } = node;
   const source = group.nodes.find((one) => one.name === primary)?.primary;
   if (replica === undefined || source === undefined || follows !== primary) return undefined;
   const isBetter = hasMoreKeys(replica, source) && !node.isNeverPromoted;
   const offered = faultOn(group.status, name, Reason.PreserveImpossible)?.offer;
+  // Keep the first counts, or every write would change status.
   return offered ?? (isBetter ? { keys: replica.keys, primaryKeys: source.keys } : undefined);
 }
 
-/** Whether the operator accepted this replica's `dataOffer`. No other answer may replace a primary that works. */
+/** True if the operator ran `accept-data-of` for this replica's `dataOffer`. Only then may it replace a live primary. */
 function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boolean {
   if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
   const { transition } = group.status;
@@ -70,33 +71,30 @@ function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boole
   return isBegun || faultOn(group.status, name, Reason.PreserveImpossible)?.offer !== undefined;
 }
 
-/**
- * Whether the recorded primary is about to resync from a primary that lacks some of its data, as when both restart from
- * old config files. Roles that a person swapped differ from that: the other node continues the recorded stream or
- * admits this one, and the resync guard is still on wherever it can be.
- */
+/** True if the recorded primary is about to resync from a node with less data, as when both start from old config files. */
 export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   const { name, replica, follows } = node;
   const source = group.nodes.find((other) => other.name === follows);
   if (group.status.currentPrimary !== name || replica === undefined || replica.link === 'up') return false;
   if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
+  // In a deliberate swap, the source continues the recorded stream or lets this node sync, and the guard stays on if it can.
   const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
   if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/** After a failover, another node may have more of the old stream than the new primary. That is no loss by a restart. */
+/** True if `view` is still on the stream from before the running failover. More data there is no loss by a restart. */
 function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
 }
 
-/** How long (ms) the choice of primary waits for a comparison. Then an estimate chooses, and the comparison goes on. */
+/** How long (ms) to wait for a comparison of keys. Then an estimate chooses the primary, and the comparison goes on. */
 const comparisonWaitMs = 2_000;
-/** How long (s) it waits for a standby that was in sync: if the primary evidently has less than before, or only may have. */
+/** How long (s) to wait for an unreachable standby, by whether the restarted primary has lost writes (`whole`: none). */
 const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 
-/** Why a primary that has just restarted is not used yet. Both waits count from the first answer of its new process. */
+/** Returns why a restarted primary is not trusted yet: a standby may have newer data. Waits count from its first reply. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
   const { status } = group;
   const { name, primary, replica, memory } = node;
@@ -114,7 +112,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (primary === undefined) return undefined;
   const { primaryReplicationId: own = primary.replicationId } = status;
   if (own === primary.replicationId) return undefined;
-  // Without the guard, a replica that waits would resync.
+  // Wait for a comparison only under the resync guard. Without it, the replica would resync meanwhile.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
@@ -144,11 +142,12 @@ function waitAdvice(
   return say`The controller waits up to ${String(seconds)} s for ${awaited.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
+/** True if the node is unreachable, and may have newer data than the restarted primary. */
 function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
   if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;
   if (recorded.inSync) return true;
-  // It may have stopped a moment before its primary, as when a whole site shuts down.
+  // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
   const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }

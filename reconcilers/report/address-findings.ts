@@ -1,3 +1,4 @@
+/** Reports what keeps clients from reaching Redis at the group's virtual IP (`spec.address`). */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { forCount } from '../../crd/plural.ts';
 import { ipsOf } from '../../crd/spec/address-spec.ts';
@@ -47,7 +48,7 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
 const addressText = ({ address }: FailoverGroupSpec): string =>
   address === undefined ? '' : [address.interface, address.ip, ...(address.also ?? [])].join();
 
-/** Finds hosts that still use an earlier spec.address. The primary's is updated last, when the others are ready. */
+/** Reports hosts that still use an earlier `spec.address`. The primary's is to be updated last, when the rest are ready. */
 export const outdatedAddress: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes, status } = group;
   const outdated = nodes.filter(
@@ -74,7 +75,7 @@ export const ipConflict: Check<Place> = ({ node: { name, host } }) => {
   return { reason: Reason.AddressTaken, subject: name, message };
 };
 
-/** Why external clients cannot reach a healthy primary at the virtual IP. */
+/** Returns why clients cannot reach a healthy primary at the virtual IP: an IP conflict, or its `bind` setting. */
 export function whyNotReached(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const isUnbound = unboundIps(primary, group.spec).length > 0;
   return (

@@ -1,3 +1,4 @@
+/** Turns status's records of failovers, switchovers and outages into text: cause, downtime, lost writes and timeline. */
 import { forCount } from '../../crd/plural.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Severity } from '../../crd/status/finding-status.ts';
@@ -55,19 +56,19 @@ export function changeSummary({ kind, from, to, cause }: Move): string {
 }
 
 interface ChangeText {
-  /** For lists. */
+  /** One line for a list of changes. */
   readonly summary: string;
-  /** For a message of its own. */
+  /** The heading of a notification about this change. */
   readonly title: string;
   readonly severity: Severity;
-  /** Clauses, for `sentences`. */
+  /** `downtime` and `losses` are lower-case clauses, which `sentences` joins. */
   readonly downtime: readonly string[];
   readonly losses: readonly string[];
   /** Its steps in the order in which they happened, in seconds since the outage began. */
   readonly timeline: readonly { readonly name: string; readonly seconds: number }[];
 }
 
-/** A finished change as text, for status, commands, notifications, events and the web UI. */
+/** Describes a finished change of primary for status, commands, notifications, events and the web UI. */
 export function describeChange(record: TransitionRecord): ChangeText {
   const title = titleOf(record);
   return {
@@ -114,7 +115,6 @@ const secondsBetween = (from: string, to: string): number =>
 const secondsInto = (outage: Outage | undefined, time: string | undefined): number | undefined =>
   outage === undefined || time === undefined ? undefined : secondsBetween(outage.startTime, time);
 
-/** A duration within an outage. */
 export const downtimeFigure = (outage: Pick<Outage, 'atLeast'> | undefined, seconds: number): string =>
   `${outage?.atLeast ? 'at least ' : ''}${formatSeconds(seconds)}`;
 
@@ -149,7 +149,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   };
 }
 
-/** The total of an outage's stops of writes, without handovers; undefined unless writes have stopped and resumed. */
+/** Returns the total write downtime (s) of an outage, without switchover pauses. undefined until writes have resumed. */
 export function stoppedSeconds(outage: Outage | undefined): number | undefined {
   const { writesStopTime: stop, writesResumeTime: resume, earlierStopSeconds = 0 } = outage ?? {};
   return stop === undefined || resume === undefined
@@ -157,10 +157,11 @@ export function stoppedSeconds(outage: Outage | undefined): number | undefined {
     : earlierStopSeconds + secondsBetween(stop, resume);
 }
 
+/** True if the outage's writes resumed only after this change began. */
 const resumesWrites = ({ outage, startTime }: TransitionRecord): boolean =>
   (outage?.writesResumeTime ?? '') >= startTime;
 
-/** The write downtime (s), from the outage. A handover, and a record of an older release, have their own figure. */
+/** Returns a change's write downtime (s) from its outage. Switchovers and older records have `writeGapSeconds` instead. */
 const writeGap = (change: TransitionRecord): number | undefined =>
   resumesWrites(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
 
@@ -194,7 +195,7 @@ export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): strin
   ...(isOpen ? ['The programs have written no heartbeat since their last start.'] : []),
 ];
 
-/** How long programs and writes were down. `unitsSeconds` is the figure of an older record. */
+/** Describes how long programs and writes were down. Records of older releases have `unitsSeconds` instead of an outage. */
 function downtimeTexts(
   outage: Outage | undefined,
   writes: number | undefined,
@@ -214,7 +215,7 @@ function programDowntime(outage: Outage | undefined, writeSeconds: number, units
   if (started === undefined) return isOver ? [] : ['the programs are not working yet'];
   const start = `the programs were started after ${downtimeFigure(outage, started)}`;
   if (!isOver) return [`${start}, but have written no heartbeat yet`];
-  // Programs that run can do nothing without Redis, so a shorter time would mislead.
+  // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   return started < writeSeconds ? [] : [`${start} (unit start, not counting their load time)`];
 }
 
@@ -223,7 +224,7 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const at = (time: string | undefined) => secondsInto(outage, time);
   const decided = at(startTime) ?? detectSeconds;
   const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
-  // A change that was taken over counts its steps from then.
+  // Count back from when writes resumed, because a controller that takes over a change times its steps from the takeover.
   const resumed =
     kind === 'Failover' && (outage?.writesStopTime ?? '') <= record.completionTime
       ? at(outage?.writesResumeTime)
@@ -248,7 +249,7 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
     .sort((one, other) => one.seconds - other.seconds);
 }
 
-/** What was lost, and where a copy of it is. */
+/** Describes the lost writes, and where a snapshot with them is kept. */
 export function lossTexts(record: TransitionRecord): string[] {
   const isUnknown = record.lostBytes === undefined && record.kind === 'Failover';
   const unknown = isUnknown

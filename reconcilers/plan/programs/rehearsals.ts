@@ -8,15 +8,12 @@ import { mayRepair, type Repair } from '../../facts/repairs.ts';
 import { problemSince } from '../../primary/hung-programs.ts';
 import { isRetryDue } from '../retries.ts';
 
-/** After a change, a check waits until the last one is this old (ms): some files change all the time. */
+/** Minimum time (ms) between two checks that file changes trigger, because some files change all the time. */
 const minIntervalMs = 60_000;
-/** How long (ms) the answer of a host may take to show a check that was begun there. */
+/** How long (ms) to wait for a host to report a check that we started, before starting it again. */
 const reportDelayMs = 120_000;
 
-/**
- * Begins the checks that are due on the standbys: after the time in the spec, a change there or a failure, and in a rollout.
- * The check of a program that hangs or fails runs on the primary too.
- */
+/** Plans rehearsals: runs of a program's `check` unit, which show whether a standby could run that program. */
 export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const { nodes, spec, status, now } = group;
   const actions: EffectOf<'rehearse'>[] = [];
@@ -30,6 +27,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
     const rollout = rolloutAt(status, 'Check', node.name);
     const units: string[] = [];
     for (const { unit, check, since } of checked) {
+      // On the primary, run a check only if its program hangs or fails, or if the check itself has failed there.
       const isIdle = since === undefined && !failedChecks(group, node).includes(check);
       if (node.name === primary.name && isIdle) continue;
       const turn =
@@ -44,6 +42,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
   return { actions, repairs };
 }
 
+/** Returns `due` after `checkEverySeconds`, a file change or a problem of the program, and `retry` after a failed check. */
 function whyRun(
   { memory }: NodeFacts,
   { check, checkEverySeconds = 3_600 }: UnitSpec,
@@ -60,6 +59,6 @@ function whyRun(
   if (endedAt === undefined || endedAt < problemAt) return 'due';
   const sinceMs = now - endedAt;
   if (sinceMs >= checkEverySeconds * 1000 || (endedAt < changedAt && sinceMs >= minIntervalMs)) return 'due';
-  // A failed check blocks every switchover, even if its cause lasted only a moment.
+  // Retry early: a failed check blocks every switchover, even if its cause lasted only a moment.
   return failingSince !== undefined && isRetryDue(failingSince, endedAt, now) ? 'retry' : undefined;
 }

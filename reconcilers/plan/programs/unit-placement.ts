@@ -1,3 +1,4 @@
+/** Keeps the group's programs (systemd units) running only on the primary's node, and reports when that fails. */
 import { forCount } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Effect, EffectOf } from '../../action.ts';
@@ -20,7 +21,7 @@ import { whyNotRunUnits } from '../../primary/candidate.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isOrAre, stillStopping } from './unit-stop.ts';
 
-/** Stops the group's units on every node except `keep`. A node whose units are already stopping gets no further command. */
+/** Plans to stop the group's systemd units on every node except `keep`. Skips nodes where they are already stopping. */
 export function stopElsewhere(
   { nodes, now, wall }: Pick<GroupFacts, 'nodes' | 'now' | 'wall'>,
   keep: NodeFacts,
@@ -42,7 +43,7 @@ export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effec
   });
 }
 
-/** The group's units that do not run on `node`, though they could. */
+/** Returns the units that could work on `node`, but are down or are loaded and wait for the go-ahead (behind their gate). */
 function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
   const { host } = node;
   if (host.state !== 'answers') return [];
@@ -63,28 +64,27 @@ export interface UnitStart {
   readonly blocked?: Finding;
 }
 
-/**
- * Starts the units that do not run on the primary's node, once they are proved stopped on every other node: in a failover,
- * after the old primary is fenced. A unit waits while its host is unreachable, or it is not set up there; while nothing
- * proves that it is stopped elsewhere (fencing/proofs.ts); and for a while after a start that did not last.
- */
+/** Plans to start the idle units on `node`, the primary's. Returns `blocked` if a unit has to wait. */
 export function startBeside(
   group: GroupFacts,
   node: NodeFacts,
   stops: readonly EffectOf<'stopUnits'>[],
 ): UnitStart {
+  // A node under maintenance (`isVacated`) starts only the unit of the virtual IP.
   const units = idleUnits(group, node).filter((unit) => isAddressUnit(unit) || !isVacated(group, node));
   const refusal = whyNotRunUnits(group, node);
   const blocked = refusal === undefined ? {} : { blocked: refusal };
   // systemd starts nothing on a host that is shutting down.
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
   const stopping = stops.map((stop) => stop.node);
+  // A unit must never run twice, so every other node must be proved stopped or fenced first (fencing/proofs.ts).
   const { proofs, unproved } = proofsElsewhere(group, node, stopping);
   const stopWait = firstAmong(unproved, (other) => stillStopping(other, group));
   if (stopWait !== undefined) return { actions: [], blocked: stopWait };
   if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
   const starts = node.memory.unitStarts;
   const retryInMs = backoffLeftMs(starts, group.now);
+  // Back off after a start that did not last. A resting unit is only between two normal runs, and need not wait.
   const delayed = retryInMs > 0 ? units.filter((unit) => !isResting(node.memory, unit)) : [];
   const due = units.filter((unit) => !delayed.includes(unit));
   const actions = inBatches(group, due).flatMap((batch): Effect[] => {
@@ -96,7 +96,7 @@ export function startBeside(
   return { actions, blocked: { ...(loop ?? failedStart(node, delayed, starts?.refusal)), retryInMs } };
 }
 
-/** A host may refuse a whole start because of one unit. So programs that the primary has moved for start last, alone. */
+/** Splits off the programs that made the primary move, to start last: a host may refuse a whole start for one unit. */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {
   const isSuspect = (unit: string): boolean => hungUnits.some(({ name, moved }) => name === unit && moved);
   return [units.filter((unit) => !isSuspect(unit)), units.filter(isSuspect)].filter(
@@ -151,7 +151,7 @@ const endedByWatchdog = (node: NodeFacts, unit: string): Finding => ({
   ...say`${unit} hung on ${node.name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, unit)}`,
 });
 
-/** What is wrong with one program itself, whatever the others do. */
+/** Returns the fault of one program: a crash loop, Type=oneshot, or a kill by systemd's watchdog. */
 export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
   const loop = crashLoop([name], node);
   if (isResting(node.memory, name)) return loop;
@@ -159,7 +159,7 @@ export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView)
   return loop ?? (result === 'watchdog' ? endedByWatchdog(node, name) : undefined);
 }
 
-/** Why the units do not all run beside the primary, or nothing. */
+/** Reports why the units do not all run on the primary's `node` and only there. Returns undefined if they do. */
 export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, host } = node;
   const { whyIdle } = group;
@@ -213,14 +213,13 @@ const nodeWith = (node: NodeFacts, isWanted: Wanted): NodeFacts => {
   };
 };
 
-/** The group as if it had some of its units only. */
 const groupWith = (group: GroupFacts, isWanted: Wanted): GroupFacts => ({
   ...group,
   spec: { ...group.spec, units: group.spec.units.filter(({ name }) => isWanted(name)) },
   nodes: group.nodes.map((node) => nodeWith(node, isWanted)),
 });
 
-/** The group as it is once the units on that node have been stopped. */
+/** Returns the facts as they will be once the units on node `name` have stopped. */
 export const withoutActive = (group: GroupFacts, name: string): GroupFacts => ({
   ...group,
   nodes: group.nodes.map((node) => (node.name === name ? stopped(node) : node)),
@@ -234,8 +233,8 @@ const stopped = (node: NodeFacts): NodeFacts => {
 };
 
 /**
- * Splits the group into the virtual IP's unit and the programs, because in a change of primary the IP does not wait for
- * programs to stop. The first is undefined if the group has no virtual IP.
+ * Splits the facts into those with only the virtual IP's unit (undefined without an IP), and those with only the programs.
+ * In a change of primary, the IP moves without waiting for programs to stop.
  */
 export function addressAndPrograms(
   group: GroupFacts,

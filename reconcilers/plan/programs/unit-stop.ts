@@ -1,3 +1,4 @@
+/** Stops systemd units, and tracks how long a stop may still take. */
 import { forCount } from '../../../crd/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
@@ -9,13 +10,10 @@ import { type Finding, Reason } from '../../reasons.ts';
 
 export const isOrAre = (units: readonly unknown[]): string => forCount(units.length, 'is', 'are');
 
-/** How long a host may take to kill a unit after its time to stop is over (ms). */
+/** How long (ms) a host may take to kill a unit after its TimeoutStopSec has passed. */
 const killMs = 5_000;
 
-/**
- * The wait for a node on which every active unit of the group is stopping, within the time that the unit itself allows
- * (TimeoutStopSec=). undefined: nothing runs there, or its units have not been asked to stop.
- */
+/** Returns a "still stopping" finding if the node has active units, and all are stopping within their TimeoutStopSec. */
 export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding | undefined {
   const { name, host, activeUnits: active = [] } = node;
   if (host.state !== 'answers' || active.length === 0) return undefined;
@@ -33,10 +31,7 @@ export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding |
   return { reason: Reason.UnitsStopping, subject: name, ...advice, retryInMs: 1_000 };
 }
 
-/**
- * Stops units that should not run on a node just now, though the node may run them: nothing waits for their exit. A
- * unit that outlives its stop timeout has left processes behind, and only `stopUnits` kills those.
- */
+/** Plans to stop `units` on a node that is allowed to run them, so nothing has to wait for their exit. */
 export function endUnits(
   node: NodeFacts,
   units: readonly string[],
@@ -45,6 +40,7 @@ export function endUnits(
   const { host, activeUnits: active = [] } = node;
   const ending = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
   const begin = ending.filter(({ state }) => state !== 'stopping');
+  // A unit that outlives its stop timeout has left processes behind, and only `stopUnits` kills those.
   const finish = ending.filter((unit) => unit.state === 'stopping' && killDeadline(node, unit) <= now);
   return [...unitAction('beginStop', node, begin), ...unitAction('stopUnits', node, finish)];
 }
@@ -56,7 +52,7 @@ export const unitAction = <Kind extends Effect['kind']>(
 ): { kind: Kind; node: string; units: string[] }[] =>
   units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
 
-/** When (ms) its host has killed a unit that is stopping; 0 where it has not been asked to stop. */
+/** Returns the time (ms) by which the host will have killed a stopping unit, or 0 if it is not known to be stopping. */
 function killDeadline({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
   const since = memory.unitRuns?.[name]?.stoppingSince;
   if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;

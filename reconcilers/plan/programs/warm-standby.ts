@@ -22,7 +22,10 @@ const gateGraceMs = 5_000;
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
 
-/** Keeps the programs of the standbys loaded and waiting, and stops those that do not wait. */
+/**
+ * Preloads the programs with `standby: Warm` on each standby, where they wait at a gate until the node is promoted. Stops
+ * those that run past the gate (`shutOut`), and those that are no longer wanted (`beginStop`).
+ */
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
@@ -39,10 +42,7 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   });
 }
 
-/**
- * A waiting program read its password when it started, and may not have logged in yet. So it restarts when the previous
- * password is revoked: before that, or a controller that dies in between would forget it.
- */
+/** Prepends a stop of the waiting programs if `rotation` revokes the old password, which they read when they started. */
 export function withWaitingRestarted(
   group: Group,
   primary: NodeFacts,
@@ -53,10 +53,11 @@ export function withWaitingRestarted(
   const stops = othersThan(group.nodes, primary).flatMap((node) =>
     unitAction('beginStop', node, unitsOn(node.host).filter(isWaiting)),
   );
+  // They may not have logged in yet. Stop them first, or a controller that dies in between would forget the restart.
   return [...stops, ...rotation];
 }
 
-/** Behind its gate, with processes that nothing is stopping yet. */
+/** True if the unit is behind its gate, with processes that nothing is stopping yet. */
 const isWaiting = (unit: UnitView): boolean =>
   isBehindGate(unit) && (unit.state !== 'stopping' || unit.endedAs !== undefined);
 
@@ -66,7 +67,7 @@ const isWarm = (group: Group, name: string): boolean =>
 const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | undefined =>
   spec.units.find((unit) => unit.name === name);
 
-/** It is down, and its host has a gate for it. */
+/** True if the unit is down, and its host has a gate for it that it has not ignored before. */
 const canWait = (unit: UnitView): boolean =>
   unit.gate !== undefined &&
   unit.gate !== 'ignored' &&
@@ -78,7 +79,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   if (gate !== 'closed' || state !== 'running') return false;
   const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
-  // It has waited, and has gone on though nobody opened its gate.
+  // The process did wait at first, so count from when it left the shut gate.
   if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   const since = run === undefined ? group.now : processSince(run);
   return observedMs(group, since) > startupSeconds * 1000;

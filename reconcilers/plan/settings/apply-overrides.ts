@@ -1,4 +1,4 @@
-/** Records the earlier value of each override before the plan changes it, sets the temporary ones, and restores. */
+/** Records, sets and restores overrides: the Redis settings that the controller changes for its own needs (overrides.ts). */
 import type { Status } from '../../../crd/status.ts';
 import type { Effect, RepairPlan } from '../../action.ts';
 import { fenceNamed, fenceSetting, fenceValues, hasWriteFence } from '../../facts/closed-to-writes.ts';
@@ -40,14 +40,16 @@ function repairsOf({ node, name }: Pick<TemporaryValue, 'node' | 'name'>): Repai
 const mayBegin = (group: GroupFacts, one: TemporaryValue): boolean =>
   repairsOf(one).every((repair) => mayRepair(group, repair));
 
-/** Records every value that the plan will overwrite. Status is written before the plan runs. */
+/** Returns status with the current value of each setting that the plan will override. Status is written first. */
 export function withOverrides(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
     if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
   for (const node of group.nodes)
+    // Only a server that no controller has configured yet still shows the user's own values.
     if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
       status = withEarlier(status, node.name, earlierValues(status, node));
+  // Keep the record of a temporary value while Redis may still have that value, or while it is wanted.
   const known = temporaryValues(status).filter(({ node: on, name, value }) => {
     const node = nodeOf(group, on);
     return (
@@ -65,7 +67,7 @@ export function withOverrides(group: GroupFacts): Status {
   return withTemporaryValues(status, known);
 }
 
-/** The node's values from before ours. It may already have some of ours, which never replace a value on record. */
+/** Returns the user's own values of the settings that we override. A value of ours never replaces a recorded one. */
 function earlierValues(status: Status, node: NodeFacts): Record<string, string> {
   const values = { ...earlierOn(status, node.name) };
   for (const row of restorable) {
@@ -76,15 +78,15 @@ function earlierValues(status: Status, node: NodeFacts): Record<string, string> 
   return values;
 }
 
-/** The Redis chart starts every pod with the fence set, and a recorded primary may have it from an earlier release. */
+/** True if this `min-replicas-to-write` is ours. The chart sets 1 on every pod, as earlier releases did on the primary. */
 function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value: string): boolean {
   const fence = fenceNamed(value);
   return fence === 'fenced' ? host.state === 'none' || name === currentPrimary : fence !== undefined;
 }
 
 /**
- * The settings that a node gets back now: the temporary ones that are over, and all of them once it is `released` from its
- * group. A value that somebody else has set is left alone. An unreachable node is taken to have our values.
+ * Returns the user's values to restore on a node: for temporary overrides that have ended, or for all once the node is
+ * `released` from its group. Skips values that somebody else has set. An unreachable node is assumed to have ours.
  */
 export function restoredSettings(
   group: GroupFacts,
@@ -109,7 +111,7 @@ export function restoredSettings(
   return settings;
 }
 
-/** What replaces an earlier value that would take Redis from clients, or open a second primary. undefined: ours stays. */
+/** Returns `earlier`, unless it would break clients or make a second primary writable: then 0, or undefined to keep ours. */
 function safeValue(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
   const { primary, replica } = node;
   if (name === ignoresDiskErrors && replica?.diskFailing === true) return undefined;
@@ -121,7 +123,7 @@ function safeValue(group: GroupFacts, node: NodeFacts, name: string, earlier: st
   return name === fenceSetting && acknowledging(primary, 1) < Number(earlier) ? fenceValues.off : earlier;
 }
 
-/** Sets the temporary values that are wanted, for the running process only, and takes back the others. */
+/** Plans CONFIG SET for the temporary values that are wanted, without saving them, and reverts those that no longer are. */
 export function temporaryChanges(group: GroupFacts): RepairPlan {
   const values = temporaryValues(group.status);
   const due = values.filter((one) => {

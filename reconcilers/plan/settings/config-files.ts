@@ -1,3 +1,4 @@
+/** Tracks which nodes have a role or setting that is not yet saved for their next start, and plans to save it. */
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -11,22 +12,21 @@ import {
 import { withFields } from '../../fields.ts';
 import { hasTrait } from '../action-order.ts';
 
-/** Actions that set something on a node and then have its config file written. A controller may die between the two. */
+/** True if the action changes a setting that must then be saved to the config file. A controller may die in between. */
 const sets = (action: Action) =>
   (hasTrait(action, 'setsConfig') && !('isTransient' in action)) ||
-  // For a previous primary, the record shows the demotion as unfinished until its file is written.
+  // A previous primary needs no tracking here: status shows its demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
-/** Actions whose config rewrite comes later: the setting may soon change again, or another action saves it. */
+/** True if the action postpones CONFIG REWRITE: the setting may soon change back (`mayPass`), or a later action saves it. */
 const defersSave = (action: Action) =>
   (action.kind === 'applyConfig' && action.mayPass === true) ||
   (action.kind === 'setGuard' && action.isSavedLater === true);
 
-/** Actions that end with the node's config file written. */
 const savesFile = (action: Action) =>
   !defersSave(action) && (sets(action) || action.kind === 'persistRole' || action.kind === 'repoint');
 
-/** A rewrite blocks the server for an fsync, so a change of the guard shares it with the node's other changes. */
+/** Lets `setGuard` skip its CONFIG REWRITE if a later action on that node does one. Each blocks Redis for an fsync. */
 export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
   return actions.map((action, at) =>
     action.kind === 'setGuard' &&
@@ -36,10 +36,7 @@ export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
   );
 }
 
-/**
- * Nodes whose config file may lack their newest settings. They are recorded before anything is set, until the file is
- * known to be written. A probe cannot detect this, since CONFIG GET shows the settings in memory.
- */
+/** Computes `status.configNotSaved`: the nodes whose config file may lack their newest settings. */
 export function unsavedNodes(
   { status, nodes }: Pick<GroupFacts, 'status' | 'nodes'>,
   planned: readonly Effect[],
@@ -47,6 +44,7 @@ export function unsavedNodes(
   const before = (status.configNotSaved ?? []).filter((unsaved) =>
     nodes.some(({ name, memory }) => name === unsaved && memory.saved !== true),
   );
+  // List a node before anything is set. No probe could detect a missed save, since CONFIG GET shows only memory.
   const changing = planned.flatMap((action) => (sets(action) && 'node' in action ? [action.node] : []));
   const unwritten = nodes.flatMap(({ name, memory }) => (memory.saved === false ? [name] : []));
   return [...new Set([...before, ...changing, ...unwritten])].sort();
@@ -61,7 +59,7 @@ export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
   return passingSetAt !== undefined && now - passingSetAt < settleMs;
 }
 
-/** Writes config files that were not written: another process died, or the server could not. Skips those in the plan. */
+/** Plans the config file writes that a dead controller or a failed rewrite left undone, unless `planned` covers them. */
 export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Effect[] {
   const { nodes, now, status } = group;
   const written = planned.flatMap((action) => (savesFile(action) && 'node' in action ? [action.node] : []));
@@ -69,10 +67,10 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
   const isDue = (node: NodeFacts) =>
     node.data !== undefined &&
     !written.includes(node.name) &&
-    // A second primary is written once it is a replica.
+    // Save the file of a second primary only once it is a replica.
     (node.primary === undefined || node.name === status.currentPrimary) &&
     !isInBackoff(node, now) &&
-    // A role is written at once: the node may die at any moment. Only a write ends the report of a failed one.
+    // Save a new role at once, as the node may die. Do not delay a retry either: only success clears the finding.
     (node.memory.isRoleWritten === false || node.memory.unwritable !== undefined || !isUnsettled(node, now));
   return unsaved
     .filter((name) => nodes.some((node) => node.name === name && isDue(node)))
@@ -81,7 +79,7 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const maxBackoffMs = 300_000;
-/** The same for a start record, which does not block the server and mostly fails while its host is away. */
+/** The maximum (ms) with a start hook, where saving does not block Redis and mostly fails while the host is away. */
 const maxHookBackoffMs = 10_000;
 
 function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {
@@ -94,13 +92,13 @@ function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {
 /** Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why. */
 export const unsavedDetail = 'unsaved';
 
-/** A second key, if an included config file gives the node another role. The value is the path of that file. */
+/** Accompanies `unsavedDetail` if an included config file gives the node another role. The value is that file's path. */
 export const includedDetail = 'includedFile';
 
-/** A second key, if the controller did not send CONFIG REWRITE because it is unsafe. */
+/** Accompanies `unsavedDetail` if the controller skipped CONFIG REWRITE as unsafe. */
 export const skippedDetail = 'rewriteSkipped';
 
-/** A second key, if Redis named the error of the failed write, such as ENOSPC. */
+/** Accompanies `unsavedDetail` if Redis named the error of the failed write, such as ENOSPC. */
 export const errnoDetail = 'errno';
 
 /** Notes in memory whether the node's config file is up to date after this action. */

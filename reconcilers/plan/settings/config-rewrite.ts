@@ -1,6 +1,6 @@
 /**
- * Whether CONFIG REWRITE is safe. Since Redis 7 it copies every ACL user and module into redis.conf, and Redis does not
- * start if an included file or its command line declares one again.
+ * Decides whether CONFIG REWRITE is safe. Since Redis 7 it copies every ACL user and module into redis.conf, and Redis does
+ * not start if an included file or its command line declares one again.
  */
 
 export const declarationKinds = [
@@ -16,11 +16,9 @@ export const declarationKinds = [
 /** The `place` of a command-line option. */
 export const commandLine = '-';
 
-/**
- * A directive that Redis reads at start-up. `unread` marks a place that the host could not check. `enabled` or `disabled`
- * follows each `user` of the resync guard, except from the node script of 0.2.0.
- */
+/** A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check. */
 export interface Declaration {
+  /** `enabled` or `disabled` follows each `user` of the resync guard, except from the node script of 0.2.0. */
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;
   /** A file, or `commandLine`. */
@@ -34,17 +32,17 @@ export interface LoadedConfig {
   readonly rejectsDuplicates: boolean;
   /** Users that the operator defined, unless an ACL file holds them. */
   readonly users: readonly string[];
-  /** Without built-in modules. */
+  /** The loaded modules, except built-in ones. */
   readonly modules: readonly string[];
   /** This process has already rewritten its file. */
   readonly wasRewritten: boolean;
-  /** spec.redis.configRewrite is Always. */
+  /** True if the operator has declared rewrites safe (`spec.redis.configRewrite: Always`). */
   readonly isVouchedFor: boolean;
 }
 
 export interface StartupConfig {
   readonly loaded: LoadedConfig;
-  /** undefined: there is no host, it is unreachable, or its script is too old. */
+  /** What the host found in the config files. undefined: there is no host, it is unreachable, or its script is too old. */
   readonly declared: readonly Declaration[] | undefined;
 }
 
@@ -53,7 +51,7 @@ export const placeName = ({ place }: Declaration): string =>
 
 export const mustBeUnique = ({ kind }: Declaration): boolean => kind === 'user' || kind === 'loadmodule';
 
-/** Why the file must not be rewritten, with the remedy. undefined: it is safe. */
+/** Returns why CONFIG REWRITE is unsafe and how to fix that, or undefined if it is safe. */
 export function rewriteHazard(config: StartupConfig): string | undefined {
   const { file, rejectsDuplicates, isVouchedFor } = config.loaded;
   if (file === undefined || !rejectsDuplicates) return undefined;
@@ -62,7 +60,7 @@ export function rewriteHazard(config: StartupConfig): string | undefined {
   return `'${outside.kind} ${outside.name}' is declared in ${placeName(outside)}. CONFIG REWRITE repeats it in ${file}, and Redis does not start with both. Keep every user and loadmodule line in ${file} only, not in an included file or on the command line.`;
 }
 
-/** Users and modules that may come from a place that cannot be checked. */
+/** Returns a warning if Redis has users or modules that may be declared in a place that could not be read. */
 function unverifiedHazard({ loaded, declared }: StartupConfig): string | undefined {
   const unread = declared?.find(({ kind }) => kind === 'unread');
   if (declared !== undefined && unread === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** A value of spec.redis.config that has a cost is applied only for an edit of that value, and only once. */
+/**
+ * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory` below the
+ * memory in use. It is applied only once, after an edit of that value in the spec, and never to correct drift on a node.
+ */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -13,7 +16,7 @@ type Group = Pick<GroupFacts, 'spec' | 'status' | 'generation' | 'nodes'>;
 const costlySettings = ({ redis }: FailoverGroupSpec): [name: string, wanted: string][] =>
   Object.entries(redis.config).filter(([name]) => mayCost(name));
 
-/** What status keeps to tell an edit of this setting from a change on the node. */
+/** Returns the fields for `status.settings`: the spec's value, and `edit` while an edit of it is yet to be applied here. */
 export function editOnRecord(
   group: Group,
   { name: node, data }: NodeFacts,
@@ -25,12 +28,13 @@ export function editOnRecord(
   const entries = (status.settings ?? []).filter((one) => one.name === name);
   const own = entries.find((one) => one.node === node);
   const last = own ?? entries[0];
-  // A new group has no earlier spec, nor has one whose status was lost. Earlier releases did not record the value.
+  // Assume no edit if the previous value is unknown: in a new group, after a loss of status, or from an earlier release.
   const isEdited =
     last === undefined
       ? (status.observedGeneration ?? generation) !== generation
       : last.leftOver !== undefined || canonical(last.wanted ?? wanted) !== canonical(wanted);
   const from = own?.edit === undefined ? last?.wanted : own.edit.from;
+  // An edit that is taken back before it was applied is no edit.
   const isReverted =
     from !== undefined && last?.leftOver === undefined && canonical(from) === canonical(wanted);
   const newEdit: Setting['edit'] = from === undefined ? {} : { from };
@@ -39,7 +43,7 @@ export function editOnRecord(
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
   const { replaces = shown } = edit;
-  // It has been applied, or somebody has set another value since.
+  // The edit ends once it is applied, or once somebody has set another value on the node.
   const isOver = replaces !== shown || canonical(shown) === canonical(wanted);
   return isOver ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
@@ -65,6 +69,7 @@ function costlyChanges(group: Group, node: NodeFacts): CostlyChange[] {
   });
 }
 
+/** True if the change may be applied without an edit, despite its cost. */
 function isFree(
   { kind }: Cost,
   node: NodeFacts,
@@ -73,7 +78,7 @@ function isFree(
 ): boolean {
   const { data } = node;
   switch (kind) {
-    // A cache is always full, and its replica holds no more than the primary has kept.
+    // Allow the primary's value in a cache: that is always full, and its replica holds no more than the primary does.
     case 'memory':
       return (
         primaryHasIt &&
@@ -102,7 +107,6 @@ export interface SettingCost {
   readonly message: string;
 }
 
-/** What the edits that are still to be applied cost. */
 export function editCosts(group: Group): SettingCost[] {
   return group.nodes.flatMap((node) =>
     costlyChanges(group, node)
@@ -115,13 +119,13 @@ export function editCosts(group: Group): SettingCost[] {
   );
 }
 
-/** The value for the next start. With `appendonly yes` before its first AOF is complete, Redis would start empty. */
+/** Returns the value for the next start. `appendonly` stays `no` until an AOF is complete, or Redis would start empty. */
 const valueToSave = (view: ServerView, name: string): string | undefined =>
   name === 'appendonly' && !view.aofBaseBytes && (view.isAofRewriting || view.isAofRewriteFailing)
     ? 'no'
     : view.config[name];
 
-/** The values that a server has in place of the spec's. Its next start must not apply the spec's either. */
+/** Returns the server's values of costly settings that differ from the spec. Its next start must keep them too. */
 export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (readonly [string, string])[] {
   return costlySettings(spec).flatMap(([name, wanted]) => {
     const value = valueToSave(view, name);
@@ -130,7 +134,7 @@ export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (r
   });
 }
 
-/** Whether the node may start with another value than it has now, because somebody else has set that. */
+/** True if somebody else has changed a costly setting on the node, so that a restart might revert it. */
 export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const { data, memory } = node;
   const before = memory.previousView;

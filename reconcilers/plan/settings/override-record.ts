@@ -1,4 +1,4 @@
-/** Where status keeps the values that the controller has replaced. */
+/** Records in status the user's Redis settings that the controller has overridden, so that they can be restored. */
 
 import type { Status } from '../../../crd/status.ts';
 import { withInternal } from '../../facts/internal.ts';
@@ -8,6 +8,7 @@ import { withFields } from '../../fields.ts';
 export const backlogSize = 'repl-backlog-size';
 export const bufferLimit = 'client-output-buffer-limit';
 
+/** A setting that is overridden for a while on one node: `earlier` is the user's value, and `value` is ours. */
 export type TemporaryValue = NonNullable<NonNullable<Status['internal']>['temporarySettings']>[number];
 
 export const earlierOn = ({ internal }: Status, name: string): Record<string, string> | undefined =>
@@ -21,7 +22,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/** The recorded temporary values. `raisedBuffer` and `raisedBacklogs` win, since releases up to 0.3.0 update only those. */
+/** Returns the temporary overrides. `raisedBuffer` and `raisedBacklogs` win, as releases up to 0.3.0 update only those. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const fromLegacy = (
     name: string,

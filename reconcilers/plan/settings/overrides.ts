@@ -1,4 +1,4 @@
-/** Everything that the controller changes in a user's Redis. The planner, `setup` and the manual all read this table. */
+/** Lists everything that the controller changes in a user's Redis. The planner, `setup` and the manual read this table. */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { RepairKind } from '../../../crd/spec/repair-spec.ts';
 import { dormantFence, fenceSetting, fenceValues, maxLagSeconds } from '../../facts/closed-to-writes.ts';
@@ -11,27 +11,27 @@ import { isDelayUseless, syncDelay } from './sync-delay.ts';
 
 interface Temporary {
   readonly isWanted: (group: GroupFacts, node: NodeFacts) => boolean;
-  /** undefined: the present value will do. */
+  /** Returns the value to set, or undefined if the current one will do. */
   readonly valueFor: (group: GroupFacts, node: NodeFacts) => string | undefined;
-  /** It counts as this repair, which has a switch in the spec and a backoff. */
+  /** The switch in `spec.repair` that controls this change, and whose backoff applies. */
   readonly repair?: RepairKind;
 }
 
 export interface Override {
   readonly name: string;
   readonly why: string;
-  /** Where the earlier value is kept (override-record.ts). */
+  /** Where the user's previous value is recorded (override-record.ts). */
   readonly kept: 'earlierSettings' | 'temporarySettings' | 'settings' | 'configFile' | 'nowhere';
-  /** Its value on every node of a managed group. */
+  /** The value that every node has for as long as the group is managed. */
   readonly lasting?: string;
-  /** The lasting value applies only if this holds, and spec.redis.config wins over it. */
+  /** Makes `lasting` a mere default: it applies only if this returns true, and `spec.redis.config` wins over it. */
   readonly isDefaultFor?: (spec: FailoverGroupSpec) => boolean;
-  /** Further values that come from us. */
+  /** Other values that Understudy may set, besides `lasting`. */
   readonly others?: readonly string[];
   readonly temporary?: Temporary;
-  /** Which value we want when, if that is not just `lasting`. */
+  /** For the manual: which value is set when, if that is not just `lasting`. */
   readonly when?: string;
-  /** How it is undone, if not from the record in status. */
+  /** For the manual: how the change is undone, if not from the record in status. */
   readonly undo?: string;
 }
 
@@ -175,7 +175,7 @@ export const ownSettings: Readonly<Record<string, string>> = lastingValues(
   overrides.filter(({ isDefaultFor }) => isDefaultFor === undefined),
 );
 
-/** Whether a controller has configured this server, whatever status says. */
+/** True if a controller has configured this server, as its unusual `repl-backlog-ttl` shows, whatever status says. */
 export const isManaged = ({ data }: NodeFacts): boolean =>
   data?.config[backlogTtl] === ownSettings[backlogTtl];
 

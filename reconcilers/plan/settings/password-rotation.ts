@@ -1,3 +1,4 @@
+/** Changes the Redis password without downtime: adds the new one on every node, and later revokes the old one. */
 import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
@@ -10,7 +11,7 @@ import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 /** Time limit for adding or removing the password, in ms. */
 const stepMs = 20_000;
 
-/** The node's reply to the current step, if this process has one. Sending the command again is harmless. */
+/** Returns the node's reply to the current step, if this controller has seen one. Sending the command again is harmless. */
 function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: NewPassword) {
   return reply?.hash === hash && reply.isAccepted === (step === 'Adding') ? reply : undefined;
 }
@@ -18,8 +19,8 @@ function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: 
 const isRunning = ({ step }: NewPassword): boolean => step === 'Adding' || step === 'Removing';
 
 /**
- * Every node accepts a new password before the secret changes, so that no crash locks the controller out. Once it is Added,
- * only a cancellation removes it: the secret may already have changed where the controller cannot see it yet.
+ * Advances `status.newPassword` (Adding, Added, InUse; or Removing, Removed), the first phase of a password rotation. Every
+ * node must accept the new password before the secret changes, so that no crash locks the controller out.
  */
 export function withNewPassword(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
@@ -61,6 +62,7 @@ function nextStep(group: GroupFacts, known: NewPassword): Partial<NewPassword> |
   if (step === 'Removing') return pending === undefined || isLate ? { step: 'Removed' } : undefined;
   if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
     return { step: 'Removing', message: 'The request was cancelled.' };
+  // Only a cancellation removes an added password: the secret may have changed where the controller cannot see it yet.
   if (step === 'Added') return undefined;
   for (const node of nodes) {
     const refusal = replyOf(node, known)?.refusal;
@@ -82,25 +84,23 @@ export function newPasswordActions({ nodes, status: { newPassword: known } }: Gr
 
 type Nodes = readonly NodeFacts[];
 
-/** Nodes that answer but do not accept the present password yet. */
 const onOldPassword = (nodes: Nodes): NodeFacts[] => nodes.filter(({ data }) => data?.password === 'former');
 
-/** Nodes that accept another password than the present one, too. */
 const acceptsOthers = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
-/** Every node accepts the new password, and would log in to a primary with it. */
+/** True if every node accepts the new password, and has it in `masterauth`. */
 const isAdopted = (nodes: Nodes): boolean =>
   nodes.every(({ data }) => data?.password !== undefined && data.replicationLogin === 'right');
 
 /**
- * The recorded rotation, from the first node seen to accept the previous password until all accept only the present one. So
- * even a controller without the previous password knows of it. Passwords that we never had are left to the operator.
+ * Computes `status.passwordRotation`, which lasts from the first node seen with the old password until none accepts it. So
+ * even a controller without the old password knows of it. Passwords that we never had are left to the operator.
  */
 export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
   const { status, nodes, now, wall } = group;
   const open = status.passwordRotation;
-  // A node may return with a password that the primary has revoked. No client uses that one, so it gets no time.
+  // A node may return with a password that the primary has revoked. No client uses it, so it gets no grace period.
   const isRevoked = nodes.some(
     ({ name, data }) => name === status.currentPrimary && data?.password === 'only',
   );
@@ -118,7 +118,7 @@ export function passwordRotation(group: GroupFacts): Status['passwordRotation'] 
 const isRetired = (nodes: Nodes): boolean =>
   nodes.every((node) => node.data !== undefined && !acceptsOthers(node));
 
-/** After `--finish`, a client with the previous password fails while the operator is watching, not at the next failover. */
+/** Disconnects clients after `--finish`, so that any with the old password fails now, not at the next failover. */
 function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
   const rotation = status.passwordRotation?.startTime;
   if (rotation === undefined || overrides.endFormerOf !== rotation) return [];
@@ -141,9 +141,9 @@ function isRevokeDue(group: GroupFacts): boolean {
 }
 
 /**
- * First every node that answers accepts the new password beside the old one. Then replicas log in with the new one
- * (applyConfig). The old password is removed only when every node of the group has got that far and the clients had time to
- * switch. So replication links and changes of primary never use a password that the other side refuses.
+ * Plans the next stage of a rotation. First every reachable node accepts both passwords. Then `applyConfig` updates
+ * `masterauth`. The old password is revoked only when all nodes have got that far and `keepFormerSeconds` has passed. So
+ * replication never uses a password that the other side refuses.
  */
 export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;

@@ -1,4 +1,4 @@
-/** When, and how far, a node's replication backlog is raised: while somebody must be able to continue its stream. */
+/** Decides when and how far to raise `repl-backlog-size`, so that a switchover or a restore needs no full resync. */
 
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
@@ -9,13 +9,13 @@ import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { isPlanned } from '../../transition/change.ts';
 import { backlogSize, temporaryOn, temporaryValues, withTemporaryValues } from './override-record.ts';
 
-/** By default Redis buffers this much for a replica that is connected: its soft limit, and its hard one. */
+/** Bounds of the raised backlog: Redis's default soft and hard `client-output-buffer-limit` for replicas. */
 const [minBytes, maxBytes] = [67_108_864, 268_435_456];
 /** The backlog counts towards maxmemory, so it gets only this share of what is free. */
 const shareOfRoom = 0.25;
-/** A replica's handshake at the longest round trip, with TLS and one retry. */
+/** How long a replica's handshake may take at the longest round trip, with TLS and one retry. */
 const reconnectSeconds = 3;
-/** After a switchover, the backlog waits this long (ms) for a replica that does not connect. */
+/** How long (ms) after a switchover the backlog stays raised for a replica that has not connected. */
 const graceMs = 10_000;
 
 const sizeOn = ({ data }: NodeFacts): number => Number(data?.config[backlogSize]);
@@ -38,7 +38,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   return withTemporaryValues(status, [...temporaryValues(status), one]);
 }
 
-/** How the handover makes sure that the old primary can continue the new one's stream. */
+/** Returns the new primary's backlog size, and `holdsWrites` if it is so small that writes must wait for the old primary. */
 export function streamOptions(
   group: GroupFacts,
   to: NodeFacts,
@@ -50,6 +50,7 @@ export function streamOptions(
   };
 }
 
+/** True for the target of a switchover, until every other node has its replication ID or `graceMs` has passed. */
 function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFacts): boolean {
   const { transition: open, lastTransition: last } = status;
   const isOpen = open?.to === node.name && isPlanned(open);
@@ -59,7 +60,7 @@ function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFac
   return isAwaited && (isOpen || now - pastInstantOf({ now, wall }, last?.completionTime ?? '') < graceMs);
 }
 
-/** The primary whose writes a restore has yet to add to its backup of the current data. */
+/** Returns the primary whose data a large restore has yet to back up. Later writes are added to that backup. */
 function backupSource({ status }: GroupFacts): string | undefined {
   const open = status.restores?.open;
   return open !== undefined && open.before === undefined && isLarge(open.bytes)
@@ -70,6 +71,7 @@ function backupSource({ status }: GroupFacts): string | undefined {
 export const isBacklogNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
   backupSource(group) === node.name || isForSwitchover(group, node);
 
+/** Returns the backlog size during a large restore: a quarter of the backup's size, within the bounds. */
 export const restoreBacklog = (group: GroupFacts, node: NodeFacts): string | undefined =>
   backupSource(group) === node.name
     ? raisedSize(node, (group.status.restores?.open?.bytes ?? 0) / 4)

@@ -1,3 +1,4 @@
+/** Keeps each node's Redis settings equal to `spec.redis.config` plus the controller's own, and tracks refusals. */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect, EffectOf, Refused } from '../../action.ts';
@@ -27,14 +28,14 @@ export const comparedSettings: readonly string[] = [
   'maxclients',
 ];
 
-/** The settings that every node should have. Ours come first, and win over the spec's. */
+/** Returns the settings that every node should have. The controller's own are set first, and win over the spec's. */
 export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = lastingValues(overrides.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings
   return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
 }
 
-/** The names of all settings that the controller keeps or compares: what a probe must report. */
+/** Returns the names of all settings that the controller sets or compares. A probe reads them with CONFIG GET. */
 export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
   const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
@@ -63,7 +64,7 @@ const byteUnits: Readonly<Record<string, number>> = {
   gb: 1024 ** 3,
 };
 
-/** '512mb' and '536870912' are one value (redis.conf: 1k => 1000 bytes, 1kb => 1024 bytes, case-insensitive). */
+/** Normalises a value for comparison: '512mb' equals '536870912' (redis.conf: 1k is 1000, 1kb is 1024, case-insensitive). */
 export function canonical(value: string): string {
   const match = /^(\d+)\s*([kmg]?b?)$/i.exec(value.trim());
   if (match === null) return value.trim().replace(/\s+/g, ' ').toLowerCase();
@@ -73,16 +74,16 @@ export function canonical(value: string): string {
 const isSame = (shown: string, wanted: string): boolean =>
   shown === wanted || canonical(shown) === canonical(wanted);
 
-/** Redis shows these in another form than they were set in. */
+/** Settings that CONFIG GET shows in another form than they were set in. */
 const respelled: readonly string[] = ['notify-keyspace-events', bufferLimit];
 
-/** The managed settings that a server has taken, as it shows them. One that it refused is left to its config file. */
+/** Returns the wanted settings that a server really has. Any that it refused is left to its config file. */
 export function appliedSettings(
   spec: FailoverGroupSpec,
   config: Readonly<Record<string, string>>,
 ): (readonly [string, string])[] {
   return Object.entries(wantedEverywhere(spec)).flatMap(([name, wanted]) => {
-    // Redis never starts with a dormant write fence.
+    // Ignore a temporary `min-replicas-max-lag 0` (a dormant write fence): Redis must never start with it.
     const shown = name in awakeFence && isDormant({ config }) ? wanted : config[name];
     return shown !== undefined && (isSame(shown, wanted) || respelled.includes(name)) ? [[name, shown]] : [];
   });
@@ -90,7 +91,7 @@ export function appliedSettings(
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
 
-/** Sets the settings that differ. A setting that Redis accepted but shows in another form counts as set. */
+/** Plans CONFIG SET for each setting that differs. `lift` is the action, if any, that already turns the write fence off. */
 export function configActions(
   group: Group,
   primary: NodeFacts,
@@ -125,7 +126,7 @@ export function configActions(
     const mayPass =
       !replicationLogin &&
       name === primary.name &&
-      // Where no failover can use its refusal, the primary does not refuse writes alone again soon.
+      // Postpone the save (`mayPass`) only if a failover is possible. Otherwise the write fence will not return soon.
       canRefuse &&
       mayRevert(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
@@ -137,10 +138,11 @@ function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number
   const shown = node.data?.config[setting];
   if (shown === undefined || isSame(shown, wanted) || isInBackoff(node, setting, wanted, now)) return false;
   const accepted = node.memory.acceptedConfig?.[setting];
+  // A value that Redis accepted, but shows in another form, counts as set.
   return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
-/** Whether the setting may soon change back: a stalled standby makes its primary accept writes alone, and may recover. */
+/** True if only the write fence changes, and may soon change back: the stalled standby that it is lifted for may recover. */
 function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
   if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
   return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);
@@ -154,7 +156,7 @@ function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: nu
   return backoffLeftMs(refused, now) > 0;
 }
 
-/** A setting of the spec that a server refuses or does not know. Everything else goes on without it. */
+/** Reports a setting of `spec.redis.config` that a server refuses or does not know. The other settings still apply. */
 export function refusedSetting(group: GroupFacts): Finding | undefined {
   const { nodes, spec } = group;
   const found = firstAmong(nodes, (node) => {
@@ -166,7 +168,7 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
   return found ?? recordedRefusal(group);
 }
 
-/** The refusal that the controller recorded. Another process, such as `understudy status`, sees only a missing setting. */
+/** Reads the refusal from status. Another process, such as `understudy status`, would see only a missing setting. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
   const message = status.internal?.refusedSetting;
   if (message === undefined || status.observedGeneration !== generation) return undefined;
@@ -214,7 +216,7 @@ function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']
     : `it does not know ${unknown}. Fix that name, or remove it.`;
 }
 
-/** After a server refused settings of an applyConfig: they are tried again later, together with earlier refusals. */
+/** Notes in memory which settings Redis refused. They are retried with backoff, together with earlier refusals. */
 export function refuseConfig(
   before: Memory,
   action: EffectOf<'applyConfig'>,
@@ -222,7 +224,7 @@ export function refuseConfig(
   at: number,
 ): Memory {
   const { node } = action;
-  // Without names, any of them may be the cause.
+  // If the refusal names no settings, all count as refused.
   const { settings: names, message } = refusal;
   const settingsIf = (isRefused: boolean) =>
     Object.fromEntries(
@@ -236,7 +238,7 @@ export function refuseConfig(
   return withNodeMemory(memory, node, { refusedConfig: { settings, startOnly, count, at, message } });
 }
 
-/** After Redis accepted the settings of an applyConfig: the values that it shows next count as the ones that were set. */
+/** Notes in memory that Redis accepted `settings`. The values that it shows next count as the ones that were set. */
 export function acceptConfig(
   memory: Memory,
   node: string,

@@ -1,7 +1,4 @@
-/**
- * Redis keeps a setting that leaves spec.redis.config. It is reported and not reverted, because an earlier maxmemory or
- * appendonly could cost data by now.
- */
+/** Reports settings that were removed from `spec.redis.config`, but that Redis still has. */
 
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
@@ -16,16 +13,16 @@ import { canonical } from './redis-config.ts';
 
 type Setting = NonNullable<Status['settings']>[number];
 
-/** The report expires (ms), because the operator may have moved the value into redis.conf. */
+/** How long (ms) a leftover is reported. The report expires because the operator may have moved the value to redis.conf. */
 const reportMs = 24 * 3_600_000;
 
-/** The controller goes on managing an implicit setting, and status must hold no password. */
+/** False for the controller's own overrides, which it goes on managing, and for passwords, which status must not hold. */
 const isTracked = (name: string): boolean => !implicitSettings.includes(name) && !/(-pass|auth)$/.test(name);
 
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
   group.nodes.flatMap((node) => [...inSpec(group, node), ...leftOver(group, node)]);
 
-/** The node's entries for spec.redis.config. Status is written first, so a new one has what the plan overwrites. */
+/** Returns the node's entries of `status.settings`. A new entry is written before CONFIG SET, so it has the old value. */
 function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
   const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
@@ -34,13 +31,14 @@ function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
     if (recorded !== undefined)
       return withFields(recorded, { leftOver: undefined, edit: undefined, ...edited });
     const shown = data?.config[name];
-    // An edit waits for a node that is unreachable.
+    // For an unreachable node, record only a pending edit, to apply when it is back.
     if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };
     if (!isTracked(name)) return [];
     return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }), ...edited };
   });
 }
 
+/** Returns the entries of removed settings, until their report expires or their value on the node changes. */
 function leftOver({ spec, status, now, wall }: GroupFacts, { name: node, data }: NodeFacts): Setting[] {
   return (status.settings ?? []).flatMap((setting) => {
     if (setting.node !== node || Object.hasOwn(spec.redis.config, setting.name)) return [];
@@ -53,6 +51,7 @@ function leftOver({ spec, status, now, wall }: GroupFacts, { name: node, data }:
   });
 }
 
+/** Reports each leftover without reverting it, because an earlier `maxmemory` or `appendonly` could cost data by now. */
 export function leftOverSettings(group: GroupFacts): Finding[] {
   return group.nodes.flatMap((node) =>
     leftOver(group, node).flatMap(({ name, previous, leftOver: report }) => {

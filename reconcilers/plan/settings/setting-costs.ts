@@ -1,8 +1,8 @@
-/** Which changes of a Redis setting cost keys, persistence or writes. */
+/** Decides whether a change of a Redis setting would cost keys, persistence or writes. `rules` has one rule per setting. */
 import type { ServerView } from '../../facts/observation.ts';
 import { canonical } from './redis-config.ts';
 
-/** What a server has to carry. For a replica that includes its primary's load, which a failover gives it. */
+/** A server's usage. A replica counts with at least its primary's, which it gets in a failover. */
 export interface Load {
   readonly usedBytes: number;
   readonly clients: number;
@@ -11,7 +11,7 @@ export interface Load {
   readonly isDiskFailing: boolean;
 }
 
-/** `memory` is measured. `persistence` turns persistence off. `margin` gives up a reserve whose use no probe can show. */
+/** What is lost: room for the data (`memory`), the RDB or AOF, writes, or a safety `margin` whose use no probe shows. */
 type Kind = 'memory' | 'persistence' | 'writes' | 'margin';
 
 export interface Cost {
@@ -20,10 +20,10 @@ export interface Cost {
   readonly effect: string;
 }
 
-/** The cost of changing one setting, or false. Both values are canonical, and differ. */
+/** Returns the cost of changing one setting, or false if it has none. Both values are normalised, and differ. */
 type Rule = (from: string, to: string, load: Load) => Cost | false;
 
-/** Memory and connections hover just below a limit that they have reached. */
+/** This share of a limit counts as full, because memory and connections hover just below a limit that they have reached. */
 const fullShare = 0.9;
 
 const isFull = (used: number, limit: number): boolean => limit > 0 && used >= limit * fullShare;
@@ -73,7 +73,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>(
     maxclients: (from, to, { clients }) =>
       isLowered(from, to) &&
       isFull(clients, Number(to)) && { kind: 'writes', effect: 'reject new connections' },
-    // A percentage cannot be compared with bytes, so such a change may be a cut.
+    // A percentage cannot be compared with bytes, so treat a change between the two as a reduction.
     'maxmemory-clients': (from, to) =>
       to !== '0' &&
       (from === '0' ||

@@ -1,4 +1,4 @@
-/** Decides when to skip Redis's delay before a full resync. */
+/** Decides when to set `repl-diskless-sync-delay` to 0 for a while, so that a full resync starts at once. */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
@@ -6,19 +6,19 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 
 export const syncDelay = 'repl-diskless-sync-delay';
 
-/** Whether the delay is pointless now. It exists to gather further replicas, and to protect unguarded ones. */
+/** True if the delay can be 0 now. It only gathers further replicas, and protects those without the resync guard. */
 export const isDelayUseless = (group: GroupFacts, source: NodeFacts): boolean =>
   !Object.hasOwn(group.spec.redis.config, syncDelay) &&
   (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));
 
-/** A restore needs a backup of this primary, and may stop writes for it. */
+/** True if a running restore has yet to back up this primary's data (`before`), and may stop writes for that. */
 function awaitsUndoBackup({ status }: GroupFacts, source: NodeFacts): boolean {
   const open = status.restores?.open;
   if (open?.original.node !== source.name) return false;
   return open.before === undefined && open.failure === undefined && isGuarded(source);
 }
 
-/** A large resync is due, and every other node is guarded, admitted and connected. */
+/** True if a large full resync is due, and every other node is connected and allowed to sync by the resync guard. */
 function hasAllReplicasWaiting({ nodes }: GroupFacts, source: NodeFacts): boolean {
   const { name, primary } = source;
   if (primary === undefined || primary.isSaving === true || !isLarge(primary.usedMemoryBytes)) return false;

@@ -1,4 +1,7 @@
-/** Sets and lifts the write fence (docs/design/fencing.md#write-fencing). */
+/**
+ * Sets and lifts the write fence: `min-replicas-to-write 1`, with which an isolated primary refuses the writes that a
+ * failover would lose (docs/design/fencing.md#write-fencing). The `closed…` values are so high that all writes are refused.
+ */
 
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import {
@@ -23,20 +26,18 @@ import { unreachedNode } from '../../fencing/replica-contact.ts';
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
 
-/**
- * The wanted write fence. Set on a primary whose replica acknowledges, if a failover can make use of it
- * (isolated-writes.ts): once isolated, the primary refuses writes that would be lost. Off when its replicas are known to be
- * away. Also off on every replica, so that it accepts writes as soon as it is promoted.
- */
+/** Returns the `min-replicas-to-write` that `node` should have. */
 export function wantedFence(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
+  // A replica has no fence, so that it accepts writes as soon as it is promoted.
   if (node.primary === undefined) return fenceValues.off;
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
   if (node.name !== primary.name)
     return isClosedSinceStart(node.primary) ? fenceValues.closedAtStart : fenceValues.closedByController;
+  // Fence the primary if a failover is possible, unless its replicas are known to be away (isolated-writes.ts).
   return canRefuse && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/** Whether a failover could use the primary's write fence. One whose replica is about to stop accepts writes alone first. */
+/** True if a failover could use the primary's write fence. False if its replica is about to stop: the lift comes first. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
   const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
@@ -47,28 +48,25 @@ export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFact
   );
 }
 
-/**
- * Lets the primary accept writes alone, after its start, once its standby is lost or when no failover could follow. It is
- * an action of its own, because clients wait for it. A primary that the controller or its watchdog has closed is opened
- * with its other settings.
- */
+/** Plans to turn the fence off if it is no longer wanted. This is a separate action, because clients wait for it. */
 export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
   const canRefuse = canBeReplaced(group, primary);
   const fence = fenceNamed(primary.primary?.config[fenceSetting]);
+  // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other settings.
   const isFenced = fence === 'fenced' || fence === 'closedAtStart';
   if (!isFenced || wantedFence(primary, primary, canRefuse) !== fenceValues.off) return undefined;
   return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
 }
 
-/** Whether the fence refuses no write now, and no standby is about to stop. Its lift can then wait for the record. */
+/** True if the lift can wait until status is written: the fence refuses no write now, and no node is about to stop. */
 export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
   if (node.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
   return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }
 
 /**
- * Whether the action could open a primary that is cut off together with this controller. Under BestEffort, the next leader
- * would promote beside it, and no watchdog would close it again. A write to the store shows that this side still leads.
+ * True if the action could unfence a primary that is cut off together with this controller. Under BestEffort the next leader
+ * would promote another node, with no watchdog to close this one. A status write must first prove that we lead.
  */
 export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
@@ -77,12 +75,10 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   return unreachedNode(othersThan(group.nodes, node)) !== undefined;
 }
 
-/**
- * An awake fence refuses writes as soon as the standby's link closes, before the controller can lift it. So it is
- * dormant for as long as the primary's watchdog can wake it.
- */
+/** Suspends the fence (`min-replicas-max-lag 0`, "dormant") while the node's watchdog can reactivate it, or ends that. */
 export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
   const { name, primary } = node;
+  // An active fence would refuse writes as soon as the standby's link closes, before the controller can lift it.
   // safeguard: dormant-if-watched
   const maySleep = canRefuse && mayBeDormant(node);
   if (primary === undefined || isDormant(primary) === maySleep) return [];
@@ -90,11 +86,9 @@ export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
   return [{ kind: 'applyConfig', node: name, settings, replicationLogin: false, isTransient: true }];
 }
 
-/**
- * Reopens nodes that the controller closed as second primaries, and that somebody else then made replicas. They
- * have to accept writes as soon as somebody promotes them, even while the primary is unreachable.
- */
+/** Turns the fence off on nodes that the controller closed as second primaries, and that somebody then made replicas. */
 export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
+  // They must accept writes as soon as somebody promotes them, even while the primary is unreachable.
   return nodes
     .filter(({ replica }) => replica !== undefined && isClosedToWrites(replica))
     .map(({ name }) => openToWrites(name));
