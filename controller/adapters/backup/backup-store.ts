@@ -1,7 +1,7 @@
 import type { FileStore } from '../../ports/files/file-store.ts';
 
-/** Where the backups of one group are kept. A failed write throws UnderstudyError. */
+/** A directory, SFTP folder or S3 prefix that holds one group's backups. A failed write throws UnderstudyError. */
 export interface BackupStore extends FileStore {
-  /** For messages. */
+  /** The store's path or URL, for messages. */
   readonly place: string;
 }

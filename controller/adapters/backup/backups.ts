@@ -21,16 +21,16 @@ import {
 import { expiredBackups } from './retention.ts';
 
 const concurrentReads = 16;
-/** A partial file is abandoned after this long, in ms. */
+/** A `.part` file older than this is assumed to be left over from a killed upload. */
 const abandonedMs = 86_400_000;
 
-/** The backups, the newest first. */
+/** Lists the store's backups by reading their manifests, newest first. */
 export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> {
   const names = new Set(await store.names());
   const storedIds = new Set([...names].flatMap((name) => /^(.*)\.(?:json|parts)$/.exec(name)?.[1] ?? []));
   const isFirstPart = (id: string): boolean =>
     !names.has(manifestName(id)) && !names.has(partNames(id).writes);
-  // A backup for --undo that has lost its second part is hidden: it no longer holds all of the replaced data.
+  // A two-part backup is an RDB plus later writes. Hide one for `restore --undo` that has lost the writes: it is incomplete.
   const ids = [...storedIds].filter((id) => !(isFirstPart(id) && names.has(undoName(id))));
   const read = async (id: string): Promise<Backup[]> => {
     const file = names.has(manifestName(id)) ? manifestName(id) : partNames(id).manifest;
@@ -69,7 +69,7 @@ export async function removeBackup(store: BackupStore, backup: Backup): Promise<
   await store.remove(dataName(id));
 }
 
-/** Deletes the files of a two-part backup, and the partial file of a join that was killed. */
+/** Deletes the files of a two-part backup, and any `.part` file left by a killed `joinParts`. */
 export async function removeParts(store: BackupStore, id: string): Promise<void> {
   const names = await store.names();
   for (const name of Object.values(partNames(id))) if (names.includes(name)) await store.remove(name);
@@ -77,7 +77,7 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
     if (name.startsWith(`${dataName(id)}.`) && name.endsWith('.part')) await store.remove(name);
 }
 
-/** Deletes expired backups, and the partial files of killed ones. */
+/** Deletes the backups that retention no longer keeps, and the `.part` files of killed uploads. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expiredBackups(backups, keep)) await removeBackup(store, backup);
   // This clock may be ahead, so partial files that were begun after the previous backup are kept.

@@ -3,12 +3,11 @@ import { constants, createGzip } from 'node:zlib';
 
 const gzipBlockBytes = 262_144;
 
-/** A stream of one text. */
 export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
 }
 
-/** The same stream; `onChunk` gets each chunk as it passes. */
+/** Passes a stream through unchanged, and calls `onChunk` with each chunk. */
 export async function* tapped(
   content: AsyncIterable<Buffer>,
   onChunk: (chunk: Buffer) => void,
@@ -19,7 +18,7 @@ export async function* tapped(
   }
 }
 
-/** The same bytes in blocks of exactly `size`, except for the last. */
+/** Regroups a stream into blocks of exactly `size` bytes. The last block may be shorter. */
 export async function* inBlocks(
   content: AsyncIterable<Buffer> | Iterable<Buffer>,
   size: number,
@@ -45,7 +44,6 @@ export async function* gzipped(content: AsyncIterable<Buffer>): AsyncGenerator<B
   yield* pipeline(Readable.from(inBlocks(content, gzipBlockBytes)), gzip, () => undefined);
 }
 
-/** Reads the stream to its end. */
 export async function byteCount(content: AsyncIterable<Buffer>): Promise<number> {
   let bytes = 0;
   for await (const chunk of content) bytes += chunk.length;

@@ -6,12 +6,12 @@ import { codeOf, succeeds } from '../../ports/error-code.ts';
 import type { BackupStore } from './backup-store.ts';
 import { failureAt } from './failures.ts';
 
-/** A folder on this machine, such as a mounted share. */
+/** Stores backups in a folder on this machine, such as a mounted share. A file gets its name only once it is complete. */
 export class DirectoryStore implements BackupStore {
   readonly place: string;
   readonly #isShared: boolean;
 
-  /** `isShared`: the controller's service uses it too, as another user. */
+  /** `isShared`: the controller's service also uses the folder, and may run as another user than this process. */
   constructor(directory: string, { isShared = false } = {}) {
     this.#isShared = isShared;
     this.place = directory;
@@ -65,7 +65,7 @@ export class DirectoryStore implements BackupStore {
     await this.#setAccess(folder, dirname(path), 0o770).finally(() => folder.close());
   }
 
-  /** Gives what root creates the parent folder's owner and group, so that the service keeps its access. */
+  /** Sets a new file's or folder's mode. As root, also copies the parent's owner, so that the service keeps access. */
   async #setAccess(created: FileHandle, parent: string, sharedMode: number): Promise<void> {
     const { uid, gid, mode } = await stat(parent);
     // A network share may refuse chown; it then decides ownership itself.

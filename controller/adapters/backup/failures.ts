@@ -1,6 +1,6 @@
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** The data itself is bad, as opposed to a store or server that is unavailable. */
+/** Thrown when a backup's data is corrupt, as opposed to its store or a server being unavailable. */
 export class Damaged extends UnderstudyError {
   constructor(message: string) {
     super('BackupFailed', message);

@@ -13,7 +13,7 @@ import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 import { undoOf } from './undo.ts';
 
-/** A backup or a preserved snapshot. */
+/** The data that `diff` or `restore` reads: a backup, or a preserved snapshot (an RDB saved before a full resync). */
 export interface Copy extends Dataset {
   readonly id: string;
   /** Its age and size, for messages. */
@@ -31,7 +31,7 @@ interface Sources extends StoreOptions {
 /** Assumed ratio of memory to file size, where no manifest has the figure. */
 const memoryPerFileByte = 5;
 
-/** The group's backups; none if no store is configured. */
+/** Lists the group's backups. The list is empty if no store is configured. */
 export async function knownBackups(
   options: StoreOptions,
 ): Promise<{ readonly place?: string; readonly backups: readonly Backup[] }> {
@@ -39,7 +39,7 @@ export async function knownBackups(
   return inStore(options, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
 }
 
-/** Finds an ID, `latest` or `kept`; without a name, the backup that undoes the last restore. Throws UnderstudyError. */
+/** Resolves an ID, `latest` (backup), `kept` (newest preserved snapshot) or undefined (`--undo`). Throws UnderstudyError. */
 export async function findCopy(sources: Sources, status: Status, wanted: string | undefined): Promise<Copy> {
   if (wanted === undefined) return storedCopy(sources, await undoBackup(sources, status));
   const { preserved = [] } = status;
@@ -66,7 +66,7 @@ export async function findCopy(sources: Sources, status: Status, wanted: string 
 async function undoBackup(sources: Sources, status: Status): Promise<Backup> {
   const undo = undoOf(sources, status);
   const { backups } = await knownBackups(sources);
-  // The store's own marker counts only if status has no record, and only that of its last restore.
+  // Prefer the backup that status names. Otherwise take the newest pre-restore backup, but only if it is marked `canUndo`.
   const backup = backups.find((one) =>
     undo === undefined ? one.before !== undefined : one.id === undo.backup,
   );

@@ -12,9 +12,9 @@ export interface StoreOptions {
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** A folder on this machine. Default: spec.backup.to. */
   readonly to?: string | undefined;
-  /** Within the group's folder. */
+  /** A folder to open within the group's folder. */
   readonly subfolder?: string;
-  /** Give up within seconds, not minutes. */
+  /** Makes an S3 store time out within seconds, not minutes. */
   readonly isProbe?: boolean;
   readonly signal?: AbortSignal | undefined;
 }

@@ -16,8 +16,8 @@ import { withTemporaryServer } from './temporary-server.ts';
 type JoinOptions = Pick<BackupOptions, 'store' | 'signal'>;
 
 /**
- * Another process may join the same backup, or may have died doing so. So an existing joined file is never replaced, and the
- * manifest describes what is read back. The parts are deleted last. Throws UnderstudyError.
+ * Stores the merged RDB and its manifest, and then deletes the parts. Throws UnderstudyError. Another process may join the
+ * same backup, or have died doing so. So a merged file is never replaced, and the manifest describes what is read back.
  */
 export async function joinParts(options: JoinOptions, parts: Backup): Promise<void> {
   const { store } = options;
@@ -50,7 +50,7 @@ async function storeJoined({ store, signal }: JoinOptions, parts: Backup): Promi
   const name = dataName(parts.id);
   async function* gzippedDump(folder: string): AsyncGenerator<Buffer> {
     yield* gzipped(tapped(createReadStream(join(folder, 'dump.rdb')), () => signal?.throwIfAborted()));
-    // S3 overwrites silently.
+    // Check again just before the upload completes, because S3 overwrites silently.
     if (await hasFile(store, name)) throw new UnderstudyError('BackupFailed', `${name} already exists.`);
   }
   const data = {

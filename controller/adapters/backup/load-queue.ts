@@ -1,4 +1,4 @@
-/** The test loads of one process run one at a time, since each takes as much memory as its data. */
+/** Backups are verified by loading them into a temporary Redis, one at a time: each takes as much memory as its data. */
 import { addAbortListener } from 'node:events';
 import type { SerialQueue } from '../../ports/task.ts';
 

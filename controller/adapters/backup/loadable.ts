@@ -4,7 +4,7 @@ import { failureAt } from './failures.ts';
 import type { RdbSummary } from './rdb/read-rdb.ts';
 import { limitOf, modulesOf } from './server-facts.ts';
 
-/** The first release that reads each RDB version. Both products read everything up to 11. */
+/** The first release that reads each RDB version. Redis and Valkey both read every version up to 11. */
 const firstReaders: Readonly<Record<number, string>> = {
   10: '7.0',
   11: '7.2',
@@ -15,7 +15,7 @@ const firstReaders: Readonly<Record<number, string>> = {
 };
 const lastSharedVersion = 11;
 
-/** The modules behind well-known types. For any other type, some module must be loaded. */
+/** The modules that provide well-known data types. For any other type, any module that is not built in will do. */
 const knownModules: Readonly<Record<string, readonly string[]>> = {
   vectorset: ['vectorset'],
   'ReJSON-RL': ['ReJSON', 'json'],
@@ -24,7 +24,7 @@ const knownModules: Readonly<Record<string, readonly string[]>> = {
 };
 const builtInModules = ['vectorset', 'lua'];
 
-/** Why a server such as "Redis 7.0.15" cannot read this RDB version. */
+/** Returns why a server such as "Redis 7.0.15" cannot read this RDB version, or undefined if it can. */
 function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): string | undefined {
   const [product, release = ''] = server.split(' ');
   const first = version < 10 ? '0' : (firstReaders[version] ?? writer.split('.').slice(0, 2).join('.'));
@@ -33,7 +33,7 @@ function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): str
   return `runs ${server}, but RDB version ${version} needs ${flavor} ${first} or later`;
 }
 
-/** Why the node would reject this RDB file. Throws UnderstudyError. */
+/** Returns why the node cannot load this RDB (version, `databases`, modules), or undefined. Throws UnderstudyError. */
 export async function whyNotLoadable(summary: RdbSummary, node: GroupNode): Promise<string | undefined> {
   const view = await node.redis.observe();
   if (view.state !== 'answers') return `Redis on ${node.name} is unavailable.`;

@@ -5,32 +5,31 @@ const count = z.int().min(0);
 
 /** A backup's metadata. It is written last, so a backup without a manifest is incomplete. */
 const manifestSchema = z.object({
-  /** 2: it is still in two parts, of which the second has the writes after `offset`. */
+  /** 1: a single RDB. 2: two parts that are not merged yet, an RDB and an AOF of the writes after `offset`. */
   format: z.literal([1, 2]),
   group: z.string(),
-  /** The node that it was taken from. */
   node: z.string(),
   time: z.string(),
   /** Takes the place of `time` in the order of backups. It is set if an earlier backup has a later date. */
   sortTime: z.string().optional(),
   replicationId: z.string(),
   offset: count,
-  /** The server and its version. */
+  /** The product and version, such as "Redis 7.0.15". */
   server: z.string(),
   memoryBytes: count,
   rdbBytes: count,
   /** Size of the stored, compressed file. */
   bytes: count,
   sha256: z.string(),
-  /** The number of keys in it. Absent: unknown. */
+  /** The number of keys in the RDB. Absent: unknown. */
   keys: count.optional(),
   /** Why verification did not succeed. */
   problem: z.string().optional(),
-  /** Set beside `problem`. False: verification could not finish, and the backup can still be restored. */
+  /** Set together with `problem`. False: verification could not finish, but the backup can still be restored. */
   damaged: z.boolean().optional(),
-  /** Why it was verified without a temporary server. */
+  /** Why verification did not include a test load into a temporary Redis. */
   notLoaded: z.string().optional(),
-  /** The ID of the backup that was about to be restored when this one was made. This one can undo that restore. */
+  /** Set if this backup was made just before a restore, for `restore --undo`: the ID of the backup being restored. */
   before: z.string().optional(),
 });
 
@@ -40,7 +39,7 @@ export interface Backup extends Manifest {
   readonly id: string;
   /** The restore that followed this backup has finished. */
   readonly canUndo?: true;
-  /** It has no second part, and so only the data from the start of that restore. */
+  /** A two-part backup whose AOF is missing. It holds only the data from the start of that restore. */
   readonly isFirstPart?: true;
 }
 
@@ -70,14 +69,14 @@ export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefin
 export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
   !(damaged ?? /is damaged|cannot be read/.test(problem));
 
-/** A backup that was made later has a higher rank (ms), whatever the clock said. */
+/** Returns a backup's sort key, in ms. A later backup has a higher one, even if the clock was wrong. */
 export const rankOf = ({ time, sortTime = time }: Pick<Manifest, 'time' | 'sortTime'>): number =>
   Date.parse(sortTime) || 0;
 
-/** The time as it appears in an ID. */
+/** Formats a time as it appears in a backup ID, such as 20260102T030405Z. */
 export const stampOf = (at: number): string => new Date(at).toISOString().replaceAll(/[-:]|\.\d+/g, '');
 
-/** The time in an ID. */
+/** Extracts the ISO time from a backup ID. */
 export function timeOf(id: string): string | undefined {
   const [, year, month, day, hour, minute, second] =
     /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z/.exec(id) ?? [];
@@ -86,7 +85,7 @@ export function timeOf(id: string): string | undefined {
 
 export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
 
-/** undefined if the text is not a valid manifest, or is in a newer format. */
+/** Parses a manifest. Returns undefined if the text is invalid, or is in a newer format. */
 export function readManifest(id: string, text: string): Backup | undefined {
   return attempt(() => ({ ...manifestSchema.parse(JSON.parse(text)), id }));
 }

@@ -11,7 +11,7 @@ import { takeBackup } from './take-backup.ts';
 export interface BackupChoice {
   /** A local directory; absent: spec.backup.to. */
   readonly to?: string | undefined;
-  /** The node to take it from; absent: a standby. */
+  /** The node to back up; absent: a standby. */
   readonly from?: string | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface BackupResult {
   readonly warnings: readonly string[];
 }
 
-/** The work of `understudy backup`. Throws UnderstudyError. */
+/** Runs `understudy backup`: takes a backup, and then merges any two-part backups in the store. Throws UnderstudyError. */
 export async function manualBackup(
   context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal' | 'loads'>,
   { from, to }: BackupChoice,
@@ -60,7 +60,7 @@ export async function joinBackups(
   };
 }
 
-/** Joins every two-part backup, and returns failures as warnings: a backup in two parts can still be restored. */
+/** Merges each two-part backup (RDB plus later writes) into one file. Failures are warnings: the parts stay restorable. */
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];
   const backups = await backupsIn(store).catch(() => []);

@@ -3,7 +3,7 @@ import { type Backup, isGood, isRestorable } from './manifest.ts';
 /** Below this size, the file's header outweighs its data. */
 const smallBytes = 4_096;
 
-/** `older` has more than twice the keys or bytes of `newer`, as after a FLUSHALL. */
+/** True if `older` has more than twice the keys or bytes of `newer`, as after a FLUSHALL. */
 export const hasShrunk = (older: Backup, newer: Backup): boolean =>
   (older.keys ?? 0) > 2 * (newer.keys ?? Number.POSITIVE_INFINITY) ||
   older.rdbBytes > 2 * newer.rdbBytes + smallBytes;
@@ -17,8 +17,8 @@ function kindOf(backup: Backup): string {
 }
 
 /**
- * The backups to delete, from a list with the newest first. Each kind has its own allowance of `keep`, so the store is bounded
- * and no kind displaces a better one. The last backup before a sharp drop stays until the data has grown back.
+ * Returns the backups to delete, from a list with the newest first. Up to `keep` of each kind stay, so the store is bounded
+ * and a bad backup never displaces a good one. The last backup before the data shrank stays until the data has grown back.
  */
 export function expiredBackups(backups: readonly Backup[], keep: number): Backup[] {
   const retained: Backup[] = [];

@@ -9,7 +9,7 @@ import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
 import { failureAt } from './failures.ts';
 
-/** Bytes of one part, which is in memory while it is sent. A file may have 10,000 of them. */
+/** The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts. */
 const partBytes = 16 * 1_048_576;
 const retries = 3;
 const fileType = 'application/octet-stream';
@@ -19,14 +19,14 @@ export interface S3Options {
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
-  /** What the names begin with, such as `quantshift/`. */
+  /** The prefix of all object keys, such as `quantshift/`. */
   readonly prefix: string;
 }
 
 /** fetch wraps the real reason in "fetch failed", and a proxy's refusal also in "Request was cancelled". */
 const rootCause = (error: Error): Error => (error.cause instanceof Error ? rootCause(error.cause) : error);
 
-/** A bucket, by the S3 protocol. */
+/** Stores backups in an S3-compatible bucket. Transient errors are retried with backoff. */
 export class S3Store implements BackupStore {
   readonly place: string;
   readonly #bucket: S3mini;
@@ -53,7 +53,7 @@ export class S3Store implements BackupStore {
     // Some stores, such as R2, require parts of equal size.
     const parts = inBlocks(content, partBytes);
     try {
-      // If the host name has no bucket after all, the store would take the group's name for one.
+      // List first, which fails if the endpoint names no bucket. A PUT would mistake the group's name for the bucket.
       if (this.#bucket.endpoint.pathname === '/') await this.names();
       await this.#upload(this.#prefix + name, parts);
     } catch (cause) {
@@ -105,7 +105,7 @@ export class S3Store implements BackupStore {
     this.#closed.abort();
   }
 
-  /** Resumes where a broken download stopped. */
+  /** Streams an object. After a failure, resumes with a range request. */
   async *#download(name: string): AsyncGenerator<Buffer> {
     let delivered = 0;
     for (let failures = 1; ; failures += 1)
@@ -165,7 +165,6 @@ async function checksumOf(body: Buffer): Promise<Record<string, string>> {
   return { 'content-md5': hash.digest('base64') };
 }
 
-/** An error that the store reported. */
 class S3Refusal extends Error {
   readonly status: number;
   readonly s3Code: string;
@@ -187,7 +186,7 @@ class S3Refusal extends Error {
   }
 }
 
-/** S3 may send status 200 first and fail afterwards. */
+/** Detects an error in a response body. S3 may send status 200 first and fail afterwards. */
 const isErrorDocument = (body: string): boolean => /^\s*(?:<\?xml[^>]*>\s*)?<Error[\s>]/.test(body);
 
 const noBucket =

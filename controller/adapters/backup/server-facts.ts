@@ -1,18 +1,17 @@
 import type { DirectClient } from '../../ports/direct-client.ts';
 
-/** The number of keys in each database that has any. */
+/** Returns the number of keys in each non-empty database, from INFO keyspace. */
 export async function keyspaceOf(client: DirectClient): Promise<ReadonlyMap<number, number>> {
   const found = String(await client.callBuffer('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm);
   return new Map([...found].map(([, database, keys]) => [Number(database), Number(keys)]));
 }
 
-/** The modules that a server has loaded. */
 export async function modulesOf(client: DirectClient): Promise<string[]> {
   const found = String(await client.callBuffer('INFO', 'modules')).matchAll(/^module:name=([^,]+)/gm);
   return [...found].map(([, name = '']) => name);
 }
 
-/** A numeric setting. Infinite if the server does not reveal it. */
+/** Reads a numeric setting with CONFIG GET. Returns Infinity if the server does not reveal it. */
 export async function limitOf(client: DirectClient, setting: string): Promise<number> {
   const reply = await client.callBuffer('CONFIG', 'GET', setting).catch(() => []);
   return Number(String((reply as Buffer[])[1] ?? Number.POSITIVE_INFINITY));

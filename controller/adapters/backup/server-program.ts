@@ -6,7 +6,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 
 export const foldersOnPath = (): string[] => (process.env.PATH ?? '').split(delimiter);
 
-/** The first program with one of these names in one of these folders. */
 export const findProgram = (folders: readonly string[], names: readonly string[]): string | undefined =>
   folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isProgram);
 
@@ -19,7 +18,7 @@ function isProgram(file: string): boolean {
   }
 }
 
-/** The Redis server on this machine. Throws UnderstudyError when there is none. */
+/** Returns the path of this machine's redis-server or valkey-server. Throws UnderstudyError if there is none. */
 export function serverProgram(): string {
   // Services often have a short PATH.
   const folders = [...foldersOnPath(), '/usr/local/bin', '/usr/bin'];

@@ -15,7 +15,7 @@ const connectMs = 10_000;
 /** The SFTP status code SSH_FX_NO_SUCH_FILE. */
 const noSuchFile = 2;
 
-/** A folder on another machine, by SFTP. */
+/** Stores backups in a folder on another machine, over SFTP. Connects on first use. */
 export class SshStore implements BackupStore {
   readonly place: string;
   readonly #login: SshLogin;
@@ -103,7 +103,7 @@ export class SshStore implements BackupStore {
   }
 }
 
-/** For servers other than OpenSSH, ssh2 splits a larger request and sends the parts one by one. */
+/** The size of one SFTP read or write. Except with OpenSSH, ssh2 would split a larger one into serial requests. */
 const blockBytes = 31_744;
 const maxRequests = 128;
 /** A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives. */
@@ -121,6 +121,7 @@ async function* pipelined<T, R>(
     const reply = request(item);
     reply.then(
       () => {
+        // Widen the window after a fast reply, and narrow it after one that took longer than `congestedMs`.
         const step = Math.floor(Math.log2(congestedMs / (performance.now() - sentAt)));
         window = Math.max(1, Math.min(maxRequests, window + step));
       },
@@ -143,7 +144,7 @@ function withTimeout<T>(request: Promise<T>): Promise<T> {
   });
 }
 
-/** Creates a read-only file. */
+/** Writes `content` to a remote file, and makes it read-only. */
 export async function upload(
   files: SFTPWrapper,
   path: string,

@@ -29,18 +29,17 @@ export interface BackupOptions {
   readonly group: string;
   readonly nodes: Iterable<GroupNode>;
   readonly store: BackupStore;
-  /** Take it from this node, whatever its role. */
+  /** The node to back up, whatever its role. Default: see `chooseSource`. */
   readonly from?: string | undefined;
   /** The ID of the backup that is about to be restored, if this one is made to undo that. */
   readonly before?: string;
-  /** The later writes will be stored beside it. */
+  /** True for a two-part backup: the caller will store the writes that follow this RDB in a second file. */
   readonly isFirstPart?: boolean;
   /** How many good backups to keep. Default: all. */
   readonly keep?: number | undefined;
-  /** The IDs of backups that stay, whatever `keep` says. */
+  /** The IDs of backups that retention must not delete. */
   readonly spared?: readonly string[];
   readonly say?: (step: string) => void;
-  /** Receives what the operator should know about a backup that succeeded. */
   readonly warn?: (warning: string) => void;
   /** Called before retention, which may still fail. */
   readonly onStored?: (id: string) => void;
@@ -56,7 +55,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await awaitUnusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
-  // Runs in parallel with the copy, for which programs may be waiting. An unreadable manifest must not prevent a backup.
+  // List in parallel with the upload, as stopped programs may be waiting. An unreadable manifest must not prevent a backup.
   const earlier = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
   const files = filesOf({ id, format });
@@ -166,7 +165,7 @@ interface Source {
   readonly view: ServerView;
 }
 
-/** The node `from`, if given. Otherwise a replica whose link is up, or else the primary. */
+/** Chooses the node to back up: `from` if given, otherwise a replica whose link is up, or else the primary. */
 async function sourceOf({ nodes, from }: BackupOptions): Promise<Source> {
   const probes = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),

@@ -30,8 +30,8 @@ const logCharacters = 8_000;
 const minDatabases = 256;
 
 /**
- * Runs the server until stdin closes, as it does when this process dies. The data is on descriptor 3, so no signal can leave
- * it behind: an RDB as a stream, which is loaded while it is unpacked, and an AOF as an unlinked file.
+ * A shell script that runs the server until stdin closes, as it does when this process dies. The data is on descriptor 3, so
+ * a kill leaves none on disk: an RDB is a stream, loaded while it is unpacked, and an AOF is an unlinked file.
  * $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases, $4: whether it is an AOF.
  */
 const supervisor = `
@@ -50,7 +50,7 @@ wait "$server"
 kill -9 "$watch"
 rm -rf -- "$1"`;
 
-/** Loads the data into this machine's redis-server for as long as `work` takes. Throws UnderstudyError. */
+/** Starts a temporary local redis-server, loads the data, runs `work` and stops the server. Throws UnderstudyError. */
 export async function withTemporaryServer<T>(
   data: Dataset,
   work: (redis: Redis, folder: string) => Promise<T>,
@@ -103,7 +103,7 @@ export async function withTemporaryServer<T>(
 
 export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
 
-/** The server binary, if the data fits in memory. A container's limit counts too: exceeding it would kill the controller. */
+/** Returns the server binary. Throws if the data exceeds free memory or the container's limit, to avoid an OOM kill. */
 function programFor(bytes: number): string {
   const program = serverProgram();
   const free = process.availableMemory();
@@ -157,7 +157,7 @@ async function hasLoaded(redis: Redis): Promise<boolean> {
   }
 }
 
-/** Only corruption marks the file as damaged. A version mismatch or a missing module does not. */
+/** Builds an error from the server's log. Only corruption gives Damaged; a version mismatch or missing module does not. */
 function loadFailure(program: string, log: string): UnderstudyError {
   const lines = log.split('\n').filter((line) => line.trim() !== '' && !/warning/i.test(line));
   const line =

@@ -1,4 +1,4 @@
-/** What `restore --undo` brings back: the data from before the last restore that was begun, or nothing. */
+/** Finds the backup that `restore --undo` loads. A restore first backs up the data it replaces; status records the ID. */
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { storeCommand, type Target } from '../../../reconcilers/facts/operator-command.ts';
@@ -6,7 +6,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { failedRestore } from '../../../reconcilers/restore/undo.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** Whether a restore keeps the primary unavailable. If it has ended, that lasts until an operator chooses the data. */
+/** True if a restore keeps the primary unavailable. If it has ended, that lasts until an operator chooses the data. */
 export const isClosedByRestore = (status: Status): boolean =>
   conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 
@@ -15,14 +15,17 @@ interface Undo {
   readonly directory?: string | undefined;
 }
 
-/** undefined: status knows of no restore. Throws UnderstudyError if the last one left nothing to undo. */
+/** Returns that backup, or undefined if status has none. Throws UnderstudyError if the last restore replaced nothing. */
 export function undoOf(target: Target, status: Status): Undo | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;
+  // A running restore (`open`) may have overwritten the data once it has backed it up (`before`). So may a failed one that
+  // left the primary unavailable. `onlyCopy` is set while a restore has left the data on one node, and names that backup.
   const mayBeLost =
     restores?.open === undefined ? isClosedByRestore(status) : restores.open.before !== undefined;
   if (mayBeLost && onlyCopy !== undefined) return { backup: onlyCopy.before, directory: onlyCopy.directory };
   const failed = failedRestore(restores);
   if (failed === undefined) return restores?.undo;
+  // `ahead` is the backup of the current data that the restore took while it was still preparing.
   const { backup, before, ahead = before, directory } = failed;
   const lines = [
     `There is nothing to undo: the last restore, of ${backup}, ended without replacing the data.`,

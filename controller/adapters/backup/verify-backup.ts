@@ -10,15 +10,15 @@ import { type Dataset, withTemporaryServer } from './temporary-server.ts';
 type Verdict = Pick<Manifest, 'keys' | 'problem' | 'damaged' | 'notLoaded'>;
 
 interface Options {
-  /** The programs are stopped for this backup, so loading it would add to their downtime. */
+  /** Skip the test load: the programs are stopped for this backup, so it would add to their downtime. */
   readonly isUrgent: boolean;
   readonly loads: SerialQueue;
   readonly signal: AbortSignal | undefined;
 }
 
 /**
- * Reads a stored backup back, and loads it if this machine's server can. It is verified if its checksums match and either the
- * RDB reader or that server got through every key. It is not compared with live data, which changes meanwhile.
+ * Verifies a stored backup: reads it back, into a temporary Redis if possible. It passes if its checksums match and either
+ * the RDB parser or that Redis read every key. It is not compared with live data, which changes meanwhile.
  */
 export async function verify(
   stored: Dataset,
@@ -33,6 +33,7 @@ export async function verify(
   const load = (): Promise<ReadonlyMap<number, number>> =>
     withTemporaryServer({ ...stored, open: () => failOnStall(open()) }, keyspaceOf, { databases, signal });
   try {
+    // The key counts by database, or a text that says why the backup was not loaded.
     const loaded = isUrgent
       ? 'It was made during a restore.'
       : await loads(load, signal).catch((cause: unknown) => {

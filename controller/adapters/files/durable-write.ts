@@ -4,7 +4,7 @@ import { open, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** The new text is in place, but a power failure may still lose it. */
+/** Thrown when the file was replaced but the fsync of its folder failed, so a power failure may still undo the write. */
 export class NotFlushed extends Error {}
 
 interface WriteOptions {
@@ -14,9 +14,8 @@ interface WriteOptions {
 }
 
 /**
- * Replaces a file as a whole: a crash at any moment leaves either the old text or the new one. When this resolves, the
- * new text is on the disk (fsync of the new file before the rename, and of the folder after it). Rejects with Node's
- * error if the old text is still there, and with NotFlushed if the new one is.
+ * Replaces a file atomically and durably: writes a temporary file (the draft), fsyncs and renames it, and fsyncs the folder.
+ * Rejects with Node's error if the old text is still there, and with NotFlushed if the new one is.
  */
 export async function writeDurably(
   file: string,
@@ -47,7 +46,7 @@ export async function writeDurably(
 }
 
 async function writeDraft(path: string, text: string, mode: number, ignoreUmask: boolean): Promise<void> {
-  // Exclusive, so that root follows no link in the service's directory.
+  // Open with O_EXCL, so that root follows no symlink in the service's directory.
   const draft = await open(path, 'wx', mode);
   try {
     if (ignoreUmask) await draft.chmod(mode);

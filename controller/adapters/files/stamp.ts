@@ -1,14 +1,14 @@
 import { readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 
-/** What changes whenever a file is written or replaced. */
+/** The `stat` fields that reveal whether a file was written or replaced. */
 export interface Stamp {
   readonly inode: bigint;
   readonly modified: bigint;
   readonly size: bigint;
 }
 
-/** `missing` only when the file does not exist. A file that cannot be checked gives a fault. */
+/** Returns the file's stamp, `missing` if it does not exist, or a `fault` if `stat` fails for another reason. */
 export async function stampOf(file: string): Promise<Stamp | 'missing' | { readonly fault: string }> {
   try {
     const { ino, mtimeNs, size } = await stat(file, { bigint: true });
@@ -19,8 +19,8 @@ export async function stampOf(file: string): Promise<Stamp | 'missing' | { reado
 }
 
 /**
- * `stampOf` without the thread pool, whose round trip costs far more than the call. Only for the folders of the controller's
- * locks, which it checks synchronously anyway.
+ * Synchronous `stampOf`: a round trip to the thread pool costs far more than the call. Use it only for the folders of the
+ * controller's locks, which are checked synchronously anyway.
  */
 export function stampNow(file: string): Stamp | 'missing' | { readonly fault: string } {
   try {

@@ -10,14 +10,12 @@ import { connectPostgres } from '../postgres/connect.ts';
 import { sqlStateOf } from '../postgres/sql-state.ts';
 import { Deadline } from '../time/deadline.ts';
 
-/** Per database, however many groups query it. */
 const maxConnections = 4;
 /** Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the reason. */
 const limitMs = 5_000;
-/** How long (ms) the server's state is cached. */
 const stateCacheMs = 1_000;
 
-/** Connections to the databases that hold heartbeats: a few for each, shared by all groups. They can only read. */
+/** Runs the programs' heartbeat queries in PostgreSQL, read-only. All groups share one small pool per connection string. */
 export class PostgresPools {
   readonly #pools = new Map<string, Promise<Pool>>();
   readonly #states = new WeakMap<
@@ -25,7 +23,7 @@ export class PostgresPools {
     { readonly at: number; readonly state: Promise<ServerState> }
   >();
 
-  /** The first row of the query: an age in seconds, and perhaps the name of a node. */
+  /** Runs `heartbeat.postgres.query`. Its first row must have the heartbeat's age in seconds, and may have a node name. */
   async ask(connection: Secret, query: string, inCluster = false): Promise<Reply<Liveness>> {
     try {
       return await this.#read(connection.reveal(), query, inCluster);
@@ -51,12 +49,12 @@ export class PostgresPools {
     });
     let fault: Error | undefined;
     try {
-      // Read the state first, so that the row is at least as new as the state says.
+      // Read the server's state first, so that the row is no staler than the reported replication lag.
       const state = await this.#stateOf(pool, client);
       if (state.hindrance !== undefined) this.#discard(connection, pool);
       await client.query('BEGIN READ ONLY');
       await client.query(`SET LOCAL statement_timeout = ${limitMs - 200}`);
-      // Extended: the server refuses a text with several statements, which could end the read-only transaction.
+      // The extended protocol refuses a text with several statements, which could end the read-only transaction.
       const { rows } = await client.query({ text: query, rowMode: 'array', queryMode: 'extended' } as {
         text: string;
         rowMode: 'array';
@@ -125,13 +123,13 @@ async function clientOf(pool: Pool): Promise<PoolClient> {
   throw new Error('timeout exceeded when trying to connect');
 }
 
-/** Waits for queued callers first, since a closed pool would never give them a connection. */
+/** Ends the pool once no caller is queued, since a closed pool would never give them a connection. */
 async function endWhenDrained(pool: Pool): Promise<void> {
   while (pool.waitingCount > 0) await delay(100);
   await pool.end();
 }
 
-/** Ten years: beyond that it is a Unix time. */
+/** Ten years. A larger value must be a Unix time, not an age. */
 const longestAgeSeconds = 315_360_000;
 
 function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
@@ -150,15 +148,15 @@ function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
 }
 
 const maxErrorLength = 200;
-/** Shortens an error to one line for status. */
 const oneLine = (text: string): string => remoteText(text).slice(0, maxErrorLength);
 
+/** `hindrance` says why a program's heartbeats cannot show up on this server. */
 type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
 /** A standby that has had changes to replay for this long (s) is stalled. */
 const longestReplaySeconds = 10;
 
-/** Finds what blocks writes for all roles; the reader's own is often read-only, which is harmless. Needs no privileges. */
+/** Finds what blocks writes for all roles. Ignores our own role, which is often read-only. Needs no privileges. */
 const serverQuery = `SELECT pg_is_in_recovery() AS "isStandby",
   EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
     AND source IN ('configuration file', 'command line'))
@@ -217,7 +215,7 @@ function standbyState(standby: Standby | undefined): ServerState {
   return lagSeconds === never ? unknown : { lagSeconds: Math.max(0, lagSeconds) };
 }
 
-/** undefined if the server refuses the query, as some hosted ones do. */
+/** Returns the query's first row, or undefined if the server refuses the query, as some hosted ones do. */
 async function rowIfAllowed<Row>(client: ClientBase, text: string): Promise<Row | undefined> {
   try {
     return (await client.query(text)).rows[0];

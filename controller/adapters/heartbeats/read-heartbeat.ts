@@ -12,7 +12,7 @@ export interface Heartbeats {
   close(): Promise<void>;
 }
 
-/** Reads the heartbeats of all groups, each from its own source. */
+/** Creates the reader of program heartbeats. It reads from PostgreSQL, or from a Redis key, file or URL on the primary. */
 export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   const pools = new PostgresPools();
   const readInDatabase = async (

@@ -26,10 +26,10 @@ export type ElectionEvent<Fault> =
   | { readonly kind: 'following'; readonly leader: string }
   | { readonly kind: 'fault'; readonly fault: Fault };
 
-/** One term of leading. At its end `signal` is aborted, and `leftMs` is 0 from then on. */
+/** One uninterrupted period as leader. At its end `signal` is aborted, and `leftMs` is 0 from then on. */
 export interface Term extends Leadership {
   readonly signal: AbortSignal;
-  /** Whether this process has stopped contending, as on SIGTERM. */
+  /** True if this process is shutting down, as on SIGTERM, and will not run for leader again. */
   isLast(): boolean;
   /** Aborts `signal`. Once the term's work has ended, the lease passes to that contender without an election. */
   handOver(identity: string): void;
@@ -40,13 +40,13 @@ const releaseMs = 2_000;
 
 type TermWork = (term: Term) => Promise<void>;
 
-/** metav1.MicroTime has six digits. */
+/** Formats the current time as metav1.MicroTime, which has six fractional digits. */
 const microTime = (): string => new Date().toISOString().replace('Z', '000Z');
 
 /**
- * Contends for a lease as client-go does. Another holder's lease has expired when this process has seen no change to it
- * for its duration, by its own clock: the times written in the lease do not count. Our own lease counts from just before
- * the renewing request was sent. A clean end releases it.
+ * Elects a leader among controllers by a shared lease, as client-go does. Another holder's lease has expired once it has not
+ * changed for its duration, by this process's clock: the times written in the lease do not count. Our own lease counts from
+ * just before the renewing request was sent. A clean shutdown releases it.
  */
 export class Election<Fault> {
   readonly #lease: LeasePort<Fault>;
@@ -56,7 +56,7 @@ export class Election<Fault> {
   #seen: SeenLease | undefined;
   #changedAt = 0;
   #following = '';
-  /** Wakes the contender: the lease changed. */
+  /** Resolved, and replaced, whenever the watch reports a change to the lease. */
   #changed = Promise.withResolvers<void>();
 
   constructor(lease: LeasePort<Fault>, options: ElectionOptions<Fault>) {
@@ -100,7 +100,7 @@ export class Election<Fault> {
   async #pause(attempt: 'taken' | 'failed', changed: Promise<void>, signal: AbortSignal): Promise<void> {
     const cancelPause = new AbortController();
     const failed = attempt === 'failed';
-    // With jitter, so that the contenders do not all return at the same time.
+    // Add jitter, so that the contenders do not all retry at the same time.
     const ms = failed ? this.#times.retryMs * (0.5 + Math.random() / 2) : Math.max(this.#expiresInMs(), 20);
     const pause = delay(ms, undefined, { signal: AbortSignal.any([signal, cancelPause.signal]) }).catch(
       () => undefined,
@@ -115,7 +115,7 @@ export class Election<Fault> {
     return holder === '' ? 0 : Math.max(0, this.#times.leaseMs - (performance.now() - this.#changedAt));
   }
 
-  /** One attempt to acquire the lease, or to renew it if it still has the version in `last`. */
+  /** Tries once to acquire the lease, or to renew it if it still has the version in `last`. */
   async #tryWrite(timeoutMs: number, last?: SeenLease): Promise<OwnLease | 'taken' | 'failed'> {
     const { identity, emit } = this.#options;
     try {

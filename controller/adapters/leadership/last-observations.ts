@@ -3,15 +3,15 @@ import { addressOf } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
 /**
- * What a controller observed before it became leader, and cannot probe once the primary is gone. Without it, a new leader
- * would ask the operator instead of failing over.
+ * Remembers when each replica last heard from its primary, while this controller is not the leader. If it takes over after
+ * the primary has died, it could not probe that any more, and would ask the operator instead of failing over.
  */
 export class LastObservations {
   readonly #now: () => number;
-  /** When each replica last heard its primary: a closed link does not show how stale it is. */
+  /** By replica: its primary's address (`of`) and the last contact (`at`), which INFO omits once the link is down. */
   readonly #heard = new Map<string, { readonly of: string; readonly at: number }>();
 
-  /** `now` is monotonic. A follower's probes and each leader term use separate clocks, so only ages are carried over. */
+  /** `now` is monotonic. The probes and each period as leader use separate clocks, so only ages are carried over. */
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
   }
@@ -25,7 +25,7 @@ export class LastObservations {
     }
   }
 
-  /** The initial memory of a leader's term. `now` is by that term's clock. */
+  /** Returns the `Memory` that a new leader starts with. `now` is the time on that leader's clock. */
   memory(now: number): Memory {
     let memory = emptyMemory;
     for (const [name, { of, at }] of this.#heard)

@@ -1,6 +1,6 @@
 import os from 'node:os';
 
-/** How long (ms) this controller is still certain to be the only one that acts. At 0 it may not act at all. */
+/** `leftMs` says how much longer this controller is certain to be the only leader. At 0 it must not act. */
 export interface Leadership {
   leftMs(): number;
 }
@@ -9,8 +9,8 @@ export interface Leadership {
 export const writeMs = 5_000;
 
 /**
- * Elapsed time, by whichever clock shows more: the monotonic clock stands still while a machine sleeps, and the time
- * since boot is coarse. Neither follows a step of the wall clock.
+ * Measures elapsed time by the monotonic clock or the uptime, whichever shows more: the first stands still while a machine
+ * sleeps, and the second is coarse. Neither follows a step of the wall clock.
  */
 export class Stopwatch {
   readonly #monotonic = performance.now();

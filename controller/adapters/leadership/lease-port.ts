@@ -12,11 +12,11 @@ export interface SeenLease {
   readonly version: string;
 }
 
-/** The one record that controllers contend for. `read` and `write` reject with a `Fault`. */
+/** Stores the leader election's lease, with compare-and-swap writes. `read` and `write` reject with a `Fault`. */
 export interface LeasePort<Fault> {
-  /** undefined: there is none yet. */
+  /** Returns undefined if the lease does not exist. */
   read(timeoutMs: number): Promise<SeenLease | undefined>;
-  /** Replaces the version in `before`, or creates the record without one. */
+  /** Replaces the lease if it still has the version of `before`. Without `before`, creates it. */
   write(
     record: LeaseRecord,
     before: SeenLease | undefined,

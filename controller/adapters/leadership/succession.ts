@@ -7,8 +7,8 @@ import { isIdle } from '../../../reconcilers/requests/exclusions.ts';
 import type { ElectionTimes } from './election.ts';
 
 /**
- * The election among controllers that run on the nodes. A successor must lead within 5 s of the time when the primary
- * starts to refuse writes for want of a replica, and a term must end while it may still renew the nodes' leases (3 s).
+ * Election timing for controllers that run on the nodes. A successor must lead within 5 s after the primary starts to refuse
+ * writes for want of a replica. A leader must step down while it may still renew the nodes' leases (3 s).
  */
 export const nodeElectionTimes: ElectionTimes = {
   leaseMs: 5_500 /* safeguard: election-lease */,
@@ -25,7 +25,7 @@ export interface Reach {
 
 interface Candidate {
   readonly identity: string;
-  /** The node on whose machine it runs. */
+  /** The node on whose machine this controller runs. */
   readonly node?: string | undefined;
   readonly reach: Reach;
 }
@@ -66,7 +66,7 @@ export function reachOf({ nodes }: Observation): Reach {
   return { redis: answering.map(({ name }) => name), hosts: hosts.map(({ name }) => name) };
 }
 
-/** Whether one controller reaches everything that the other does. */
+/** True if `one` reaches every Redis and host that `other` reaches. */
 export const covers = (one: Reach, other: Reach): boolean =>
   other.redis.every((node) => one.redis.includes(node)) &&
   other.hosts.every((node) => one.hosts.includes(node));
@@ -81,7 +81,7 @@ function onlyPeerReachesPrimary(view: LeaderView, { reach }: Peer): boolean {
   );
 }
 
-/** No rule undoes another: each hands over only to a peer that reaches the primary at least as well. */
+/** When to hand over; "it" is the peer. Leadership cannot flap: the peer always reaches the primary at least as well. */
 const rules: readonly Rule[] = [
   {
     // The primary keeps running on its side of a partition, so no write is lost and no program stops.
@@ -90,7 +90,7 @@ const rules: readonly Rule[] = [
     holds: (view, peer) => view.status.transition === undefined && onlyPeerReachesPrimary(view, peer),
   },
   {
-    // The leader first gets the time to roll the change back.
+    // The long `holdMs` first gives the leader time to roll the change of primary back.
     why: 'only it reaches the next primary',
     holdMs: 15_000,
     holds: (view, peer) => view.status.transition !== undefined && onlyPeerReachesPrimary(view, peer),
@@ -112,12 +112,12 @@ const rules: readonly Rule[] = [
   },
 ];
 
-/** Decides, for one term, when another controller should lead. Safety never depends on it. */
+/** Decides when the leader should hand its leadership to a better placed controller. Safety never depends on this. */
 export class Succession {
   /** Since when (ms) each rule has held for each peer. */
   #since = new Map<string, number>();
 
-  /** Call it several times a second. */
+  /** Returns the peer to hand over to, if a rule has held long enough. Call it several times a second. */
   decide(view: LeaderView): HandOver | undefined {
     const { peers, now } = view;
     const holding = rules.flatMap((rule) =>

@@ -12,7 +12,6 @@ type Level = Exclude<LogLevel, 'silent'>;
 /** The fields of a log line. There are no others, so no secret gets into the log. */
 export interface LogFields {
   readonly group?: string;
-  /** The id of a pass of the loop. */
   readonly reconcileId?: string;
   readonly action?: string;
   readonly node?: string;
@@ -24,20 +23,19 @@ export interface LogFields {
   readonly ms?: number;
 }
 
-/** One line: a constant message and its fields. */
+/** The controller's logger. An entry is a constant message plus fields. */
 export interface Log {
   write(level: Level, message: string, fields?: LogFields): void;
   /** Writes a sentence as it is. Only the text format has this method. */
   say?(level: Level, group: string | undefined, sentence: string): void;
-  /** Whether lines of that level are kept. */
+  /** True if that level is enabled. */
   keeps(level: Level): boolean;
-  /** Writes out all lines before it returns. */
   flush(): void;
-  /** Masks every line. Status and the web UI use it too. */
+  /** Redacts secrets from every line. Status and the web UI use it too. */
   readonly masker: Masker;
 }
 
-/** One line for each entry on stderr: JSON, or a sentence. */
+/** Creates a logger that writes one line per entry to stderr, as JSON or as text. */
 export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
   const stderr = new LineSink();
   stderr.masker.addArguments(process.argv);
@@ -62,7 +60,7 @@ function textLog(minLevel: LogLevel, stderr: LineSink): Log {
   const say = (level: Level, group: string | undefined, sentence: string): void => {
     if (!keeps(level)) return;
     const prefix = isJournal ? `<${priorities[level]}>` : `${new Date().toISOString()} ${level.padEnd(5)} `;
-    // Masked first, since a secret may span lines. A line may end with a command, so the next becomes a shell comment.
+    // Mask first, since a secret may span lines. Join lines with ` # `, so that a command at a line's end can be pasted.
     const text = stderr.masker.mask(group === undefined ? sentence : `${group}: ${sentence}`);
     stderr.write(`${prefix}${terminalText(text.replaceAll('\n', ' # '))}\n`);
   };

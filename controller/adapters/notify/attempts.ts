@@ -11,7 +11,7 @@ const graceMs = 60_000;
 /** Overall timeout of one attempt, in ms: some servers never finish their response. */
 const timeoutMs = 60_000;
 
-/** The attempts to reach one sink: when the next is due, and since when they have failed. */
+/** Tracks deliveries to one notification sink: backs off after failures, and reports those that persist. */
 export class Attempts {
   readonly #clock: Pick<Clock, 'now'>;
   #failures = 0;
@@ -35,7 +35,7 @@ export class Attempts {
     return delivery;
   }
 
-  /** undefined before the first attempt. A failure is reported only once it has lasted for `graceMs`. */
+  /** The sink's health for status; undefined before the first attempt. A failure shows only after `graceMs`. */
   get report(): Pick<SinkReport, 'failing'> | undefined {
     if (!this.#isTried) return undefined;
     const since = this.#failingSince;

@@ -1,4 +1,4 @@
-/** DNS and socket options for sinks. They reach every host that the machine's other programs can. */
+/** DNS and socket options for sending notifications, chosen to reach every host that the machine's other programs can. */
 import type { LookupAddress } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';

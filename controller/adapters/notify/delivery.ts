@@ -1,6 +1,6 @@
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** The result of one delivery attempt. */
+/** The result of one attempt to send a notification. */
 export type Delivery =
   | { readonly kind: 'delivered'; readonly detail: string }
   | {
@@ -51,7 +51,7 @@ const meanings: Readonly<Record<string, string>> = {
 
 export const isUntrusted = ({ code = '' }: NodeJS.ErrnoException): boolean => meanings[code] === untrusted;
 
-/** Why a service could not be reached, in a few words. Its URL stays out: most are secret. */
+/** Explains a network error in a few words. The URL is left out, since most notification URLs are secret. */
 export function whyNoAnswer(cause: unknown, limitMs = 10_000): string {
   if (cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError'))
     return `it did not answer within ${limitMs / 1000} s`;

@@ -24,14 +24,14 @@ export function smtpUrl(text: string): URL | undefined {
 
 const requiresStartTls = ({ search }: URL): boolean => /=true$/i.test(search);
 
-/** A warning if the URL lets the password travel unencrypted. */
+/** Returns a warning if the URL lets the password travel unencrypted. */
 export function plainLoginWarning(url: URL | undefined): string | undefined {
   if (url === undefined || url.username === '' || url.protocol === 'smtps:' || requiresStartTls(url))
     return undefined;
   return 'The SMTP password is sent without TLS if the server offers no STARTTLS. Add ?requireTLS=true to the URL, or use smtps://.';
 }
 
-/** Sends the mails of one sink. It remembers which recipients accepted a message, so a retry goes only to the others. */
+/** Sends notifications by SMTP. It remembers which recipients accepted a message, so a retry goes only to the others. */
 export class Mailer {
   readonly #spec: EmailSpec;
   readonly #acceptedBy = new Map<string, readonly string[]>();
@@ -58,7 +58,7 @@ export class Mailer {
         return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
       this.#acceptedBy.set(message.id, [...reached, ...accepted.map(String)]);
-      // Forget mails that are too old to be in the outbox.
+      // Forget the oldest messages, beyond the number that the outbox in status can hold.
       for (const id of [...this.#acceptedBy.keys()].slice(0, -longestOutbox)) this.#acceptedBy.delete(id);
       return partialFailure(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
@@ -82,7 +82,7 @@ function partialFailure(refusals: readonly Refusal[]): Delivery {
 
 const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 
-/** Without credentials or a port, falls back to port 25: the machine's own mail server may listen only there. */
+/** Connects to the server. Without credentials or a port, also tries 25: a local mail server may listen only there. */
 async function socketTo(
   url: URL,
   port = Number(url.port || (url.protocol === 'smtps:' ? 465 : 587)),
@@ -98,7 +98,7 @@ async function socketTo(
   }
 }
 
-/** If plain text is acceptable, so is any certificate (RFC 7435). A password for a remote server needs a valid one. */
+/** True if any certificate will do, as plain text would (RFC 7435). A password for a remote server needs a valid one. */
 const isOpportunistic = (url: URL): boolean =>
   url.protocol === 'smtp:' &&
   !requiresStartTls(url) &&
@@ -127,13 +127,13 @@ async function transportTo(url: URL) {
   });
 }
 
-/** The default From address. Its domain is this machine's name in place of an IP address, which mail servers refuse. */
+/** Picks the default From address. Mail servers refuse an IP address as its domain, so this machine's name replaces one. */
 function senderOf(url: URL): string {
   const user = decodeURIComponent(url.username);
   return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
 }
 
-/** Builds a mail. Those about one alert form a thread, since they share a References header. */
+/** Builds a mail. Mails about the same alert share a References header, so they form a thread. */
 function mail(message: Message, to: readonly string[], from: string) {
   const { id, group, subject, text, time } = message;
   const name = (localPart: string): string => `<${localPart.replace(/[^A-Za-z0-9.-]/g, '-')}@understudy>`;

@@ -13,15 +13,12 @@ export interface HttpRequest {
   readonly secrets?: readonly string[];
 }
 
-/** Request timeout, in ms. */
 const limitMs = 10_000;
 const maxDetailLength = 300;
 /** Far more is read than shown, so that a secret is whole when it is masked. */
 const maxReplyLength = 65_536;
-/** Upper limit for Retry-After, in ms. */
 const maxRetryAfterMs = 3_600_000;
 
-/** Builds a POST request with a JSON body. */
 export const jsonPost = (
   url: URL,
   body: unknown,
@@ -32,13 +29,13 @@ export const jsonPost = (
   headers: { 'content-type': 'application/json', ...headers },
 });
 
-/** Sends a request once. `review` may change the verdict, and sees the reply before it is masked. Never rejects. */
+/** Sends a notification over HTTP. `review` may change the result, and sees the reply unmasked. Never rejects. */
 export async function send(
   request: HttpRequest,
   review = (delivery: Delivery): Delivery => delivery,
 ): Promise<Delivery> {
   try {
-    // The system's CA certificates take tens of milliseconds to load, and few sinks need them.
+    // Load the system's CA certificates only if Node's do not suffice: that takes tens of milliseconds.
     const answer = await exchange(request).catch((cause) =>
       isUntrusted(cause) ? exchange(request, { ca: systemAuthorities() }) : Promise.reject(cause),
     );
@@ -50,7 +47,7 @@ export async function send(
   }
 }
 
-/** Some services repeat the URL in their answer, and most such URLs are secret. */
+/** Redacts a response. Some services echo the URL, and most such URLs are secret. */
 function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: HttpRequest): string {
   const urlParts = `${url.pathname}/${url.search}`.split(/[/?&=]+/).filter((word) => word.length >= 6);
   const token = headers.authorization?.replace(/^\w+ /, '') ?? '';

@@ -6,7 +6,7 @@ import { type Delivery, tryDelivery } from './delivery.ts';
 import { type Message, messageOf } from './message.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
-/** What differs between the services that take messages. */
+/** The part of a sink that is specific to one service, such as Slack or PagerDuty. */
 export interface Service {
   send(message: Message): Promise<Delivery>;
   /** For a service that expires alerts: called every minute with those that still fire. */
@@ -17,12 +17,12 @@ export interface Service {
 }
 
 const repeatMs = 60_000;
-/** A message that was refused this often no longer holds up those behind it. */
+/** A message that was rejected this many times no longer blocks the messages behind it. */
 const maxRefusals = 5;
 
 /**
- * Sends the messages of the outbox in status to one service, in order and one at a time. That outbox is the only queue: a
- * delivery that was not recorded before the controller exited is repeated, with the same ID.
+ * Delivers the notifications in `status.notices.outbox` to one service, in order and one at a time. That outbox is the only
+ * queue: a delivery that was not recorded before the controller exited is repeated, with the same ID.
  */
 export class MessageSink implements Sink {
   readonly #service: Service;
@@ -50,7 +50,7 @@ export class MessageSink implements Sink {
     if (this.#service.repeat !== undefined) this.#repeat(key, troubles);
   }
 
-  /** One attempt. Never rejects. */
+  /** Makes one delivery attempt. Never rejects. */
   send(message: Message): Promise<Delivery> {
     return tryDelivery('sent', () => this.#service.send(message));
   }
@@ -108,6 +108,7 @@ export class MessageSink implements Sink {
   /** Resends the firing alerts every minute. A failure is ignored: the next repetition comes before the alert expires. */
   #repeat(group: string, alerts: readonly AlertRecord[]): void {
     const { name, clock } = this.#context;
+    // `told` lists the sinks that were notified of the alert, and `as` is the message that they got.
     const firing = alerts.flatMap(({ told = [], as, subject, since }): Message[] =>
       as === undefined || !told.includes(name)
         ? []

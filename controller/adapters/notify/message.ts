@@ -26,13 +26,12 @@ export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Me
 /** Prefixes the title with the group's name, since an operator may have several groups. */
 export const subjectOf = ({ group, title }: Message): string => `${group}: ${title}`;
 
-/** An emoji that shows the state or severity at a glance. */
 export function emojiOf({ state, severity }: Pick<Message, 'state' | 'severity'>): string {
   if (state === 'resolved') return '✅';
   return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';
 }
 
-/** Mattermost, Rocket.Chat and Telegram notify whoever `@name` names, even in plain text. `bot@live.service` names nobody. */
+/** Defuses `@name`, which pings a user in Mattermost, Rocket.Chat and Telegram. `bot@live.service` is left alone. */
 const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@(?=\w)/g, '@\u200b');
 
 const dialects = {
@@ -47,6 +46,6 @@ const dialects = {
   discord: (text: string): string => text.replace(/[\\*_~`|>#[\]()-]/g, '\\$&'),
 };
 
-/** Text for a chat service that mentions nobody and disguises no link. */
+/** Escapes text for a chat service, so that it mentions nobody and disguises no link. */
 export const chatText = (text: string, dialect: keyof typeof dialects): string =>
   dialects[dialect](withoutMentions(text));

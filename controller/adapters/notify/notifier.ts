@@ -8,16 +8,17 @@ import { sinkFor } from './sinks.ts';
 
 interface Entry {
   readonly spec: SinkSpec;
+  /** `spec` as JSON, to detect an edit. */
   readonly made: string;
   readonly sink: Sink;
 }
 
-/** The sinks of all groups. A slow or unreachable sink blocks neither the others nor a reconcile pass. */
+/** Runs a sink (notification target) for each `spec.notify` entry. A slow one blocks neither others nor the control loop. */
 export class Notifier implements NotifierPort {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'>;
   readonly #groups = new Map<string, Map<string, Entry>>();
-  /** Groups whose last record could not be saved. */
+  /** Groups whose last status write failed. */
   readonly #unsaved = new Set<string>();
 
   constructor(clock: Clock, secrets: Pick<SecretsPort, 'read'>) {

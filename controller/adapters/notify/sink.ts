@@ -14,17 +14,17 @@ export interface SinkContext {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** The running instance of one entry of spec.notify. */
+/** A notification target: the running instance of one `spec.notify` entry. */
 export interface Sink {
-  /** Called on every pass with the current record. The sink works in the background. */
+  /** Gives the sink the stored group on every reconcile pass. The sink delivers what is due in the background. */
   offer(stored: OnRecord): void;
-  /** For `notify test`. Never rejects. */
+  /** Makes a test delivery for `notify test`. Never rejects. */
   test(stored: OnRecord): Promise<Delivery>;
-  /** Why its settings are unsafe, if they are. */
+  /** Returns a warning if the sink's settings are unsafe. */
   warning?(): Promise<string | undefined>;
   /** Called when the sink is removed from the spec. It then starts no new delivery. */
   stop?(): void;
-  /** undefined before the first attempt. */
+  /** The sink's delivery state, for status; undefined before the first attempt. */
   readonly report: SinkReport | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface SinkSecrets {
   url(urlFrom: SecretSource): Promise<URL>;
 }
 
-/** `place`: the sink's path for error messages, such as spec.notify[0].slack. */
+/** Creates a sink's secret reader. `place` is the sink's spec path, such as spec.notify[0], for error messages. */
 export function sinkSecrets(
   secrets: Pick<SecretsPort, 'read'>,
   { place, namespace }: { readonly place: string; readonly namespace: string | undefined },

@@ -22,7 +22,7 @@ const messageSink =
 const post = ({ id }: Message, request: HttpRequest): Promise<Delivery> =>
   send({ ...request, headers: { 'idempotency-key': id, ...request.headers } });
 
-/** A factory for each kind of sink. A missing kind is a compile error. */
+/** Builds each kind of notification sink in `spec.notify`. The request format of each service follows below. */
 const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
   webhook: messageSink<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
     send: async (message) => {
@@ -47,7 +47,7 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
     },
   })),
   pagerduty: messageSink<'pagerduty'>(({ routingKeyFrom, server }, secrets) => ({
-    // Only an alert tests the escalation, and it stays open until it is resolved.
+    // Test with a real alert, since only that triggers escalation. Then resolve it, or it would stay open.
     testStates: ['firing', 'resolved'],
     send: async (message) => {
       const key = await secrets.text(routingKeyFrom, 'routingKeyFrom');
@@ -81,7 +81,7 @@ export function sinkFor(spec: SinkSpec, context: SinkContext): Sink {
   return start(kindOf(spec));
 }
 
-/** Resolves a superseded alert. Services ignore a second alert under the same key, so an update is sent as a new alert. */
+/** Builds the message that resolves an updated alert. Updates are new alerts, since services ignore a repeated key. */
 function supersededAlert({ replaces, ...message }: Message): Message | undefined {
   if (replaces === undefined) return undefined;
   const [title, text] = [`Superseded by: ${message.title}`, 'The problem continues under a newer alert.'];
@@ -132,7 +132,7 @@ function signed(request: HttpRequest, id: string, secret: string): HttpRequest {
 
 const plainText = (text: string, longest: number) => ({ type: 'plain_text', text: text.slice(0, longest) });
 
-/** An incoming webhook. Slack shows the blocks, in which nothing is taken for formatting; Mattermost shows the text. */
+/** Builds a Slack webhook request. Slack shows `blocks`, which are plain text; Mattermost shows `text`. */
 function toSlack(message: Message, url: URL): HttpRequest {
   const title = `${emojiOf(message)} ${subjectOf(message)}`;
   return jsonPost(url, {

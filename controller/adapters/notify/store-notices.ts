@@ -8,6 +8,7 @@ import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
 import type { OnRecord, Sink, SinkContext } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
+/** A period in which the controller cannot reach its store (files, PostgreSQL or Kubernetes), and so cannot fail over. */
 export interface Outage {
   readonly since: number;
   readonly message: string;
@@ -15,7 +16,7 @@ export interface Outage {
   readonly programs?: Programs | undefined;
 }
 
-/** What became of the programs on the primary. */
+/** Whether the primary's watchdog has stopped the programs during the outage, or has started them again. */
 export interface Programs {
   readonly node: string;
   readonly state: 'stopped' | 'startedAgain';
@@ -37,11 +38,11 @@ function contentOf({ message, programs }: Outage): Pick<Notice, 'title' | 'text'
 }
 
 const subject = 'store';
-/** Above the IDs of the recorded outbox. */
+/** IDs start this high so that they cannot collide with those of the outbox in status. */
 const firstId = 1_000_000_000;
 const maxQueued = 10;
 
-/** One sink's notifications about an unreachable store. They are queued in memory, since the outbox is in that store. */
+/** Alerts one sink while the store is unreachable. It queues in memory, since the normal outbox is in that store. */
 export class StoreNotices {
   readonly #recipient: Recipient;
   readonly #clock: SinkContext['clock'];
@@ -58,7 +59,6 @@ export class StoreNotices {
     this.#sink = sinkFor(spec, context);
   }
 
-  /** Nothing is firing or waiting for delivery. */
   get isIdle(): boolean {
     return this.#firing === undefined && this.#outbox.length === 0;
   }
@@ -85,13 +85,14 @@ export class StoreNotices {
       told: [name],
       as: { kind, severity, title, text, alert },
     }));
+    // Sinks read their queue from status, so give this one a stand-in. `told` and `as` say who was sent which alert.
     this.#sink.offer({
       ...stored,
       status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles: alerts } },
     });
   }
 
-  /** Replaces a queued reminder, so that a sink that was unreachable gets only one. */
+  /** Queues a reminder. It replaces an undelivered one, so that a sink that was unreachable gets only one. */
   #remind({ group }: OnRecord, outage: Outage): void {
     const { name, keepsAlerts } = this.#recipient;
     this.#notifiedAt = this.#clock.now();

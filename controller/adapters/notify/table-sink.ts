@@ -74,8 +74,8 @@ export class TableSink implements Sink {
 
 const limitMs = 10_000;
 /**
- * How long the transaction waits for a row before it lets go of those it holds, and starts again. This is well below
- * deadlock_timeout (1 s by default), after which the server might abort a program's transaction instead.
+ * The lock_timeout. When it expires, the transaction releases its rows and starts again. This is well below deadlock_timeout
+ * (1 s by default), after which the server might abort a program's transaction instead.
  */
 const lockWaitMs = 100;
 
@@ -88,7 +88,7 @@ interface TableContent {
 
 type Values = Readonly<Record<string, string | number>>;
 
-/** The values for each run of the statement. Without $node there is one for each program: PRIMARY, if it runs anywhere. */
+/** Returns the values for each run of the statement: one per program and node, or one per program without $node. */
 function runsOf({ statement, group, epoch, roles }: TableContent): readonly Values[] {
   const programs = roles.filter(({ unit }) => !isAddressUnit(unit) && !isTimer(unit));
   const each = programs.map(({ unit, node, role }) => ({
@@ -187,8 +187,8 @@ interface ProgramRole {
 const transient = ['starting', 'stopping'];
 
 /**
- * PRIMARY for each program on the node where it runs, STANDBY on the others. undefined while the primary changes or a
- * program starts or stops: the table is then left unchanged.
+ * Returns PRIMARY for each program on the node where it runs, and STANDBY on the others. Returns undefined while the primary
+ * changes or a program starts or stops: the table is then left unchanged.
  */
 function programRoles(
   { units, nodes }: Pick<Situation['spec'], 'units' | 'nodes'>,
@@ -205,6 +205,6 @@ function programRoles(
   );
   if (roles.some(({ unit, node }) => node === currentPrimary && transient.includes(stateOf(unit, node))))
     return undefined;
-  // PRIMARY comes last: a table with one row for each program then shows that.
+  // Sort PRIMARY last, so that it wins in a table with one row per program.
   return roles.sort((one, other) => Number(one.role === 'PRIMARY') - Number(other.role === 'PRIMARY'));
 }

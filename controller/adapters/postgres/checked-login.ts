@@ -3,7 +3,7 @@ import { Deadline } from '../time/deadline.ts';
 import { invalidString } from './connection-string.ts';
 import type { ConnectionParameters } from './protection.ts';
 
-/** A client that enforces require_auth and channel_binding=require, which node-postgres does not. `ms`: its timeout. */
+/** Returns a subclass of node-postgres's client that enforces require_auth and channel_binding=require, as libpq does. */
 export async function clientClassFor(
   given: ConnectionParameters,
   ms: number,
@@ -14,7 +14,7 @@ export async function clientClassFor(
     constructor(config?: string | ClientConfig) {
       super(config);
       checkLogin(this.connection, given);
-      // The library's own timers would discard an answer that has arrived.
+      // Use our own timeouts: after a stall of this process, the library's would discard a reply that has arrived.
       const failLater = (why: string) =>
         new Deadline(ms).ignoreStalls().onExpiry(() => this.connection.stream.destroy(new Error(why)));
       const cancel = failLater('timeout expired');
@@ -23,7 +23,7 @@ export async function clientClassFor(
         apply: (...call) => Reflect.apply(...call).finally(failLater('Query read timeout')),
       });
       if (!inCluster) return;
-      // The library fills these from the environment and .pgpass, even if they are given as empty.
+      // A Kubernetes group must not inherit these. The library would fill empty ones from our environment and .pgpass.
       const { options, password = () => Promise.reject(invalidString('has no password.')) } = given;
       Object.assign(this, { password });
       Object.assign(Reflect.get(this, 'connectionParameters') as object, { options });

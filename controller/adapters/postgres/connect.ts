@@ -7,7 +7,7 @@ import { type ConnectionParameters, requestedSslMode } from './protection.ts';
 
 interface Connection {
   readonly client: Client;
-  /** No other server would suit better. */
+  /** True if this server has the preferred role, so that no other host need be tried. */
   readonly isPreferred: boolean;
   /** Opens further connections to the same server in the same way. */
   readonly config: ClientConfig & { readonly Client: typeof Client };
@@ -18,7 +18,7 @@ interface Purpose {
   readonly mustWrite?: boolean;
   /** A standby will do, if the string prefers one. */
   readonly onlyReads?: boolean;
-  /** The string is from a group's Kubernetes Secret. */
+  /** The string comes from a group's Kubernetes Secret, so it may not use the controller's own credentials. */
   readonly inCluster?: boolean;
 }
 
@@ -108,7 +108,7 @@ async function connect(
 const refusesTransport = ({ code, routine, message }: Error & { code?: string; routine?: string }): boolean =>
   (code === '28000' && routine === 'ClientAuthentication') || message.includes('does not support SSL');
 
-/** `required` and `preferred` are values of target_session_attrs. */
+/** Connects to one server, or returns the error. `required` and `preferred` are values of target_session_attrs. */
 async function open(
   config: Connection['config'],
   required: string,
@@ -130,7 +130,7 @@ async function open(
   }
 }
 
-/** `name` is what the certificate must match. */
+/** Lists the servers to try, in order. `name` is the host name that the certificate must match. */
 function serversOf({
   host,
   hostaddr,
@@ -154,7 +154,7 @@ interface ChoiceOptions {
   readonly mustWrite: boolean;
 }
 
-/** The first preferred server, or else the first that answers. The other connections are closed. */
+/** Connects to the first preferred server, or else to the first that answers. Closes the other connections. */
 async function chooseServer(
   openers: readonly (() => Promise<Connection | undefined>)[],
   { turnMs, mustWrite }: ChoiceOptions,

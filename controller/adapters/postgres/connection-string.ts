@@ -6,11 +6,11 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { flawOf } from './keywords.ts';
 import { type ConnectionParameters, protectionOf, requestedSslMode } from './protection.ts';
 
-/** `why` must not quote the string, which holds a password. */
+/** Builds the error for a bad connection string. `why` must not quote the string, which holds a password. */
 export const invalidString = (why: string): UnderstudyError =>
   new UnderstudyError('SecretUnavailable', `the connection string ${why}`);
 
-/** libpq's variables that restrict a connection, apart from those for sslmode and the TLS files. */
+/** libpq's environment variables that restrict a connection, apart from those for sslmode and the TLS files. */
 const variables = {
   channel_binding: 'PGCHANNELBINDING',
   require_auth: 'PGREQUIREAUTH',
@@ -19,11 +19,11 @@ const variables = {
   target_session_attrs: 'PGTARGETSESSIONATTRS',
 };
 
-/** Parses a URI or keyword/value pairs as libpq does, and node-postgres's two socket forms. Throws UnderstudyError. */
+/** Parses a PostgreSQL URI or keyword/value string as libpq does, or a node-postgres socket form. Throws UnderstudyError. */
 export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
   inCluster ? confineToCluster(parse(written).parameters) : parse(written).parameters;
 
-/** Keeps a cluster's group from using the controller's credentials, which a CA file is not. Throws UnderstudyError. */
+/** Denies a Kubernetes group the controller's client certificate, user and Unix sockets. A CA file is allowed. */
 function confineToCluster(parameters: ConnectionParameters): ConnectionParameters {
   const { user, hostaddr, host = hostaddr ?? '' } = parameters;
   const file = ['sslkey', 'sslcert'].find((keyword) => parameters[keyword] !== undefined);
@@ -44,7 +44,7 @@ export const connectionWarning = (written: string): string | undefined =>
 
 const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
 
-/** The part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the end. */
+/** Returns the part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the end. */
 function secretPartOf(text: string): string {
   const plain = decoded(text);
   return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]
@@ -108,7 +108,7 @@ function fromKeywords(text: string): readonly Entry[] {
 }
 
 /**
- * `URL` cannot do this: it rejects several hosts, and ends a password at # or ?.
+ * Splits a URI into scheme, login, hosts, path and query. `URL` would reject several hosts, and end a password at # or ?.
  * An @ ends the login, unless it stands in a query that follows hosts with valid ports.
  */
 const uriForm =
@@ -141,11 +141,11 @@ function fromUri(text: string): readonly Entry[] {
   ]);
 }
 
-/** A % that starts no escape stands for itself. */
+/** Percent-decodes a text. A % that starts no escape stands for itself. */
 const decoded = (text: string): string =>
   text.replace(/(?:%[0-9a-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll('%', ''), 'hex').toString());
 
-/** The TLS options to try in turn, as libpq does; false is plain text. Throws UnderstudyError. */
+/** Returns the TLS options to try in turn for the sslmode, as libpq does; false is plain text. Throws UnderstudyError. */
 export async function tlsAttempts(
   parameters: ConnectionParameters,
   host: string,
@@ -194,7 +194,7 @@ export async function tlsAttempts(
 const tlsVersion = (text = '') =>
   /^tlsv1(\.[123])?$/i.exec(text)?.[0].replace(/^tlsv/i, 'TLSv') as SecureVersion | undefined;
 
-/** The files that `openssl rehash` has named. */
+/** Reads the certificate revocation lists in sslcrldir, under the names that `openssl rehash` gives them. */
 async function revocationLists({ sslcrldir: folder }: ConnectionParameters): Promise<string[]> {
   if (folder === undefined) return [];
   try {

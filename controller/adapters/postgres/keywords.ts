@@ -3,14 +3,14 @@ import { authMethods, type ConnectionParameters, sslModes } from './protection.t
 
 /** An entry of a connection string that libpq would refuse, or that we cannot honour. */
 export interface Flaw {
-  /** Never quotes a value: if that is missing, the password after it is parsed as the value. */
+  /** Describes the entry. Never quotes its value: if a value is missing, the password after it is parsed as the value. */
   readonly what: string;
   readonly remedy: string;
-  /** Ignoring the entry would log in to a server that the string does not name. */
+  /** True if the entry cannot be ignored, because we would then log in to a server that the string does not name. */
   readonly isFatal: boolean;
 }
 
-/** Returns what to write instead of a value that cannot be honoured. */
+/** Validates a keyword's value. Returns advice if the value cannot be honoured, and undefined if it is fine. */
 type Rule = (value: string, all: ConnectionParameters) => string | undefined;
 
 const matching =
@@ -44,9 +44,9 @@ const rules: Readonly<Record<string, Rule>> = {
   gssencmode: oneOf('disable', 'prefer'),
   require_auth: matching(authMethods, 'a list of methods, such as scram-sha-256 or !password,!md5'),
   ...ruleFor('options application_name fallback_application_name client_encoding sslcompression'),
-  // These matter only to methods of authentication that fail anyway.
+  // Accepted and unused: they configure authentication methods that are not supported anyway.
   ...ruleFor('krbsrvname gsslib gssdelegation oauth_issuer oauth_client_id oauth_client_secret oauth_scope'),
-  // Each attempt and query has a short timeout of its own.
+  // Validated but unused: each attempt and query has a short timeout of its own.
   ...ruleFor(
     'connect_timeout tcp_user_timeout keepalives keepalives_idle keepalives_interval keepalives_count',
     matching(/^\s*[+-]?\d+\s*$/, 'a whole number'),
@@ -70,7 +70,7 @@ const rules: Readonly<Record<string, Rule>> = {
   schema: matching(/^public$/, "the role's search_path"),
 };
 
-/** What is wrong with one entry, if anything. `secret`: the part of the string that may belong to a password. */
+/** Validates one entry of a PostgreSQL connection string. Nothing from `secret`, which may be the password, is quoted. */
 export function flawOf(
   keyword: string,
   value: string,

@@ -1,4 +1,4 @@
-/** Translates another driver's keyword, or a misspelt one, into libpq parameters. This can only tighten security. */
+/** Maps misspelt or other drivers' TLS keywords in a PostgreSQL connection string to libpq's. It only tightens security. */
 import { nearest } from '../../../crd/nearest-name.ts';
 
 /** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
@@ -12,7 +12,7 @@ const sslAliases: Readonly<Record<string, string>> = {
   false: 'disable',
 };
 
-/** The mode that the string or the environment asks for. A string that names a certificate never falls back to plain text. */
+/** Returns the sslmode that the string or environment asks for. Naming a certificate implies `require` by default. */
 export function requestedSslMode(parameters: ConnectionParameters): string | undefined {
   const { sslmode, ssl, sslrootcert, sslcert, sslnegotiation } = parameters;
   if (sslmode !== undefined) return sslmode;
@@ -49,7 +49,7 @@ function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParamete
 const raiseTls = (sslmode: string, all: ConnectionParameters): ConnectionParameters =>
   requestedSslMode(all) === 'disable' ? {} : atLeast(sslmode, all);
 
-/** An unknown value gets the strictest mode. */
+/** Translates a value into an sslmode. An unknown value gets the strictest mode. */
 const toSslMode: Translator = (value, all) => {
   if (isOptional(value)) return rankOf(requestedSslMode(all)) < 0 ? atLeast('prefer', all) : {};
   if (isOn(value) || /^(no|skip).?verify$/i.test(value)) return atLeast('require', all);
@@ -94,10 +94,10 @@ const translators: Readonly<Record<string, Translator>> = {
     value.startsWith('file:') ? file('sslrootcert')(value.slice('file:'.length), all) : {},
 };
 
-/** These resemble the keywords above, but protect nothing. */
+/** Keywords that resemble those above but protect nothing. Listed so that they are not taken for misspellings. */
 const harmless = ['sslcert', 'sslkey', 'sslsni', 'sslcertmode', 'sslcompression', 'sslmaxprotocolversion'];
 
-/** The parameters to add for an entry that libpq would refuse. After a wrong separator, its value holds further entries. */
+/** Returns the parameters to add for an entry that libpq would refuse. Its value may hide more entries after `;` or `?`. */
 export function protectionOf(
   keyword: string,
   value: string,
@@ -123,7 +123,7 @@ function translate(keyword: string, value: string, all: ConnectionParameters): C
   return translateFlag(name, value, all);
 }
 
-/** Such as `useSSL=true`, `rejectUnauthorized=true` or `TrustServerCertificate=false`. */
+/** Translates a boolean flag such as `useSSL=true`, `rejectUnauthorized=true` or `TrustServerCertificate=false`. */
 function translateFlag(name: string, value: string, all: ConnectionParameters): ConnectionParameters {
   const isStrict = /^(strict|verify.?(ca|full|identity))$/i.test(value);
   if (!/ssl|tls|cert|crypt|secure|verify|unauthori|checkhost/.test(name)) return {};

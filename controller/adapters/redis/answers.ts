@@ -2,24 +2,24 @@ import type { Reply } from '../../ports/redis-node.ts';
 
 export type Command = readonly [name: string, ...args: (string | number)[]];
 
-/** The server's answer to one command: a value, or the text of its error reply, free of secrets. */
+/** Redis's reply to one command: a value, or the text of its error with secrets redacted. */
 export type Answer = { readonly value: unknown } | { readonly error: string };
 
 export type Answers =
   | { readonly kind: 'answered'; readonly answers: readonly Answer[] }
   /** The commands were sent, and the connection ended before all the answers arrived. */
   | { readonly kind: 'lost' }
-  /** The commands were sent, and no answer came in time: the connection has been ended. */
+  /** The commands were sent and timed out, so the connection was closed. */
   | { readonly kind: 'late' }
   /** The commands were sent, and the reply is not in Redis's protocol. */
   | { readonly kind: 'garbled' }
   /** Not one byte was sent. */
   | { readonly kind: 'notSent' };
 
-/** Sends commands under a claim. Gives their answers, or the reason why one failed. */
+/** Pipelines commands, normally under this controller's epoch. Returns their replies, or why one failed. */
 export type Send = (commands: readonly Command[]) => Promise<Reply<readonly Answer[]>>;
 
-/** An answer that is a flat list, as texts. */
+/** Returns a flat array reply as strings; empty for any other reply. */
 export function list(answer: Answer | undefined): string[] {
   return answer !== undefined && 'value' in answer && Array.isArray(answer.value)
     ? answer.value.map(String)

@@ -2,7 +2,7 @@ import { type Answer, type Command, textOf } from './answers.ts';
 
 /** Lists the normal clients. The reply has about 330 bytes for each. */
 export const listClients: Command = ['client', 'LIST', 'TYPE', 'normal'];
-/** Up to this many clients, that reply fits into TCP's first window. */
+/** Up to this many clients, a full CLIENT LIST is cheap: its reply fits into TCP's initial window. */
 export const fewClients = 32 /* safeguard: few-clients */;
 /** Timeout for listing more than `fewClients` clients. */
 export const longListMs = 60_000;
@@ -30,7 +30,7 @@ export const linesOf = (answer: Answer | undefined): ClientLine[] =>
     .split('\n')
     .filter((line) => line.startsWith('id='));
 
-/** Empty if the server does not have the field. No value holds a space. */
+/** Returns a field of a CLIENT LIST line, or '' if the server does not report it. No value contains a space. */
 export function fieldOf(line: ClientLine, name: string): string {
   const at = line.indexOf(` ${name}=`);
   if (at < 0) return '';
@@ -40,18 +40,18 @@ export function fieldOf(line: ClientLine, name: string): string {
 
 export const idOf = (line: ClientLine): number => Number(line.slice('id='.length, line.indexOf(' ')));
 
-/** b: blocked, or held by a pause. P: subscribed. t: tracks keys. M and S: a replication link. */
+/** Tests a client's flags. b: blocked, also by CLIENT PAUSE. P: subscribed. t: tracks keys. M, S: replication link. */
 export const hasFlag = (line: ClientLine, flags: RegExp): boolean => flags.test(fieldOf(line, 'flags'));
 
 export const killById = (id: number): Command => ['client', 'KILL', 'ID', id];
 
-/** Runs commands whose reply may be long, without holding up the lasting connection. undefined: no answer in time. */
+/** Runs commands whose reply may be long, without blocking the main connection. Returns undefined on a timeout. */
 export type Lister = (
   commands: readonly Command[],
   timeoutMs: number,
 ) => Promise<readonly Answer[] | undefined>;
 
-/** The connections with a name that begins like a controller's. */
+/** Picks the controllers' connections, named `understudy:…`, out of a CLIENT LIST reply. */
 export function controllersIn(answer: Answer | undefined): ListedClient[] {
   return linesOf(answer)
     .filter((line) => line.includes(' name=understudy:'))
@@ -59,7 +59,7 @@ export function controllersIn(answer: Answer | undefined): ListedClient[] {
       id: idOf(line),
       name: fieldOf(line, 'name'),
       address: fieldOf(line, 'addr'),
-      // It is negative if the connection has been idle since the server's clock was set back.
+      // `idle` is negative if the server's clock was set back since the last command.
       idleSeconds: Math.abs(Number(fieldOf(line, 'idle'))),
     }));
 }

@@ -18,7 +18,7 @@ import { RedisReason } from './refusals.ts';
 import type { Connection, Wire } from './transport/connection.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
-/** Every release reads this as epoch 0. The second digit distinguishes it from a claim. */
+/** Ends the tripwire connection's name (see below). Every release reads it as epoch 0; a real claim has one zero. */
 const tripwireSuffix = ':00';
 
 export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);
@@ -34,16 +34,16 @@ const scanPending = refused(
 );
 
 interface Scan {
-  /** The controllers' connections at that time, with our tripwire. */
+  /** The controllers' connections that the full CLIENT LIST showed, including our tripwire. */
   readonly found: readonly ListedClient[];
   readonly recent: Deadline;
 }
 
 /**
- * Finds the controllers at a server without listing its clients again and again (docs/design/epochs.md#many-clients).
- *
- * A second connection, the tripwire, announces epoch 0 and scans the whole list once. Every claim of every release kills
- * it. So while it lives, no controller that the scan missed has claimed, and those that it found can be asked for by ID.
+ * Lists the controllers connected to a Redis without repeating a full CLIENT LIST (docs/design/epochs.md#many-clients).
+ * A controller claims a server by putting its epoch in its connection name, and killing connections with lower epochs.
+ * A second connection, the tripwire, takes epoch 0 and scans the full list once. Every claim kills it. So while it lives, no
+ * controller that the scan missed has claimed, and CLIENT LIST ID is enough to check those that it found.
  */
 export class ControllerList {
   readonly #held: HeldConnection;
@@ -57,12 +57,12 @@ export class ControllerList {
 
   constructor(options: RedisNodeOptions) {
     this.#name = options.connectionName + tripwireSuffix;
-    // It announces its epoch only once we know its ID, so that our own claim spares it.
+    // The tripwire connects under a neutral name. It takes epoch 0 once we know its ID, so that our own claim spares it.
     const connectionName = options.connectionName.replace(':', '-scan:');
     this.#held = new HeldConnection({ ...options, connectionName });
   }
 
-  /** Runs `first`, then lists the controllers' connections. Call it within `patiently` to wait for a scan that it needs. */
+  /** Runs `first`, then lists the controllers. Returns `scanPending` if it needs a scan; `retryAfterScan` handles that. */
   async read(
     connection: Wire,
     first: readonly Command[],
@@ -75,12 +75,12 @@ export class ControllerList {
     if (failure !== undefined) return failure;
     const [count, listed] = reply.kind === 'answered' ? reply.answers.slice(-2) : [];
     const present = controllersIn(listed);
-    // Another controller's tripwire counts too: while it lived, that one may have reconnected and claimed without a scan.
+    // The scan is current only while all its tripwires live: under its own, another controller may claim without a scan.
     const isCurrent = scan?.found
       .filter(isTripwire)
       .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));
     if (!isCurrent && this.#scan === scan) this.#scan = undefined;
-    // A claim, which announces itself first, needs only the controllers that have claimed.
+    // A claim (which passes `first`) needs only the controllers that have claimed, so a current scan is enough.
     const isEnough = isCurrent && first.length > 0;
     if (!isEnough && clientCountIn(count) <= fewClients)
       return this.#omitOwnTripwire(await readAll(connection, [], deadline));
@@ -90,7 +90,7 @@ export class ControllerList {
     return scanPending;
   }
 
-  /** Repeats `attempt`, which calls `read`, after the scan that it needs. */
+  /** Runs `attempt`, which calls `read`. If that needs a scan, waits up to `scanWaitMs` for it and tries again. */
   async patiently<T>(attempt: () => Promise<T>): Promise<T> {
     const patience = new Deadline(scanWaitMs);
     for (;;) {
@@ -99,7 +99,7 @@ export class ControllerList {
       const isScanned = await patience.race(this.#scanning ?? Promise.resolve(true), 'late');
       if (isScanned === 'late' || patience.left <= 0) return outcome;
       if (isScanned) continue;
-      // A server at maxclients accepts no second connection.
+      // The scan failed, perhaps because the server is at maxclients. List the clients on the main connection instead.
       this.#listsInline = true;
       return attempt().finally(() => {
         this.#listsInline = false;
@@ -120,7 +120,7 @@ export class ControllerList {
   /** Replaces the tripwire after we have killed every other connection. If we were alone, that needs no full scan. */
   noteClientsKilled(): void {
     if (this.#scan === undefined) return;
-    // Another controller will reconnect at once.
+    // Two entries are our own connection and tripwire. Any other controller will reconnect at once.
     const wasAlone = this.#scan.found.length <= 2;
     this.#scan = undefined;
     this.#startScan(wasAlone ? ['client', 'INFO'] : listClients);

@@ -7,11 +7,12 @@ import { defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { supportedRoundTripMs } from './transport/round-trip.ts';
 import { tlsOptions } from './transport/tls-options.ts';
 
-/** Command timeout (ms). It is long, since an operator's commands may be slow. */
+/** The command timeout. It is long, since an operator's commands may be slow. */
 const commandMs = 60_000;
 /** Round trips until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command. */
 const firstReplyTrips = 6;
 
+/** Opens a plain ioredis client to a node, with the group's credentials or `otherLogin`. It claims no epoch. */
 export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {
   const { host, port, username, password } = options;
   const tls = tlsOptions(options);
@@ -32,8 +33,8 @@ export function directClient(options: RedisNodeOptions, other?: OtherLogin): Dir
 }
 
 /**
- * The first of these spellings of one password that a server accepts. A new process cannot tell from the file whether
- * white space or a byte order mark belongs to the password, or was added by an editor.
+ * Returns the first of these variants of one password that any server accepts. The password file does not tell whether white
+ * space or a byte order mark belongs to the password, or was added by an editor.
  */
 export async function acceptedSpelling(
   spellings: readonly Secret[],

@@ -8,7 +8,7 @@ import { RedisReason } from './refusals.ts';
 import { explainErrorReply, type NoAnswer, reasonOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
 
-/** A connection that announces the epoch of the last claim, or why nothing may be sent. */
+/** A connection that is ready for commands, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;
 
 interface ConnectionSource {
@@ -33,7 +33,7 @@ export class EpochClaim {
   readonly #read: typeof readAll;
   #claimed: { readonly epoch: number; readonly connection: Wire } | undefined;
   #maxEpoch = 0;
-  /** The address of the controller with that epoch. */
+  /** The address of the other controller that announced `#maxEpoch`. */
   #rivalAt = '';
   /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
   readonly #announcements = new PQueue({ concurrency: 1 });
@@ -51,7 +51,7 @@ export class EpochClaim {
     return (await this.#queueClaim(opened.connection, epoch, deadline)) ?? { kind: 'done' };
   }
 
-  /** The connection for a call that changes something. If the claim's connection is gone, the claim is repeated first. */
+  /** Returns the connection for a command that changes something. After a reconnect, it first repeats the claim. */
   async ready(deadline: Deadline): Promise<Ready> {
     if (this.#claimed === undefined)
       return refused(RedisReason.NotClaimed, 'No epoch has been claimed at this node.');
@@ -65,7 +65,7 @@ export class EpochClaim {
     return (await this.#queueClaim(opened.connection, claimed.epoch, deadline)) ?? opened;
   }
 
-  /** The connection for a call that only reads. It needs no claim. */
+  /** Returns the connection for a command that only reads, which needs no claim. */
   async connected(deadline: Deadline): Promise<Ready> {
     const opened = await this.#source.get(deadline);
     if (opened.kind === 'open') return { kind: 'ready', connection: opened.connection };
@@ -78,7 +78,7 @@ export class EpochClaim {
     return this.#announcements.add(() => this.#announce(connection, epoch, deadline));
   }
 
-  /** Announces the epoch, lists the others, and ends lower ones until none is left. undefined: the epoch is claimed. */
+  /** Runs CLIENT SETNAME and CLIENT LIST, and kills lower epochs until none is left. Returns undefined on success. */
   async #announce(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
     if (epoch < this.#maxEpoch) return this.#tooOld(epoch);
     let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];
@@ -120,7 +120,7 @@ export async function readAll(
   return failureOf(reply) ?? { kind: 'done', value: controllersIn(listed) };
 }
 
-/** The reason why a command was not carried out; undefined when all were. */
+/** Returns why a pipeline failed, or undefined if every command succeeded. */
 export function failureOf(reply: Answers): Failure | undefined {
   switch (reply.kind) {
     case 'answered': {
@@ -146,11 +146,9 @@ function failureOfAnswer(answer: Extract<Answer, { error: string }>): Failure {
 interface AnnouncedClaim {
   readonly clientId: number;
   readonly epoch: number;
-  /** Where it comes from: host:port. */
   readonly address: string;
 }
 
-/** The name under which a connection announces its epoch. */
 export function claimName(connectionName: string, epoch: number): string {
   return `${connectionName}:${epoch}`;
 }

@@ -8,8 +8,8 @@ const wrongType = /^WRONGTYPE/;
 const minUnixMs = 1e11;
 
 /**
- * A heartbeat's age from the answers to TIME, EXISTS and GETRANGE. It uses the server's clock: the program may run on its
- * machine.
+ * Reads the age of a program's heartbeat key from the replies to TIME, EXISTS and GETRANGE. A key without a timestamp counts
+ * as fresh while it exists. Uses the server's clock, since the program may run on its machine.
  */
 export function livenessInKey([time, exists, beat]: readonly Answer[]): Reply<Liveness> {
   const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);
@@ -24,7 +24,7 @@ export function livenessInKey([time, exists, beat]: readonly Answer[]): Reply<Li
   return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at, stamp: at } };
 }
 
-/** The time (s) that a value holds; undefined: it holds something else. */
+/** Parses a Unix time (s or ms) or an ISO date into Unix seconds. Returns undefined for any other value. */
 function timeIn(text: string): number | undefined {
   if (/^\d{9,}(\.\d+)?$/.test(text)) return Number(text) >= minUnixMs ? Number(text) / 1000 : Number(text);
   if (!/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text)) return undefined;

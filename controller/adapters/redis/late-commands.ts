@@ -1,45 +1,46 @@
+/**
+ * Keeps Redis from running a stale command, such as REPLICAOF, after the controller has timed out or died. A hung Redis can
+ * still read it from its socket, even after a reset. Or a dead controller's kernel resends it when a partition heals.
+ */
 import type { Answers, Command } from './answers.ts';
 import type { Wire } from './transport/connection.ts';
 import type { HeldConnection } from './transport/held-connection.ts';
 
 /**
- * These go before a command that a server must not run once its sender has given up or died. Examples: Redis hangs for a
- * minute with the command in its socket, and Linux lets it read that even after a reset. Or the controller dies during a
- * partition, and its kernel sends the command again when the network is back.
- *
- * Redis reads a chunk, answers the complete commands in it, and only then reads on. The second command is so long that what
- * follows is never in the same chunk. The first answer meets a closed socket, the second one fails at the latest, and Redis
- * closes the connection with the rest unread. Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS;
- * 16 kB were too few, 33 kB were enough. No server knows a section of that name, so both answers are short.
+ * Two harmless commands to send first, which make Redis notice a closed connection before it reads the real command.
+ * Redis reads a chunk, replies to the complete commands in it, and only then reads on. The long argument pushes the real
+ * command into a later chunk. If we have closed the socket, writing the second reply fails at the latest, and Redis drops
+ * the connection with the rest unread. INFO has no such sections, so both replies are short.
+ * Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS: 16 kB were too few, 33 kB were enough.
  */
 const padding: readonly Command[] = [
   ['info', '-'],
   ['info', '-'.repeat(40_000)],
 ];
 
-/** Below this round trip (ms), one more costs too little to matter. */
+/** On a link faster than this, the extra round trip that the padding may need does not matter. */
 const distantMs = 10;
 
-/** After a quiet time TCP sends only 14 kB in the first round trip. The same bytes, sent in advance, open its window. */
+/** Sends the padding once in advance, to grow TCP's congestion window. After idling, only 14 kB fit in one round trip. */
 export function widenTcpWindow(held: HeldConnection): void {
   if (held.roundTrip.allowanceMs(1) >= distantMs) held.sendBehindNext(padding);
 }
 
-/** Commands that decide who accepts writes, or who may resync. */
+/** True for commands that decide which node accepts writes, or which replica may resync. */
 export const isHarmfulIfLate = ([name, verb, setting]: Command): boolean =>
   name === 'replicaof' ||
   (name === 'client' && verb === 'PAUSE') ||
   (name === 'acl' && verb === 'SETUSER') ||
   (name === 'config' && verb === 'SET' && String(setting).startsWith('min-replicas-'));
 
-/** Runs the commands so that the server cannot execute a harmful one after we have closed the connection. */
+/** Runs the commands, with `padding` in front if any is harmful when late. The padding's replies are removed. */
 export async function runWhileOpen(
   connection: Wire,
   commands: readonly Command[],
   timeoutMs: number,
 ): Promise<Answers> {
   if (!commands.some(isHarmfulIfLate)) return connection.run(commands, timeoutMs);
-  // An UNPAUSE goes before them, so that a replica applies the writes that it has held back before its role changes.
+  // Keep CLIENT UNPAUSE ahead of the padding, so that a paused replica applies its pending writes before its role changes.
   const at = commands[0]?.[1] === 'UNPAUSE' ? 1 : 0;
   const reply = await connection.run(commands.toSpliced(at, 0, ...padding), timeoutMs);
   return reply.kind === 'answered'

@@ -3,7 +3,7 @@ import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Secret } from '../../ports/secret.ts';
 import { type Answer, type Command, list } from './answers.ts';
 
-/** Where a node stands in a rotation of the group's password: see RedisView.password. */
+/** A node accepts `only` the current password, `both` it and an old one, it and unknown ones (`accepted`), or a `former`. */
 export type PasswordStanding = NonNullable<RedisData['password']>;
 
 export interface NodePasswordOptions {
@@ -24,7 +24,7 @@ export class NodePassword {
   readonly #current: Secret;
   readonly #former: readonly Secret[];
   readonly #mayHaveOthers: boolean;
-  /** The current password was added on request, so any other is a previous one. */
+  /** True if a rotation request added the current password, so that any other is a previous one. */
   readonly #isNew: boolean;
   readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
@@ -40,7 +40,7 @@ export class NodePassword {
     this.#mayHaveOthers = former.length > 0 || isRotating || this.#isNew;
   }
 
-  /** The node may have other passwords than the current one, and each probe asks for them. */
+  /** True if the node may have passwords besides the current one, so that each probe must list them. */
   get isRotating(): boolean {
     return this.#mayHaveOthers;
   }
@@ -55,12 +55,12 @@ export class NodePassword {
     return this.#username === undefined ? ['config', 'GET', 'requirepass'] : undefined;
   }
 
-  /** The question whose answer `retireCommands` needs. */
+  /** The command that lists the user's password hashes. */
   get inventory(): Command {
     return ['acl', 'GETUSER', this.#username ?? 'default'];
   }
 
-  /** undefined when the server does not say, or keeps its passwords elsewhere. Then we rotate nothing. */
+  /** Tells how far the node is in a rotation. undefined: its passwords are hidden or managed elsewhere, so not rotated. */
   standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
     if (loggedInWithFormer) return 'former';
     const answer = this.question === undefined ? undefined : answers.at(-1);
@@ -69,7 +69,7 @@ export class NodePassword {
       const hashes = hashesIn(answer);
       if (hashes.length === 0) return undefined;
       if (hashes.every((hash) => hash === hashOf(this.#current))) return 'only';
-      // The next request may add a password while this object lives; that one is not a previous one.
+      // Record the replaced hashes only once: a password that a later request adds is not a previous one.
       if (this.#isNew) this.#replaced ??= hashes.filter((hash) => hash !== hashOf(this.#current));
       const previous = [...this.#former.map(hashOf), ...(this.#replaced ?? [])];
       return previous.some((hash) => hashes.includes(hash)) ? 'both' : 'accepted';
@@ -80,14 +80,14 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
-  /** Whether `directive` needs the answer to `inventory`, in case ACL LIST is denied. */
+  /** True if `directive` needs the reply to `getUserCommand`, in case ACL LIST is denied. */
   get isChanging(): boolean {
     return this.#mayHaveOthers || this.#addedHash !== undefined;
   }
 
   /**
-   * The user as a line of a config file, with those of its passwords that are the group's. Further ones are the
-   * administrator's, who revokes them in the file. During a rotation any of them may be the previous one.
+   * Returns the `user …` line for a config file, with only the group's passwords. Other passwords are the administrator's,
+   * who revokes them in the file. During a rotation all are kept, since any of them may be the previous one.
    */
   directive(aclList: readonly string[], inventory: Answer | undefined): string | undefined {
     const start = `user ${this.#username ?? 'default'} `;
@@ -118,7 +118,7 @@ export class NodePassword {
     return ['auth', ...user, this.#current.reveal()];
   }
 
-  /** Leaves the current password as the only one. `found`: the answer to `inventory`. */
+  /** Returns the commands that remove all passwords but the current one. `getUserReply` is the reply to ACL GETUSER. */
   retireCommands(found: Answer | undefined): Command[] {
     const others = hashesIn(found).filter((hash) => hash !== hashOf(this.#current));
     const remove: Command[] =
@@ -132,7 +132,7 @@ export class NodePassword {
   }
 }
 
-/** ACL GETUSER gives names and values in turn; `passwords` are SHA-256 hashes in hex. */
+/** Extracts the SHA-256 password hashes from an ACL GETUSER reply, a flat list of names and values. */
 function hashesIn(answer: Answer | undefined): string[] {
   const flat = answer !== undefined && 'value' in answer && Array.isArray(answer.value) ? answer.value : [];
   const at = flat.indexOf('passwords');

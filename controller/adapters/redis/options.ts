@@ -1,43 +1,44 @@
 import type { Secret } from '../../ports/secret.ts';
 import type { Membership } from './membership/membership.ts';
 
+/** How to connect to one node's Redis, and what its probes report. */
 export interface RedisNodeOptions {
   readonly host: string;
   readonly port: number;
   /** The names of this node and of the others in its group. Absent: probes do not report the resync guard. */
   readonly member?: { readonly node: string; readonly peers: readonly string[] };
-  /** Absent: any server at that address is accepted. */
+  /** Verifies that the server belongs to this group. Absent: any server at that address is accepted. */
   readonly membership?: Membership;
   /** Probes of a primary also report whether it accepts writes. That takes a second connection and repeated probes. */
   readonly triesWrites?: boolean;
   /** ACL user; absent: the default user. */
   readonly username?: string;
-  /** Absent: the server must ask for none. */
+  /** Absent: the server must not require a password. */
   readonly password?: Secret;
   /** Previous passwords, the newest first. They are tried when the server refuses `password`. */
   readonly formerPasswords?: readonly Secret[];
   /** The servers may accept a second password. Probes check for it even if `formerPasswords` is empty. */
   readonly isRotating?: boolean;
-  /** Hash of a password that the nodes accept on request. If it is that of `password`, a rotation begins. */
+  /** The hash of a password that a rotation request has added to the nodes. Once it matches `password`, rotation begins. */
   readonly addedHash?: string | undefined;
-  /** `ca` in PEM; absent: the system's authorities. `serverName`: absent: the host. */
+  /** `ca` is PEM, and defaults to the system's CAs. `serverName` defaults to `host`. */
   readonly tls?: { readonly ca?: string; readonly serverName?: string };
-  /** For the TCP handshake; absent: 500. This limit and the next are floors, to which `RoundTrip` adds. */
+  /** For the TCP handshake; default 500. On a slow link, `RoundTrip` extends this timeout and the next. */
   readonly connectTimeoutMs?: number;
-  /** For one whole call, including a new connection and claim if needed; absent: 500. */
+  /** For one whole call, including a reconnect and an epoch claim if needed; default 500. */
   readonly commandTimeoutMs?: number;
   /** Names of settings to report in `view.config`, as CONFIG GET takes them. */
   readonly managedSettings: readonly string[];
   /**
-   * All controllers of one group use the same name, and no other group does. Without spaces, such as
-   * `understudy:quantshift`. At the node, a connection with a claim is named `understudy:quantshift:EPOCH`.
+   * The CLIENT SETNAME name, such as `understudy:quantshift`; no spaces. All controllers of one group use the same name, and
+   * no other group does. A controller appends `:EPOCH` before it changes anything on the server.
    */
   readonly connectionName: string;
 }
 
 export const defaultTimeoutMs = 500;
 
-/** The round trips that a call is allowed. The 40 kB before a role change take two under TCP slow start. */
+/** The round trips that a call is allowed. The 40 kB of padding (late-commands.ts) take two under TCP slow start. */
 export const commandTrips = 3;
 /** The round trips of a new connection: TCP, up to two for TLS, and the login. */
 export const connectTrips = 4;

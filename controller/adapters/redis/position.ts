@@ -4,9 +4,10 @@ import { type Answer, type Command, textOf } from './answers.ts';
 import { contentsOfInfo, parseInfo, positionOfInfo, positionSections } from './probe/info.ts';
 import { RedisReason } from './refusals.ts';
 
-/** Sent in one round trip; Redis 6.2 accepts one section per INFO. The offset comes first, so the counts are no older. */
+/** Reads the offset, then the key counts, so those are no older. One INFO per section, since Redis 6.2 takes only one. */
 export const positionQuestions: readonly Command[] = positionSections.map((section) => ['info', section]);
 
+/** Parses the replies to `positionCommands` into a server's role, replication ID, offset and key count. */
 export function positionIn(answers: readonly Answer[]): Reply<ReplicationPosition> {
   const info = parseInfo(answers.map(textOf).join(''));
   const position = positionOfInfo(info);

@@ -13,12 +13,12 @@ import { isTripwire } from './controller-list.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { RedisNode } from './redis-node.ts';
 
-/** Finds controllers by their connection names, `understudy:GROUP[:EPOCH]`, which every release sets. */
+/** Finds the controllers connected to a Redis by their names in CLIENT LIST, `understudy:GROUP[:EPOCH]` in every release. */
 export function presenceAt(redis: RedisNode, options: RedisNodeOptions): PresencePort {
   const isController = options.connectionName.startsWith('understudy:');
   let known: readonly number[] = [];
 
-  /** For anyone but a working controller. Among many clients, it skips the full list while a known controller is live. */
+  /** Lists them for the CLI or a waiting controller. With many clients, skips the full list while a known one is live. */
   async function listAsVisitor(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
     const brief = await visitor.query([countClients, ...(known.length > 0 ? [listById(known)] : [])]);
     if (brief.kind !== 'done') return undefined;

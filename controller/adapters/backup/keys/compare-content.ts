@@ -18,13 +18,14 @@ export async function compareContent(
   const [replica, primary] = [new LiveKeys(replicaNode, signal), new LiveKeys(primaryNode, signal)];
   try {
     const counts = await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
-    // A replica still counts a hash whose fields have all expired.
+    // Different key counts prove a difference, unless hash fields have TTLs: a replica still counts a fully expired hash.
     const mayBeEqual = replica.hasExpiringHashes || primary.hasExpiringHashes || haveSameCounts(...counts);
     const found = isPromoted !== true && mayBeEqual ? await firstDifference(replica, primary) : 'other';
     if (found !== undefined) {
       const isPrimaryUnchanged = !(await primary.hasRunWrites());
       return { state: 'different', isPrimaryUnchanged, ...(found === 'missingKey' && { lacksKey: true }) };
     }
+    // Check the run IDs again, in case a server restarted during the comparison.
     await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
     return { state: 'equal' };
   } finally {
@@ -50,7 +51,7 @@ async function firstDifference(
       if (unequal.length > 0)
         return (await primary.read('EXISTS', unequal)).includes(':0') ? 'missingKey' : 'other';
     }
-    // A key that only the primary has may be one whose deletion it has lost.
+    // Check the other direction too: a key that only the primary has may mean that the primary has lost a deletion.
     for await (const keys of primary.scan()) {
       const found = await replica.read('EXISTS', keys);
       const absent = keys.filter((_, at) => found[at] === ':0');
@@ -60,7 +61,7 @@ async function firstDifference(
   return undefined;
 }
 
-/** The keys that differ twice in a row. Once is not enough: a key may expire between the reads of the two servers. */
+/** Returns the keys that differ twice in a row. Once is not enough: a key may expire between the two servers' reads. */
 async function diffTwice(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
   return differing(await differing(keys, replica, primary), replica, primary);
 }

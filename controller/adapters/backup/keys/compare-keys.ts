@@ -8,15 +8,14 @@ import { isRefusal, type LivePrimary, relativeSlackMs } from './live-primary.ts'
 
 export interface Comparison {
   readonly compared: number;
-  /** Keys of the copy that have expired, and are not compared. */
+  /** The number of keys in the backup that have expired. They are not compared. */
   readonly expired: number;
   readonly missing: KeyNames;
   readonly otherValue: KeyNames;
-  /** Keys with the same value, but a different expiry. */
   readonly otherExpiry: KeyNames;
 }
 
-/** Compares a copy's keys with the primary's, and keeps up to `maxNames` names of each kind. Throws UnderstudyError. */
+/** Runs `diff`: compares saved keys with the primary's, and lists up to `maxNames` per kind. Throws UnderstudyError. */
 export function compareKeys(
   selection: KeySelection,
   primary: LivePrimary,
@@ -60,6 +59,7 @@ export async function compareBatches(
         same.push(entry);
       else found.otherValue.add(entry);
     }
+    // Test once whether the server accepts PEXPIRETIME. Redis 6.2 has only PTTL.
     hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
       isRefusal,
     );

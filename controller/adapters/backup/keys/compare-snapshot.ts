@@ -12,8 +12,8 @@ import { LivePrimary } from './live-primary.ts';
 const largestValueBytes = 16 * 1024 * 1024;
 
 /**
- * Streams a preserved snapshot against the primary. Memory holds one batch of values. Rejects if the file is damaged, or if
- * the primary refuses a command or has restarted.
+ * Compares a preserved snapshot (an RDB saved before a full resync) with the primary, and counts missing and changed keys.
+ * Memory holds one batch of values. Rejects if the file is damaged, or the primary refuses a command or has restarted.
  */
 export async function compareSnapshot(
   node: Pick<GroupNode, 'name' | 'direct' | 'bulk'>,
@@ -36,7 +36,7 @@ export async function compareSnapshot(
     await primary.connect();
     const { compared, missing, otherValue, otherExpiry } = await compareBatches(smallEntries(), primary, 0);
     const isKnownFormat = reader.end().keys !== undefined;
-    // This comes last, because it also proves that one process has answered throughout.
+    // `open` checks the run ID. It comes last, to prove that Redis did not restart during the comparison.
     await server.open(primaryRunId);
     const libraries = await server.libraries();
     return {
@@ -50,7 +50,7 @@ export async function compareSnapshot(
       isIncomplete: !isKnownFormat || hasLargeValue || reader.hasModuleState,
     };
   } catch (cause) {
-    // That message is written for `diff`, which can log in as another user.
+    // Replace the NOPERM message: it advises `--redis-user`, which applies only to CLI commands such as `diff`.
     if (cause instanceof UnderstudyError && cause.code === 'BadUsage')
       throw new Error("The controller's Redis user may not read every key. See docs/redis-acl.md.", {
         cause,

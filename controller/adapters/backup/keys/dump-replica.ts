@@ -7,11 +7,11 @@ import { footerBytes, fromPayload } from '../rdb/stored-value.ts';
 import { rdbDatabase, rdbEntry, rdbFile, rdbHeader } from '../rdb/write-rdb.ts';
 import { LiveKeys } from './live-keys.ts';
 
-/** Redis 6.2 has no FUNCTION DUMP that would name its RDB version. */
+/** The RDB version of Redis 6.2. Later servers report theirs in FUNCTION DUMP. */
 const redis6Version = 9;
 /** What PTTL and PEXPIRETIME return. */
 const [noExpiry, noKey] = [-1, -2];
-/** SCAN repeats keys when the table shrinks, and only those of the bucket at its cursor, which it returned last. */
+/** How many keys to remember for deduplication. When its table shrinks, SCAN repeats only the bucket it returned last. */
 const rememberedKeys = 4_096;
 
 interface State extends Omit<RdbStream, 'content'> {
@@ -20,8 +20,8 @@ interface State extends Omit<RdbStream, 'content'> {
 }
 
 /**
- * Assembles an RDB file from the keys of a replica without a link, which refuses PSYNC. Such a replica receives no writes, so
- * the file is consistent; the stream fails at its end if the replica has changed after all. Memory holds one batch of values.
+ * Builds an RDB file with SCAN and DUMP from a replica whose link is down, since it refuses PSYNC. It receives no writes, so
+ * the file is consistent; the stream fails at its end if the data changed after all. Memory holds one batch of values.
  */
 export async function dumpReplica(
   node: Pick<GroupNode, 'direct' | 'bulk'>,
@@ -74,13 +74,13 @@ async function headerAndFunctions(keys: LiveKeys): Promise<Buffer[]> {
   const writer = valkey ?? /^redis_version:(\S+)/m.exec(server)?.[1] ?? '';
   const flavor = valkey === undefined ? 'Redis' : 'Valkey';
   if (writer.startsWith('6.')) return rdbHeader({ flavor, writer, version: redis6Version });
-  // This payload holds the libraries as an RDB file does.
+  // FUNCTION DUMP encodes the libraries as an RDB file does, so only its footer has to be cut off.
   const functions = await ask(keys, 'FUNCTION', 'DUMP');
   const { version } = fromPayload(functions);
   return [...rdbHeader({ flavor, writer, version }), functions.subarray(0, -footerBytes)];
 }
 
-/** The entries of the selected database. Returns how many have no TTL. */
+/** Yields the keys of the selected database as RDB entries. Returns how many have no TTL. */
 async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], number> {
   let persistent = 0;
   for await (const names of withoutRepeats(keys.scan())) {

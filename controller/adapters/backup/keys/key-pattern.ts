@@ -1,4 +1,4 @@
-/** `*`, or the test for one byte. */
+/** One element of a glob pattern: `*`, or a test for one byte. */
 type Step = '*' | ((byte: number) => boolean);
 
 const literal = String.raw`\\x[\da-fA-F]{2}|\\.|.`;
@@ -21,8 +21,8 @@ function stepOf([text, negation, members]: RegExpExecArray): Step {
 }
 
 /**
- * Matches bytes as KEYS and PSUBSCRIBE do. `\xff` stands for that byte, since a command line cannot carry it.
- * Not by a regular expression: anybody may send a pattern, and with many `*` that would take years.
+ * Compiles a glob pattern, as in KEYS and PSUBSCRIBE, into a matcher. `\xff` means that byte, which argv cannot carry.
+ * It does not match by a regular expression: anybody may send a pattern, and with many `*` backtracking would take years.
  */
 export function keyPattern(pattern: string): (key: Buffer) => boolean {
   const steps = [...Buffer.from(pattern).toString('latin1').matchAll(stepSyntax)].map(stepOf);

@@ -23,14 +23,14 @@ export type KeySource = () => AsyncIterable<readonly Entry[]>;
 
 const batchKeys = 1_000;
 const batchMemoryBytes = 524_288;
-/** Entries refer to the chunks that they came in, so a batch may span only this much of the file. */
+/** An entry keeps its whole input chunk in memory, so a batch may span only this much of the file. */
 const batchSpanBytes = 4_194_304;
 
 class UnknownFormat extends Error {}
 
 /**
- * Reads keys straight from the RDB. If its format is newer than the reader, `work` starts again on a temporary server, so
- * it must read the source once to the end before it changes anything.
+ * Gives `work` the matching keys of a backup or snapshot, parsed from its RDB. If the format turns out to be unknown, `work`
+ * runs again on a temporary Redis. So `work` must read the source once to the end before it changes anything.
  */
 export async function withKeySource<T>(
   selection: KeySelection,
@@ -54,7 +54,7 @@ async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenera
   if (reader.end().keys === undefined) throw new UnknownFormat();
 }
 
-/** The keys that the reader wants, in batches that stay within one database. The caller checks `reader.end()`. */
+/** Parses an RDB stream, and yields its keys in batches that stay within one database. The caller checks `reader.end()`. */
 export async function* batchesOf(
   content: AsyncIterable<Buffer>,
   reader: RdbReader,

@@ -8,7 +8,7 @@ import { isRefusal } from './live-primary.ts';
 const batchBytes = 4_000_000;
 const [firstBatch, largestBatch] = [8, 2_000];
 
-/** The controller's own commands. If a server has run only these, no permission for COMMAND INFO is needed. */
+/** Commands that the controller sends. They write no keys, so they need no COMMAND INFO, which the ACL may forbid. */
 const ownCommands =
   /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
 
@@ -16,17 +16,16 @@ export interface Values {
   readonly payloads: readonly BulkReply[];
   /** Unix time in ms; negative without a TTL, or without the key. */
   readonly expiries: readonly number[];
-  /** The expiries were computed from TTLs. */
+  /** True if `expiries` are approximate, because they were computed from PTTL (Redis 6.2). */
   readonly isRelative: boolean;
 }
 
-/** Reads all keys of one running server. Every method rejects on a refusal, a lost connection or an abort. */
+/** Reads a running server's keys with SCAN and DUMP. Methods reject on an error reply, a lost connection or an abort. */
 export class LiveKeys {
-  /** The databases that had keys when it was opened. */
+  /** The databases that have keys. `open` sets this field and the next two from INFO. */
   databases: readonly number[] = [];
-  /** The number of keys when it was opened. */
   keys = 0;
-  /** Whether it had a hash with a TTL on a field when it was opened. */
+  /** True if some hash has a field with a TTL. */
   hasExpiringHashes = false;
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
   readonly #signal: AbortSignal;
@@ -42,7 +41,7 @@ export class LiveKeys {
     this.#signal = signal;
   }
 
-  /** Checks the server's run ID, and counts the keys without a TTL by database. Expired keys may linger on a replica. */
+  /** Checks the run ID, and counts keys by database: only those without a TTL, as expired keys may linger on a replica. */
   async open(runId: string): Promise<ReadonlyMap<number, number>> {
     const info = parseInfo(String(await this.#call('INFO')));
     if (info.get('run_id') !== runId) throw new Error('the server has restarted');
@@ -70,7 +69,7 @@ export class LiveKeys {
     await this.read('SELECT', [Buffer.from(String(database))]);
   }
 
-  /** Every key of the selected database that exists throughout, at least once. */
+  /** Runs SCAN over the selected database, and yields the keys in batches. A key may appear more than once. */
   async *scan(): AsyncGenerator<readonly Buffer[]> {
     let cursor = '0';
     do {
@@ -105,20 +104,20 @@ export class LiveKeys {
     return replies;
   }
 
-  /** The code of its function libraries, which are replicated like keys. Redis 6.2 has none. */
+  /** Returns the code of the server's function libraries, which are replicated like keys. Redis 6.2 has none. */
   async libraries(): Promise<string[]> {
     if (this.#isRedis6) return [];
     const libraries = (await this.#call('FUNCTION', 'LIST', 'WITHCODE')) as Buffer[][];
     return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
   }
 
-  /** Whether it may have run a write since its start. Loading an append-only file counts no commands. */
+  /** True if INFO commandstats shows that the server may have run a write since its start. Loading an AOF does not count. */
   async hasRunWrites(): Promise<boolean> {
     const stats = String(await this.#call('INFO', 'commandstats'));
     const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);
     // CONFIG RESETSTAT counts itself, and erases the others.
     if (names.includes('config|resetstat')) return true;
-    // Every primary runs the write trial, so its command is ignored, even if a client sent it: this is an estimate.
+    // Ignore `emptyWrite`, with which the controller probes every primary. A client may send it too, so this is an estimate.
     const others = names.filter((name) => !ownCommands.test(name) && name !== emptyWrite[0]);
     if (others.length === 0) return false;
     const described = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);

@@ -28,7 +28,7 @@ function* commandsFor(
   for (const entry of entries) yield command(entry);
 }
 
-/** Reads and writes the primary's keys as the operator's user, and INFO as the controller's. Throws UnderstudyError. */
+/** Accesses the primary's keys as `login` (`--redis-user`), and INFO as the controller's user. Throws UnderstudyError. */
 export class LivePrimary {
   readonly name: string;
   readonly #node: Pick<GroupNode, 'direct' | 'bulk'>;
@@ -48,7 +48,7 @@ export class LivePrimary {
     if (micros > 0) this.#clockOffsetMs = Math.round(micros / 1000) - performance.now();
   }
 
-  /** The primary's clock, which decides what has expired. */
+  /** Returns the time (Unix ms) on the primary's clock, which decides what has expired. */
   now(): number {
     return Math.round(performance.now() + this.#clockOffsetMs);
   }
@@ -58,7 +58,7 @@ export class LivePrimary {
     return entries.filter((entry) => !hasExpired(entry, now));
   }
 
-  /** Sends one command for each entry of a batch. Refusals are among the replies. */
+  /** Pipelines one command per entry. All entries must be in one database. Error replies are returned, not thrown. */
   async each(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
     const database = entries[0]?.database;
     if (database === undefined) return [];
@@ -72,7 +72,7 @@ export class LivePrimary {
     return this.#send(session, commandsFor(entries, command));
   }
 
-  /** Runs a read command for each key, and throws on a refusal. */
+  /** Runs a read command for each key, and throws on an error reply. */
   async read(command: string, entries: readonly Entry[]): Promise<BulkReply[]> {
     const replies = await this.each(entries, ({ key }) => [command, key]);
     const refused = replies.find(isRefusal);
@@ -80,14 +80,14 @@ export class LivePrimary {
     return replies;
   }
 
-  /** The numeric fields of INFO; 0 where the server has none. */
+  /** Runs INFO, and returns a lookup for its numeric fields. A missing field reads as 0. */
   async info(): Promise<(field: string) => number> {
     const [reply] = await this.#send(await this.#session(undefined), [['INFO']]);
     if (isRefusal(reply)) throw this.refusal('INFO', reply);
     return (field) => Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(String(reply))?.[1] ?? 0);
   }
 
-  /** The size above which the server drops a client instead of reading its argument. */
+  /** Returns the largest argument, in bytes, that the server reads. It drops a client that sends a larger one. */
   async argumentLimit(): Promise<number> {
     const client = this.#node.direct?.();
     if (client === undefined) return Number.POSITIVE_INFINITY;

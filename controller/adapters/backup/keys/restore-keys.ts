@@ -9,7 +9,7 @@ import type { LivePrimary } from './live-primary.ts';
 
 export interface RestoredKeys {
   restored: number;
-  /** Left unchanged, because the primary has them. */
+  /** The number of keys that were skipped because the primary already has them. */
   kept: number;
   expired: number;
 }
@@ -20,14 +20,14 @@ interface Restore {
   /** Absent: the primary has no memory limit. */
   readonly guard: MemoryGuard | undefined;
   readonly counts: RestoredKeys;
-  /** Keys that were sent without a reply yet. */
+  /** The number of RESTORE commands that await their reply. */
   inFlight: number;
 }
 
-/** Room for the rest of a RESTORE command. */
+/** An allowance for the bytes of a RESTORE command other than its key and value. */
 const commandBytes = 128;
 
-/** Copies keys with their exact expiry while everything runs. Throws UnderstudyError, with the counts so far. */
+/** Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so far. */
 export async function restoreKeys(
   selection: KeySelection,
   primary: LivePrimary,
@@ -64,7 +64,7 @@ export async function restoreKeys(
   }
 }
 
-/** Reads the whole copy, which verifies its checksums, and checks that the primary can take the keys. Returns their number. */
+/** Reads the whole backup, which verifies its checksums, and checks that the primary has room. Returns the key count. */
 async function precheck({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
   const limit = await primary.argumentLimit();
   let [total, growth, margin, database] = [0, 0, 0, -1];
@@ -123,7 +123,7 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<
 const memoryOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
 
-/** What a batch needs while it is written, beyond its estimate: allocator rounding, the query buffer and the backlog. */
+/** Estimates the extra memory that a batch needs while it is written: allocator rounding, query buffer and backlog. */
 const marginOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { memoryBytes, body }) => sum + memoryBytes / 2 + 2 * body.length, 0);
 

@@ -5,10 +5,10 @@ import { terminalText } from '../../../ports/terminal-text.ts';
 import { inBlocks } from '../chunks.ts';
 
 const blockBytes = 4_194_304;
-/** Below the client's own limit for a command. */
+/** How long BLPOP waits for the sidecar's reply. Must be below the client's own command timeout. */
 const replySeconds = 50;
 
-/** A folder on a pod's volume. The chart's snapshots.sh serves it through a small Redis of its own. */
+/** Stores files on a pod's volume. A sidecar (the chart's snapshots.sh) takes the requests through its own small Redis. */
 export class SidecarStore implements FileStore {
   readonly #client: DirectClient;
 

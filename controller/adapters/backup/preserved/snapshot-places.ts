@@ -17,7 +17,7 @@ export interface PlaceOptions extends Pick<StoreOptions, 'group' | 'secrets'> {
 const sidecarAttempts = 10;
 const sidecarPauseMs = 500;
 
-/** The stores for snapshots of a node without a host, best first. Every controller that may lead can reach them. */
+/** Lists where to preserve snapshots of a node without host access, best first. Any controller can reach these stores. */
 export function snapshotPlaces({
   group,
   secrets,
@@ -34,7 +34,7 @@ export function snapshotPlaces({
       getsDamagedFiles: true,
       open: async () => openSidecar({ ...(await checkedOptions()), port }),
     });
-  // Controllers that share a database run on different machines, each with a directory of its own.
+  // Skip a backup directory if controllers share a database: they run on different machines, each with its own directory.
   if (backup !== undefined && (databaseFolder === undefined || backup.to.directory === undefined)) {
     const subfolder = `preserved/${node}`;
     places.push({ folder: `backups:${subfolder}`, open: () => storeOf({ group, secrets, subfolder }) });

@@ -12,15 +12,15 @@ import { oneChunk, tapped } from '../chunks.ts';
 
 /** A store that every controller of the group can reach. */
 export interface SnapshotPlace {
-  /** How the paths of its snapshots begin, such as `volume:/data/preserved`. */
+  /** The prefix of the snapshot paths in this store, such as `volume:/data/preserved`. */
   readonly folder: string;
-  /** The node itself sets damaged files aside there, before its Redis starts. */
+  /** True if the node itself moves damaged data files into this store, before its Redis starts. */
   readonly getsDamagedFiles?: boolean;
   open(): Promise<FileStore>;
 }
 
 interface StoredOptions {
-  /** New snapshots go to the first. */
+  /** New snapshots go to the first place. */
   readonly places: readonly [SnapshotPlace, ...SnapshotPlace[]];
   /** This node's snapshots in status. They are assumed to exist until their store has been listed. */
   readonly recorded: readonly Pick<HostCopy, 'path' | 'bytes' | 'epoch'>[];
@@ -32,10 +32,11 @@ interface StoredOptions {
 /** How often (ms) a store with snapshots is listed, in case somebody has deleted one there. */
 const listingMs = 30_000;
 
-/** A snapshot counts once its label exists: a file whose name says what the snapshot holds. */
+/** Names a snapshot's label: a marker file, written last, whose name has the size and replication position. */
 const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
   `${basename(path)}_${bytes}_${replicationId}_${offset}`;
 
+/** Describes a snapshot by its label. A snapshot without a label is incomplete, and is never listed. */
 function parseLabel(folder: string, label: string): HostCopy | undefined {
   const [, setAside = '', size] = /^([\dT-]+Z-[a-z]+)_(\d+)$/.exec(label) ?? [];
   const files = { path: `${folder}/${setAside}`, epoch: 0, bytes: Number(size), offset: 0 };
@@ -54,11 +55,11 @@ function parseLabel(folder: string, label: string): HostCopy | undefined {
   };
 }
 
-/** The time (ms) with which the name of a snapshot, or of damaged files, begins. */
+/** Parses the time (ms) at the start of a file name. Returns 0 if there is none. */
 const dateIn = (name: string): number =>
   Date.parse(name.replace(/T(\d\d)-(\d\d)-([\d.]+Z).*/, 'T$1:$2:$3')) || 0;
 
-/** Sort keys by snapshot name; later is higher. The key is the date, or N of a file `NAME_rank_N` if a clock was wrong. */
+/** Maps snapshot names to sort keys (later is higher): the date, or N of a file `NAME_rank_N` if a clock was wrong. */
 function ranksIn(names: readonly string[]): Map<string, number> {
   const ranks = new Map<string, number>();
   for (const file of names) {
@@ -68,7 +69,7 @@ function ranksIn(names: readonly string[]): Map<string, number> {
   return ranks;
 }
 
-/** Streams snapshots of one node into a store. While the node has none, the store is listed at most once per restart. */
+/** Saves, lists and deletes one node's preserved snapshots. With none, a store is listed at most once per Redis restart. */
 export class StoredSnapshots implements PulledSnapshotsPort {
   readonly #options: StoredOptions;
   readonly #closed = new AbortController();
@@ -163,7 +164,6 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     }
   }
 
-  /** Does some work in a store, and then lists it. */
   async #runAndList(place: SnapshotPlace, work: (store: FileStore) => Promise<void>): Promise<void> {
     await whileOpen(await place.open(), async (store) => {
       await work(store);
@@ -193,7 +193,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
     const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
     const { open } = this.#options;
-    // Redis forks only once the store is ready for the data.
+    // Open the stream lazily, so that Redis forks only once the store is ready for the data.
     async function* content(): AsyncGenerator<Buffer> {
       const { content: chunks, ...position } = await open(command, signal);
       Object.assign(made, position);

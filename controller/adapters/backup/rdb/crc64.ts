@@ -1,6 +1,6 @@
-/** Redis's CRC-64 (Jones, reflected), in 32-bit halves because BigInt is too slow for whole files. */
+/** Lookup table for the CRC-64 (Jones, reflected) of RDB files. Used in 32-bit halves, because BigInt is too slow. */
 const table = Array.from({ length: 4 * 256 }, (_, index) => {
-  // Row N is for a byte that N more follow, so that four bytes take one step.
+  // Row N is for a byte that is followed by N more, so that `update` can process four bytes per step.
   let value = BigInt(index & 0xff);
   for (let bit = 0; bit < 8 * (1 + (index >> 8)); bit += 1)
     value = (value >> 1n) ^ ((value & 1n) * 0x95ac9329ac4bc9b5n);

@@ -35,7 +35,7 @@ const textAt = (bytes: Buffer, at: number, length: number): Element => [
   at + length,
 ];
 
-/** Each listpack element is followed by its own size, which takes one more byte above each of these. */
+/** Each listpack element is followed by its size ("backlen"), which takes one more byte above each of these thresholds. */
 const sizeSteps = [0, 127, 16_383, 2_097_151, 268_435_455];
 
 export function listpack(bytes: Buffer): string[] {

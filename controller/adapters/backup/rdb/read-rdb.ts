@@ -7,14 +7,14 @@ import { keyMetadata, keyMetadataOpcode, moduleData, typeOf, ValueType, value } 
 export interface RdbSummary {
   readonly flavor: 'Redis' | 'Valkey';
   readonly version: number;
-  /** The release that wrote it, such as 7.0.15. */
+  /** The server release that wrote the file, such as 7.0.15. */
   readonly writer: string;
   readonly bytes: number;
   /** Absent: the file uses a format that this reader does not know, and the fields below cover only its beginning. */
   readonly keys?: number;
   /** The lowest value of the `databases` setting that can load it. */
   readonly databases: number;
-  /** Names of the module types in it. */
+  /** The names of the module data types in the file. */
   readonly modules: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export interface Entry extends StoredValue {
   readonly key: Buffer;
   /** Unix time in ms. */
   readonly expiresAt: bigint | undefined;
-  /** An estimate. */
+  /** An estimate of the memory that the key takes in a server. */
   readonly memoryBytes: number;
 }
 
@@ -54,9 +54,9 @@ const tokensToSkip: Readonly<Record<number, readonly number[]>> = {
 
 export const checksumBytes = 8;
 
-/** Splits an RDB file into keys as it streams by, without a server. */
+/** Parses an RDB stream into keys, without a server. Call `feed` with each chunk, and then `end`. */
 export class RdbReader {
-  /** The code of the function libraries so far. */
+  /** The code of the function libraries read so far. */
   readonly libraries: string[] = [];
   /** A module has stored data outside any key. */
   hasModuleState = false;
@@ -79,7 +79,7 @@ export class RdbReader {
     this.#wants = wants;
   }
 
-  /** Returns the wanted keys that this chunk completes. Throws Damaged. */
+  /** Parses a chunk, and returns the keys that it completes and that pass `keyFilter`. Throws Damaged. */
   feed(chunk: Buffer): Entry[] {
     const replacesTail = chunk.length > checksumBytes;
     if (replacesTail) this.#crc.update(this.#tail, this.#tail.length);
@@ -116,6 +116,7 @@ export class RdbReader {
     };
   }
 
+  /** Parses the file. Each `yield` asks the scanner for a token, or for that many bytes, which arrive in `input.bytes`. */
   *#readFile(input: Scanner): Grammar {
     yield 9;
     const [, magic, digits] = /^(REDIS|VALKEY)(\d+)$/.exec(input.bytes.toString('latin1')) ?? [];
@@ -185,7 +186,7 @@ export class RdbReader {
   }
 }
 
-/** Reads a whole file. Throws UnderstudyError. */
+/** Reads a whole RDB stream, verifies its checksum and summarizes it. Throws UnderstudyError. */
 export async function inspectRdb(content: AsyncIterable<Buffer>): Promise<RdbSummary> {
   const reader = new RdbReader();
   for await (const chunk of content) reader.feed(chunk);

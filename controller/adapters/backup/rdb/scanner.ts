@@ -1,9 +1,9 @@
 import { lzf } from './encodings.ts';
 
-/** What a grammar asks for next. A positive number asks for that many raw bytes. */
+/** The RDB primitives that a grammar can ask for. A positive number instead asks for that many raw bytes. */
 export const Token = { byte: -1, length: -2, string: -3, skippedString: -4 } as const;
 
-/** Yields tokens. It receives the value of a byte or length, and finds strings and raw bytes in `Scanner.bytes`. */
+/** A parser that yields each token it needs. `yield` returns a byte or length; strings and raw data are in `bytes`. */
 export type Grammar<T = void> = Generator<number, T, number>;
 
 const incomplete = -1;
@@ -12,9 +12,9 @@ const lzfTag = 0xc3;
 const stringOverhead = 64;
 const empty: Buffer = Buffer.alloc(0);
 
-/** Runs a grammar over chunks of any size. Skipped strings are never buffered, so memory does not depend on the data. */
+/** Reads RDB tokens for a grammar, from chunks of any size. Skipped strings are never buffered, so they take no memory. */
 export class Scanner {
-  /** The last string or raw bytes. */
+  /** The string or raw bytes that were read last. */
   bytes: Buffer = empty;
   /** A running estimate of the memory that the strings so far take in a server. */
   memoryBytes = 0;
@@ -31,17 +31,17 @@ export class Scanner {
     this.#grammar = grammar(this);
   }
 
-  /** The grammar has ended, and exactly at the end of the input. */
+  /** True if the grammar has ended exactly at the end of the input. */
   get isComplete(): boolean {
     return this.#next?.done === true && this.#at === this.#buffer.length && !this.#hasExcess;
   }
 
-  /** Input that waits for the rest of its token. */
+  /** The number of buffered bytes that no token has consumed yet. */
   get pendingBytes(): number {
     return Math.max(0, this.#buffer.length - this.#at);
   }
 
-  /** Throws RangeError on input that the grammar does not know. */
+  /** Advances the grammar as far as this chunk allows. Throws RangeError on input that the grammar does not know. */
   feed(chunk: Buffer): void {
     this.#next ??= this.#grammar.next(0);
     if (this.#next.done === true) this.#hasExcess ||= chunk.length > 0;
@@ -59,7 +59,7 @@ export class Scanner {
     }
   }
 
-  /** The length that was just read, with all of its 64 bits. */
+  /** Returns the length that was just read as a bigint, with all of its 64 bits. */
   exact(length: number): bigint {
     return Number.isSafeInteger(length) ? BigInt(length) : this.#buffer.readBigUInt64BE(this.#at - 8);
   }
@@ -69,7 +69,7 @@ export class Scanner {
     this.#recordFrom = this.#at;
   }
 
-  /** The input since `record`. */
+  /** Returns the raw input since `startRecording`. */
   recorded(): Buffer {
     const parts = this.#recorded ?? [];
     const last = this.#buffer.subarray(this.#recordFrom, this.#at);

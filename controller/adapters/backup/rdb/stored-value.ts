@@ -15,7 +15,7 @@ export interface StoredValue {
   readonly version: number;
 }
 
-/** A payload ends with the RDB version and a checksum. */
+/** A DUMP payload ends with the RDB version and a checksum. */
 export const footerBytes = 10;
 
 const none: Buffer = Buffer.alloc(0);
@@ -63,7 +63,7 @@ export async function isSameLargeValue(one: StoredValue, other: StoredValue, now
 /** Decoding this much of a value takes a few ms. */
 export const sliceBytes = 16_384;
 
-/** Work that pauses after each slice. */
+/** A computation that yields after each `sliceBytes` of input, so that its caller can pause it. */
 type Steps<T> = Generator<void, T, void>;
 
 function runToEnd<T>(steps: Steps<T>): T {
@@ -73,7 +73,7 @@ function runToEnd<T>(steps: Steps<T>): T {
 function* compareSteps(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
   if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? none)) return false;
   if (one.type === other.type && one.body.equals(other.body)) return true;
-  // The largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
+  // Compare strings as buffers: the largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
   if (one.type === ValueType.string || other.type === ValueType.string)
     return one.type === other.type && bytesOf(one).equals(bytesOf(other));
   const digest = yield* digestOf(one, now);
@@ -111,6 +111,7 @@ function bytesOf({ body }: StoredValue): Buffer {
   return scanner.bytes;
 }
 
+/** Hashes a value's elements. Those of sets, sorted sets and hashes are combined by XOR, so their order does not matter. */
 function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> {
   const ordered = createHash('sha256');
   let unordered = 0n;
@@ -129,7 +130,7 @@ function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<bo
   const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
   try {
     for (let at = 0; at < body.length; ) {
-      // The scanner joins the slices of an unfinished string again and again, so slices grow with it.
+      // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic time.
       const end = at + Math.max(sliceBytes, scanner.pendingBytes);
       scanner.feed(body.subarray(at, end));
       at = end;

@@ -51,7 +51,7 @@ const plainListNode = 1;
 
 const textOf = (input: Scanner): string => input.bytes.toString('latin1');
 
-/** Reads one collection of a built-in type. Without `visit`, nothing is decoded. */
+/** Parses one RDB collection of a built-in type; each `yield` reads a token. Without `visit`, the value is only skipped. */
 export function* value(input: Scanner, type: number, visit?: Visit): Grammar {
   const string = visit === undefined ? Token.skippedString : Token.string;
   switch (type) {
@@ -103,7 +103,7 @@ const layouts: Readonly<Record<number, Layout>> = {
   [ValueType.hashListpackWithTtls]: ['hash', listpack, 3],
 };
 
-/** A small collection, stored as one string. */
+/** Parses a small collection that is stored as one string: an intset, ziplist or listpack. */
 function* compact(input: Scanner, type: number, visit?: Visit): Grammar {
   const layout = layouts[type];
   if (layout === undefined) throw new RangeError(`unknown type ${type & 0xff}`);
@@ -152,7 +152,7 @@ function* array(input: Scanner, visit?: Visit): Grammar {
   }
 }
 
-/** By opcode: signed and unsigned integer, float, double, string. */
+/** The token to read for each module opcode, from 1: signed integer, unsigned integer, float, double, string. */
 const moduleFields = [undefined, Token.length, Token.length, 4, 8, Token.skippedString];
 
 /** Skips a module's data, which describes its own fields. Returns the name of the module's type. */
@@ -166,7 +166,7 @@ export function* moduleData(input: Scanner): Grammar<string> {
 /** From Redis 8.6 on, what modules have attached to a key precedes its type. */
 export const keyMetadataOpcode = 243;
 
-/** Reads what follows that opcode. The name of each class that a server must know is added to `required`. */
+/** Skips the data after `keyMetadataOpcode`. Adds to `required` each metadata class that a server needs to load the key. */
 export function* keyMetadata(input: Scanner, required?: Set<string>): Grammar {
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield 4;

@@ -46,7 +46,7 @@ export function rdbEntry({
   return [expiry, ...entry];
 }
 
-/** Joins batches of the parts above, and ends the file with its checksum. */
+/** Streams an RDB file from the output of `rdbHeader`, `rdbDatabase` and `rdbEntry`. Appends the end marker and checksum. */
 export async function* rdbFile(batches: AsyncIterable<readonly Buffer[]>): AsyncGenerator<Buffer> {
   const crc = new Crc64();
   for await (const parts of batches)

@@ -15,19 +15,19 @@ import { type AgentRun, findAgent, notInstalled, runAgent } from './run-agent.ts
 
 export interface AgentFenceOptions extends Pick<SecretsPort, 'inCluster'> {
   readonly agent: FenceAgentSpec;
-  /** The place of `agent` in the spec, for messages. */
+  /** The path of `agent` in the spec, for messages. */
   readonly field: string;
   /** Rejects with an UnderstudyError that names the field. */
   readonly readSecret: (source: SecretSource, field: string) => Promise<Secret>;
-  /** Each call ends within this (ms). */
+  /** The timeout of each call. */
   readonly limitMs: number;
-  /** Absent: the system's folders. */
+  /** Where to search for the agent. Default: `agentFolders`. */
   readonly folders?: readonly string[];
-  /** The authorities that the agent trusts. Absent: the system's. */
+  /** The CA bundle that the agent trusts. Default: the system's. */
   readonly trustStore?: string;
 }
 
-/** What one call gives to the agent. */
+/** A prepared agent call: the executable, the `name=value` lines for its stdin, and the values to redact from its output. */
 interface Call {
   readonly path: string;
   readonly lines: readonly string[];
@@ -39,7 +39,7 @@ const done: Outcome = { kind: 'done' };
 const handshakeMs = 2_000;
 const unusable = (message: string): Failure => refused('FenceUnusable', message);
 
-/** The fence of a node that names an agent. Nothing is read or started before its first call. */
+/** Creates the power fence of a node that has `fence.agent`. Nothing is read or started before its first call. */
 export function agentFenceOf(
   { spec, metadata: { namespace } }: FailoverGroup,
   node: NodeSpec,
@@ -55,7 +55,7 @@ export function agentFenceOf(
   });
 }
 
-/** Runs a standard fence agent on this machine, with its parameters on stdin (ClusterLabs' FenceAgentAPI). */
+/** Powers a node off or on by running a fence agent locally, with parameters on stdin (ClusterLabs' FenceAgentAPI). */
 export class AgentFence implements FencePort {
   readonly #options: AgentFenceOptions;
   readonly #closed = new AbortController();
@@ -68,7 +68,7 @@ export class AgentFence implements FencePort {
     const { agent, limitMs } = this.#options;
     const call = await this.#prepare();
     if ('kind' in call) return call;
-    // The agent may send the power-off command at any moment, so it must not outlive the leader's term.
+    // The agent may send the power-off command at any moment, so kill it before this controller's leadership can expire.
     const sendDeadline = new CappedDeadline(call.deadline, leftMs);
     if (sendDeadline.left === 0) return unusable(`${agent.name} off: no time was left to send the command.`);
     const run = await this.#run(call, 'off', sendDeadline);
@@ -191,7 +191,7 @@ const isFalse = (value: string): boolean => /^(0|no|off|false)$/i.test(value);
 
 function lineOf([name, value]: readonly [string, string]): string[] {
   if (flagParameters.includes(name) && isFalse(value)) return [];
-  // Agents strip white space and one pair of quotes.
+  // Agents strip white space and one pair of quotes, so quote a value that would lose either.
   return [/^["\s]|\s$/.test(value) ? `${name}="${value}"` : `${name}=${value}`];
 }
 

@@ -1,11 +1,11 @@
-/* The result of an agent's `off`. ClusterLabs' library logs in, reads the state, and switches only a machine that is on. */
+/* Classifies a fence agent's `off` by its output. ClusterLabs' agents log in, read the state, and switch off only if on. */
 
 import type { AgentRun } from './run-agent.ts';
 
-/** `unconfirmed`: it exited with 0, but without the library's success message. `failed`: the command may have been sent. */
+/** `unconfirmed`: exit code 0, but no success message. `unsent`: no power-off was sent. `failed`: one may have been sent. */
 export type CommandResult = 'switchedOff' | 'alreadyOff' | 'unconfirmed' | 'unsent' | 'failed';
 
-/** Errors of the library, each with the agents that raise it only before sending the command. Others also do so after it. */
+/** Errors that prove that no power-off was sent, but only for the listed agents. Others also raise them after sending. */
 const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[] = [
   {
     error: /Unable to connect\/login to fencing device$/m,

@@ -4,7 +4,7 @@ import { connect } from 'node:tls';
 import { codeOf } from '../../../ports/error-code.ts';
 import type { Deadline } from '../../time/deadline.ts';
 
-/** Where curl, and so an agent, finds the authorities that this machine trusts. Node.js has a list of its own. */
+/** The system's CA bundles, which curl and so the fence agents use. Node.js has a list of its own. */
 const trustStores: readonly string[] = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -14,11 +14,11 @@ export interface HttpsApi {
   readonly host: string;
   readonly port: number;
   readonly verifies: boolean;
-  /** Absent: the system's. */
+  /** The path of a CA bundle. Default: the system's. */
   readonly trustStore?: string | undefined;
 }
 
-/** Why an agent could not use an API, as far as a TLS handshake shows it. Sends no request. Only for messages. */
+/** Tries a TLS handshake with a fence device's API, and returns a message on why the agent failed. Sends no request. */
 export async function connectionProblem(api: HttpsApi, deadline: Deadline): Promise<string> {
   const { host, port, verifies, trustStore } = api;
   const name = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;

@@ -7,21 +7,20 @@ import type { Deadline } from '../../time/deadline.ts';
 
 /** Where agents are installed. Only root can write to these folders, so PATH is not searched. */
 export const agentFolders: readonly string[] = ['/usr/local/sbin', '/usr/sbin'];
-/** Nothing of the controller's environment, which may hold secrets. */
+/** The agent's whole environment. It inherits nothing from the controller's, which may hold secrets. */
 const environment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LC_ALL: 'C.UTF-8', PYTHONNOUSERSITE: '1' };
 const maxOutputLength = 65_536;
 
-/** `killed`: at the limit, on request, or by a signal from elsewhere. */
+/** How a run ended. `killed`: at the deadline, on an abort, or by a signal from elsewhere. */
 export type AgentRun =
   | { readonly kind: 'exited'; readonly code: number; readonly stdout: string; readonly stderr: string }
   | { readonly kind: 'killed'; readonly stderr: string }
   | { readonly kind: 'unstarted'; readonly code: string };
 
-/** The path of an agent, if it is installed. */
 export const findAgent = (name: string, folders = agentFolders): string | undefined =>
   folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 
-/** Debian 13 has a package per agent, and its `fence-agents` brings hundreds more. These are not named after the agent. */
+/** Debian 13 packages not named after their agent. Advice names one package, since `fence-agents` pulls in hundreds. */
 const otherPackages: readonly (readonly [RegExp, string])[] = [
   [/^fence_(idrac|ilo[345]|imm|ipmilanplus)$/, 'fence-agents-ipmilan'],
   [/^fence_ilo\d_ssh$/, 'fence-agents-ilo-ssh'],
@@ -39,7 +38,7 @@ export function notInstalled(name: string, machine = "the controller's machine")
   return `${name} is not installed on ${machine}. Check the name, or install it. Before Debian 13 it is in fence-agents; from then on, run there: apt install ${debianPackage}`;
 }
 
-/** Runs an agent without arguments. No process of its group outlives the call. Never rejects. */
+/** Runs a fence agent with `stdin` as its input, and then kills whatever is left of its process group. Never rejects. */
 export async function runAgent(
   path: string,
   stdin: string,
@@ -66,7 +65,7 @@ export async function runAgent(
     for (const stream of child.stdio) stream?.destroy();
   };
   child.on('exit', killGroup);
-  // At once, since the controller may be about to exit.
+  // Kill synchronously on an abort, since the controller may be about to exit.
   signal.addEventListener('abort', kill);
   if (signal.aborted) kill();
   const code = await deadline.race(new Promise<number | null>((resolve) => child.on('close', resolve)), null);

@@ -7,11 +7,11 @@ const statement = new RegExp(
   'gsy',
 );
 
-/** A backslash before a line break joins the lines. */
+/** Resolves backslash escapes. A backslash before a line break joins the lines. */
 const unescaped = (text: string, escapes: RegExp): string =>
   text.replace(escapes, (_all, character = '') => (character === '\n' ? '' : character));
 
-/** The variables of an EnvironmentFile=, with the quotes and backslashes of systemd.exec(5). Throws UnitInvalid. */
+/** Parses an EnvironmentFile= into name-value pairs, with the quoting rules of systemd.exec(5). Throws UnitInvalid. */
 export function parseEnvironmentFile(saved: string, path: string): [string, string][] {
   const text = saved.replace(/\r\n?/g, '\n');
   const statements = [...text.matchAll(statement)];

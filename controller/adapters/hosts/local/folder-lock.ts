@@ -11,9 +11,8 @@ const lockTimeoutMs = 60_000;
 export type FolderLock = 'programs' | 'redis' | 'epoch';
 
 /**
- * Runs the work under one of the folder's locks: no other process, and no other caller in this one, holds it
- * meanwhile. The lock is an abstract Unix socket (unix(7)). Only one process at a time can listen on it, and the kernel
- * releases it when that process ends, also after a crash. Throws HostBusy.
+ * Runs `work` under an exclusive lock on the folder, across and within processes. Throws HostBusy. The lock is an abstract
+ * Unix socket (unix(7)): it can have only one listener, and the kernel releases it when that process exits or crashes.
  */
 export async function withFolderLock<T>(
   directory: string,
@@ -21,7 +20,7 @@ export async function withFolderLock<T>(
   kind: FolderLock = 'programs',
 ): Promise<T> {
   const name = createHash('sha256').update(directory).digest('hex').slice(0, 32);
-  // Earlier releases have only the first lock.
+  // The `programs` lock has no suffix, to match earlier releases, which have only this lock.
   const address = `\0understudy-host:${name}${kind === 'programs' ? '' : `:${kind}`}`;
   const deadline = performance.now() + lockTimeoutMs;
   for (;;) {

@@ -1,9 +1,9 @@
 import { type Failure, refused, unknown } from '../../../../reconcilers/action.ts';
 import { errorText } from '../../../ports/error-code.ts';
 
-/** Why the local host did not do something. */
+/** The error codes of `LocalHost`, which runs a node's programs out of a folder on this machine. */
 export type HostFaultCode =
-  /** The folder, or what is kept in it, cannot be used. */
+  /** The host's folder, or a file in it, cannot be used. */
   | 'HostUnusable'
   /** Another process holds the folder's lock and does not release it. */
   | 'HostBusy'
@@ -16,7 +16,6 @@ export type HostFaultCode =
   | 'RedisAnswers'
   | 'PreserveImpossible'
   | 'NoSuchCopy'
-  /** It may have happened or not. */
   | 'OutcomeUnknown';
 
 export class HostFault extends Error {

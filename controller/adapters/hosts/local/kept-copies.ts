@@ -25,21 +25,21 @@ interface Source {
 }
 
 /**
- * The preserved snapshots in one folder, `<date>-epoch<N>-<name>`, and an index of them. Only one copy is made at a
- * time. If this process exits during a copy, the next process has to start it again.
+ * Creates, lists and deletes the preserved snapshots (RDBs saved before a full resync) in one folder, and their index. Only
+ * one copy runs at a time. If this process exits during a copy, the next process has to start it again.
  */
 export class KeptCopies {
   #running: Promise<CopiedFile> | undefined;
   #failure: string | undefined;
 
-  /** Begins a copy. Throws PreserveImpossible when it fails at once. A failed copy leaves no partial file. */
+  /** Copies an RDB file, waiting up to `foregroundMs`. Throws PreserveImpossible. A failed copy leaves no partial file. */
   async begin(folder: string, command: CopyCommand): Promise<CopiedFile | 'underway'> {
     const { path, replicationId, offset } = command;
     const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
     return new Deadline(foregroundMs).race(this.start(folder, command, { path, write }), 'underway' as const);
   }
 
-  /** Throws HostBusy at once if another copy is running. */
+  /** Starts to write a snapshot from `source`. Throws HostBusy synchronously if another copy is running. */
   start(folder: string, options: CopyOptions, source: Source): Promise<CopiedFile> {
     if (this.#running !== undefined)
       throw new HostFault('HostBusy', `${folder}: another copy is still being made.`);
@@ -114,7 +114,7 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
   }
 }
 
-/** Shares the file's blocks if the file system can. Otherwise it copies the data, but only if the disk has room for it. */
+/** Copies a file, as a reflink if the file system can. Otherwise it first checks that the disk has room. */
 async function copyWhole(source: string, target: string): Promise<void> {
   try {
     return await copyFile(source, target, constants.COPYFILE_FICLONE_FORCE);
@@ -128,11 +128,11 @@ async function copyWhole(source: string, target: string): Promise<void> {
   await copyFile(source, target);
 }
 
-/** The copies on the disk, the newest first. Older versions wrote no index, so some copies may not be in it. */
+/** Lists the snapshots on disk, newest first. Older versions wrote no index, so some snapshots may not be in it. */
 async function copiesIn(folder: string): Promise<HostCopy[]> {
   const known = readIndex(folder) ?? [];
   const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
-  // The index has them in the order in which they were made. Their names have a date, which may be wrong.
+  // Prefer the index's order, which is the order of creation. The date in a name may be wrong.
   const listed = known.map(({ path }) => basename(path)).filter((name) => names.includes(name));
   const found = [...new Set([...listed, ...names.toSorted().reverse()])];
   return Promise.all(

@@ -23,8 +23,8 @@ const wakeForMs = 10_000;
 const wakeEveryMs = 50;
 
 /**
- * The gate of a unit, as deploy/understudy-node has it: while it is a FIFO, a program that reads it waits. It is shut only
- * while the unit is down.
+ * Lets a standby's program start early and wait. The program reads its gate, a file, before it begins work. A shut gate is a
+ * FIFO, so the read blocks. It is shut only while the unit is down. deploy/understudy-node does the same on real hosts.
  */
 export class LocalGate {
   readonly #file: string;

@@ -45,7 +45,7 @@ export interface LocalHostOptions {
   readonly units: readonly string[];
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
-  /** Absent: the host could not open a closed Redis, so only a replaced primary starts closed. */
+  /** How the start hook reaches Redis to allow writes. If absent, only a replaced primary starts with writes refused. */
   readonly redis?: RedisAddress;
 }
 
@@ -53,15 +53,17 @@ export interface LocalHostOptions {
 const fenceSeconds = 3;
 
 interface CachedUnit {
-  /** Identifies the version of the file that was parsed. */
+  /** The inode, size and timestamps of the file when it was parsed. */
   readonly stamp: string;
   readonly parsed: ParsedUnit;
 }
 
-/** The methods that need systemd or the node script. */
 type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 
-/** The controller's own machine as the host of a node. The controller runs the units of a folder itself, without systemd. */
+/**
+ * Runs a node's Redis and programs on the controller's own machine, from a folder of unit files, without systemd.
+ * A program's gate is a FIFO on which it blocks before it begins work, so that a standby can start it early (`warmUp`).
+ */
 export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
   readonly #watch = new RecordWatch();
@@ -108,7 +110,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   #start(lock: FolderLock, units: readonly string[], epoch: number): Promise<Outcome> {
     return this.#locked(lock, epoch, async (folder) => {
-      // All are checked before any is started.
+      // Validate all units before starting any.
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
       if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
@@ -133,7 +135,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /** Marks the units as ignoring their gates until this process exits: a local host has no `node install` to reset that. */
+  /** Stops units that ignore their gates, and flags them until this process exits: no `node install` resets that here. */
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
     for (const name of units) this.#shutOut.add(name);
     return this.beginStop(units, epoch);
@@ -152,7 +154,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /** The stop goes on in the background, and probes show it. If this controller exits, the next one repeats the command. */
+  /** Stops the units in the background. If this controller exits meanwhile, the next one repeats the command. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const accepted = await this.#locked('programs', epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
@@ -297,6 +299,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
+  /** Returns Redis's unit if it runs the server directly. Only then can the start hook choose the role it starts in. */
   #hookedUnit(): HookedUnit | undefined {
     const unit = this.#redisDefinition();
     if (unit === undefined || !takesRedisOptions(unit.command)) return undefined;
@@ -310,7 +313,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   onChange(listener: () => void): void {
     this.#watch.add(listener);
-    // observe() reports what is wrong with the folder.
+    // Ignore a failure here: `observe` reports what is wrong with the folder.
     attempt(() => this.#open());
   }
 
@@ -383,7 +386,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
   }
 
-  /** Parses the unit file, cached until it changes. undefined when there is no file. */
+  /** Parses the unit file, with a cache. Returns undefined if there is no file. */
   #readUnit({ name, file }: UnitPlace): ParsedUnit | undefined {
     const stat = statSync(file, { throwIfNoEntry: false });
     if (stat === undefined) {

@@ -9,10 +9,9 @@ import { uptimeSeconds } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { probeUnit } from './unit-probe.ts';
 
-/** How many characters of a failed check's log are reported. */
 const maxLogLength = 500;
 
-/** The result of a check's last run, from its supervisor's record. */
+/** Returns the result of the last run of a `check` unit, which tests on a standby that a program could run there. */
 export async function checkResult(place: UnitPlace): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
@@ -29,7 +28,7 @@ function logTail(log: string): string {
   return stripVTControlCharacters(lines.join(' / ')).slice(-maxLogLength);
 }
 
-/** The hash of a file, or of all files in a folder with their names; null when there is none. */
+/** Returns the SHA-256 of a file, or of all files in a folder with their names. Returns null if the path is neither. */
 export async function digestOf(path: string): Promise<string | null> {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return null;

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { attempt } from '../../../ports/error-code.ts';
 
-/** Identifies one process. The start time excludes a later process with the same pid. */
+/** Identifies one process. The start time tells it apart from a later process that reuses the pid. */
 export interface ProcessId {
   readonly pid: number;
   /** Clock ticks after boot. */
@@ -17,7 +17,6 @@ export interface ProcessStat extends ProcessId {
   readonly exiting: boolean;
   /** PF_KTHREAD: a thread of the kernel. */
   readonly kernel: boolean;
-  /** Processor time that it has used (s). */
   readonly cpuSeconds: number;
   /** Ended, but its parent has not read its exit code yet. */
   readonly zombie: boolean;
@@ -28,7 +27,7 @@ const ticksPerSecond = 100;
 const exitingFlag = 0x4;
 const kernelFlag = 0x20_0000;
 
-/** undefined when there is no such process. */
+/** Reads and parses /proc/PID/stat. Returns undefined if there is no such process. */
 export function processStat(pid: number): ProcessStat | undefined {
   const text = attempt(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
   if (text === undefined) return undefined;
@@ -51,7 +50,7 @@ export function processStat(pid: number): ProcessStat | undefined {
   };
 }
 
-/** The process as it is now; undefined when it is gone or a zombie. */
+/** Returns the process's current stat, or undefined if it has exited, is a zombie, or its pid was reused. */
 export function livingProcess({ pid, startTicks }: ProcessId): ProcessStat | undefined {
   const stat = processStat(pid);
   return stat === undefined || stat.startTicks !== startTicks || stat.zombie ? undefined : stat;

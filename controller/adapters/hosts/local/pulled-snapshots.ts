@@ -15,23 +15,22 @@ interface PullOptions {
   /** The paths of this node's pulled snapshots in status. Some may be in a previous state directory. */
   readonly recorded: readonly string[];
   readonly open: (command: PullCommand, signal: AbortSignal) => Promise<RdbStream>;
-  /** Default: `statusReserveBytes`. */
   readonly reserveBytes?: number;
 }
 
-/** A pull leaves this much of the disk free: without room for status there is no failover. */
+/** A download leaves this much disk space free: a controller that cannot write its status cannot fail over. */
 const statusReserveBytes = 67_108_864;
 /** The file is flushed in steps of this size, so that a status write never waits behind much of it. */
 const stepBytes = 8_388_608;
 
-/** Streams snapshots of one node into the controller's state directory. */
+/** Preserves a node's diverged data before a full resync, by downloading an RDB into the controller's state directory. */
 export class PulledSnapshots implements PulledSnapshotsPort {
   readonly #options: PullOptions;
   readonly #folder: string;
   readonly #previousFolders: readonly string[];
   readonly #copies = new KeptCopies();
   readonly #closed = new AbortController();
-  /** The view while there is no snapshot. Only `pull` adds one, so until then a probe needs no disk access. */
+  /** The cached result of `view` while there is no snapshot. Only `pull` adds one, so probes need no disk access. */
   #emptyView: SnapshotDisk | undefined;
 
   constructor(options: PullOptions) {
@@ -54,7 +53,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
       const { bavail, bsize } = statfsSync(this.#options.stateDir);
       return { ...own, copies, freeDiskBytes: bavail * bsize };
     } catch {
-      // A command that another user runs may not read the folder.
+      // A CLI command run by another user may lack permission to read the folder.
       return {};
     }
   }
@@ -62,7 +61,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   async pull(command: PullCommand): Promise<Outcome> {
     try {
       const source = { path: 'dump.rdb', write: (target: string) => this.#fetch(command, target) };
-      // `view` reports a failure.
+      // Ignore a failure here: `view` reports it.
       this.#copies.start(this.#folder, command, source).catch(() => undefined);
       this.#emptyView = undefined;
       return { kind: 'done' };

@@ -4,7 +4,7 @@ import { watch } from 'node:fs';
 /** Events within this time (ms) count as one change: each record is a new file that is then renamed. */
 const debounceMs = 3;
 
-/** Reports when a supervisor in the folder writes a record: a unit has ended, or was started again. */
+/** Calls its listeners when a local unit exits or restarts, by watching the `.record` state files of the supervisors. */
 export class RecordWatch {
   readonly #listeners = new Set<() => void>();
   #watcher: FSWatcher | undefined;
@@ -14,7 +14,7 @@ export class RecordWatch {
     this.#listeners.add(listener);
   }
 
-  /** Starts watching, unless it already does. If no watch is possible, the caller still has its own probes. */
+  /** Starts watching the folder, unless it already does. A failure is ignored: periodic probes find the change too. */
   follow(records: string): void {
     if (this.#watcher !== undefined) return;
     try {

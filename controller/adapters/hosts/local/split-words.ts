@@ -17,9 +17,8 @@ export type Words =
   | { readonly ok: false; readonly problem: string };
 
 /**
- * Splits a line into words as systemd does (systemd.syntax(7), systemd.service(5)): white space separates words, single
- * and double quotes group them, and C escapes work everywhere. Other characters that a shell treats specially are plain
- * text.
+ * Splits a line into words as systemd does (systemd.syntax(7), systemd.service(5)): white space separates words, quotes
+ * group them, and C escapes work everywhere. Other shell metacharacters are plain text.
  */
 export function splitWords(line: string): Words {
   const words: string[] = [];
@@ -53,7 +52,7 @@ function readWord(text: string): { word: string; rest: string } | { problem: str
   return quote === '' ? { word, rest: text.slice(at) } : { problem: `the quote ${quote} is not closed` };
 }
 
-/** Reads the text after a backslash: the character that it means, and its length in the text. */
+/** Decodes the text after a backslash. Returns the character, and the length of its escape. */
 function readEscape(text: string): { value: string; length: number } | undefined {
   const simple = escapes[text.charAt(0)];
   if (simple !== undefined) return { value: simple, length: 1 };

@@ -15,12 +15,12 @@ export interface UnitDefinition {
   /** EnvironmentFile=, read at every start; they win over Environment=. */
   readonly environmentFiles: readonly { readonly path: string; readonly optional: boolean }[];
   readonly workingDirectory: string;
-  /** Until SIGKILL; systemd's own default of 90 s is too long for a primary that waits. */
+  /** TimeoutStopSec=. Defaults to 10, since systemd's 90 s is too long for a change of primary to wait. */
   readonly stopSeconds: number;
   readonly killSignal: NodeJS.Signals;
   readonly restart: RestartPolicy;
   readonly restartSeconds: number;
-  /** SuccessExitStatus=, as `$?` has them. */
+  /** SuccessExitStatus=, as shell exit codes: 128 + N for signal N. */
   readonly successCodes: readonly number[];
   /** Type=oneshot: the host starts such a unit only as a check. */
   readonly runsOnce: boolean;
@@ -75,7 +75,7 @@ const serviceKeys: Readonly<Record<string, Setter>> = {
   DynamicUser: unsupported('the unit runs as the user of the controller'),
 };
 
-/** Reads a unit file: the subset of systemd.service(5) that UnitDefinition has. `file` is for messages. Never throws. */
+/** Parses a systemd unit file, for a host that runs it without systemd. `file` is its path. Never throws. */
 export function parseUnitFile(text: string, file: string): ParsedUnit {
   const draft: Draft = {
     command: [],
@@ -112,7 +112,7 @@ export function parseUnitFile(text: string, file: string): ParsedUnit {
   return { ok: true, definition: draft };
 }
 
-/** Lines without comments; one that ends with a backslash goes on in the next (systemd.syntax(7)). */
+/** Drops comments and blank lines, and joins lines that end with a backslash (systemd.syntax(7)). */
 function logicalLines(text: string): { line: number; content: string }[] {
   const found: { line: number; content: string }[] = [];
   let open: { line: number; content: string } | undefined;
@@ -198,7 +198,7 @@ function setWorkingDirectory(draft: Draft, value: string): string | undefined {
   return undefined;
 }
 
-/** To systemd, 0 means no timeout. */
+/** Parses TimeoutStopSec=. As in systemd, 0 means no timeout. */
 function setStopTimeout(draft: Draft, value: string): string | undefined {
   return setSeconds(draft, 'stopSeconds', parseTimeSpan(value) === 0 ? 'infinity' : value);
 }
@@ -228,7 +228,7 @@ function setKillSignal(draft: Draft, value: string): string | undefined {
 const exitNames =
   'USAGE DATAERR NOINPUT NOUSER NOHOST UNAVAILABLE SOFTWARE OSERR OSFILE CANTCREAT IOERR TEMPFAIL PROTOCOL NOPERM CONFIG';
 
-/** Like systemd, it skips a word that it does not know. */
+/** Parses SuccessExitStatus=. Like systemd, it skips unknown words. */
 function addSuccessCodes(draft: Draft, value: string): undefined {
   const codes = value.split(/\s+/).flatMap((word) => {
     if (/^\d+$/.test(word)) return Number(word);

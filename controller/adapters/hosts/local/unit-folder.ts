@@ -6,23 +6,22 @@ import { errorText } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { HostFault } from './host-fault.ts';
 
-/** The paths of one unit's files. */
 export interface UnitPlace {
   readonly name: string;
   /** `<directory>/<name>`: the unit file. */
   readonly file: string;
-  /** Written by the unit's supervisor. The record's folder is watched, so nothing else may be written there. */
+  /** The state file that the unit's supervisor writes. Its folder is watched, so nothing else may be written there. */
   readonly record: string;
   readonly log: string;
   /** While this is a FIFO, its program waits (local-gate.ts). */
   readonly gate: string;
-  /** For the unit of Redis: how it must start (redis/start-record.ts). */
+  /** For Redis's unit: the file with the role it must start in (redis/start-record.ts). */
   readonly startRecord: string;
-  /** In the environment of every process of the unit. */
+  /** Not a path: the `NAME=value` in the environment of the unit's processes, by which they are found. */
   readonly marker: string;
 }
 
-/** The folder of a node on this machine: unit files, and what the controller keeps below `.understudy`. */
+/** Lays out the folder of a node on this machine: its unit files, and the controller's state below `.understudy`. */
 export class UnitFolder {
   readonly directory: string;
   readonly records: string;
@@ -47,7 +46,7 @@ export class UnitFolder {
     }
   }
 
-  /** Throws UnitInvalid for a name that could lead out of the folder. */
+  /** Returns the paths of a unit's files. Throws UnitInvalid for a name that could lead out of the folder. */
   place(name: string): UnitPlace {
     const checked = unitName.safeParse(name);
     if (!checked.success)
@@ -65,7 +64,7 @@ export class UnitFolder {
   }
 }
 
-/** The highest epoch that the folder has accepted; 0 when none. Throws HostUnusable when the file cannot be read. */
+/** Returns the highest epoch (fencing token) that this node has accepted, or 0. Throws HostUnusable if unreadable. */
 export function readEpoch(file: string): number {
   let text: string;
   try {
@@ -80,10 +79,7 @@ export function readEpoch(file: string): number {
   throw new HostFault('HostUnusable', `${file} holds no epoch: write the group's epoch into it.`);
 }
 
-/**
- * Writes the epoch to the disk, before anything is done under it. Call it only under the folder's lock. Throws
- * EpochTooOld or HostUnusable.
- */
+/** Stores a command's epoch before the command runs. Needs the folder's lock. Throws EpochTooOld or HostUnusable. */
 export async function acceptEpoch(file: string, epoch: number): Promise<void> {
   const highest = readEpoch(file);
   // Written as a negation so that NaN is refused too.

@@ -4,13 +4,13 @@ import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
 import type { UnitPlace } from './unit-folder.ts';
 import { readRecord, type UnitRecord } from './unit-record.ts';
 
-/** The state of a unit, from its record and its main process. */
+/** The state of a local unit, from /proc and from the record (state file) that its supervisor script writes. */
 export interface UnitProbe {
   readonly state: Exclude<UnitState, 'unknownUnit'>;
   /** systemd's Result; `unrecorded` when the supervisor and the main process are gone and no reason was recorded. */
   readonly result: string;
   readonly restarts: number;
-  /** In seconds of /proc/uptime. */
+  /** When the main process exited, in seconds of /proc/uptime. */
   readonly ended?: number;
   /** Processor time that its main process has used (s). */
   readonly cpuSeconds?: number;
@@ -23,7 +23,7 @@ const recordingMs = 50;
 /** The process's name until it runs the unit's own command: setsid, of util-linux and of busybox. */
 const launcher = 'setsid';
 
-/** Checks a unit. If its main process has just ended, it waits a moment for the supervisor to record how. */
+/** Returns a unit's state. If its main process has just exited, waits briefly for the supervisor to record how. */
 export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
   const deadline = performance.now() + recordingMs;
   for (;;) {
@@ -34,19 +34,19 @@ export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
   }
 }
 
-/** The unit's record, unless it is from before the last reboot: its processes are gone then. */
+/** Reads the unit's record. Ignores one from before the last reboot, whose processes are all gone. */
 export function recordOf(place: UnitPlace): UnitRecord | undefined {
   const record = readRecord(place.record);
   return record?.boot === bootId() ? record : undefined;
 }
 
-/** Whether the process runs the unit's own command already. */
+/** True once `setsid` has exec'd the unit's own command. */
 export function isLaunched(main: ProcessId): boolean {
   const stat = livingProcess(main);
   return stat !== undefined && stat.session === stat.pid && stat.command !== launcher;
 }
 
-/** undefined when the record is not up to date yet. */
+/** Returns undefined if the record is stale: it names a process that has exited or is exiting. */
 function probeOnce(place: UnitPlace): UnitProbe | undefined {
   const record = recordOf(place);
   if (record === undefined) return neverStarted;

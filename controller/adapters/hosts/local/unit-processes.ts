@@ -12,17 +12,17 @@ interface Candidate extends ProcessStat {
 }
 
 /**
- * Every living process of a unit, including its supervisor. Found in three ways: by the unit's marker in the environment
- * (a child that left the session still has it), by the main process's session (Redis overwrites its environment with its
- * title), and as children of these. Reads /proc for every process of the machine.
+ * Lists a local unit's live processes, including its supervisor, by scanning all of /proc. A process belongs to the unit if
+ * it has the unit's marker variable in its environment (which survives `setsid`), is in the main process's session (Redis
+ * overwrites its environment with its title), or descends from such a process.
  */
 export function processesOf(place: UnitPlace, record: UnitRecord | undefined): ProcessStat[] {
   return membersOf(candidates(allPids(), place), record);
 }
 
 /**
- * Whether any process of the unit passes. For probes: a blocking scan of /proc on a busy machine outlasts the timeout of the
- * Redis probes beside it. So the main process is tried first, and the scan yields to the event loop.
+ * True if any process of the unit matches `predicate`. Tries the main process first, and yields to the event loop: on a busy
+ * machine, a blocking scan of /proc would make concurrent Redis probes time out.
  */
 export async function someProcessOf(
   place: UnitPlace,
@@ -61,7 +61,7 @@ function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): P
   return [...members];
 }
 
-/** The session of the recorded main process; undefined when another program now has its number. */
+/** Returns the session ID of the recorded main process, or undefined if the unit has ended or the pid was reused. */
 function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined): number | undefined {
   const main = record?.main;
   if (main === undefined || record?.phase === 'ended') return undefined;
@@ -70,7 +70,7 @@ function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined):
 }
 
 function hasMarker(pid: number, marker: string): boolean {
-  // Unreadable if it is gone meanwhile, or another user's: no process of ours.
+  // The read fails if the process has exited or belongs to another user. Either way it is not the unit's.
   const environment = attempt(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
   return `\0${environment}`.includes(`\0${marker}\0`);
 }

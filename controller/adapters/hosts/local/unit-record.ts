@@ -9,7 +9,7 @@ const phases = ['running', 'sweeping', 'restarting', 'ended'] as const;
 /** 0, SIGHUP, SIGINT, SIGPIPE and SIGTERM, as in systemd. SuccessExitStatus= adds to them. */
 export const usualCleanCodes: readonly number[] = [0, 128 + 1, 128 + 2, 128 + 13, 128 + 15];
 
-/** What deploy/local-unit.sh writes of its unit. */
+/** The state file of a local unit. Its supervisor, deploy/local-unit.sh, writes it as `name=value` lines. */
 export interface UnitRecord {
   /** The boot in which the record was written. After another boot, none of the unit's processes can be left. */
   readonly boot: string;
@@ -17,19 +17,19 @@ export interface UnitRecord {
   readonly phase: (typeof phases)[number];
   readonly main: ProcessId | undefined;
   readonly restarts: number;
-  /** As `$?` has it: 128 + N when signal N ended it. undefined while it runs. */
+  /** The main process's exit code, or 128 + N for signal N. undefined while it runs. */
   readonly code: number | undefined;
   /** When the main process ended, in seconds of /proc/uptime, since the wall clock may jump. */
   readonly ended: number | undefined;
-  /** The codes that are no failure. */
+  /** The exit codes that count as success. */
   readonly cleanCodes: readonly number[];
-  /** The latest finished run, also after a restart. A supervisor of an earlier release records none. */
+  /** The last finished run, kept across restarts. `isAsked`: its stop was requested. Earlier releases record none. */
   readonly last?: { readonly code: number; readonly ranSeconds: number; readonly isAsked: boolean };
   /** The unit had to be killed. Set by the controller that stopped it. */
   readonly timedOut: boolean;
 }
 
-/** undefined when the unit never ran, or when the record is damaged (power was lost while it was written). */
+/** Parses a record. Returns undefined if the unit never ran, or if a power loss has damaged the file. */
 export function readRecord(path: string): UnitRecord | undefined {
   const text = readOrAbsent(path);
   if (text === undefined) return undefined;
@@ -51,7 +51,7 @@ export function readRecord(path: string): UnitRecord | undefined {
   };
 }
 
-/** Writes the record when the supervisor could not, or does not know everything. */
+/** Writes the record in the supervisor's place: if it could not record the exit, or to add `timedOut`. */
 export function writeRecord(path: string, record: UnitRecord): void {
   const identity = (id: ProcessId | undefined) => (id === undefined ? '' : `${id.pid} ${id.startTicks}`);
   const lines = [

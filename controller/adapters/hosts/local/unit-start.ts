@@ -17,7 +17,7 @@ import { usualCleanCodes } from './unit-record.ts';
 import { stopProcesses } from './unit-stop.ts';
 
 const supervisorScript = shippedFile('deploy/local-unit.sh');
-/** How long (ms) the command may take to be loaded. */
+/** How long the supervisor may take to exec the unit's command. */
 const launchMs = 5_000;
 /** A log larger than this (bytes) is rotated at the next start. One older log is kept. */
 const logBytes = 10 * 1024 * 1024;
@@ -34,7 +34,7 @@ export interface StartableUnit {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Checks everything that a start needs, without starting the unit. Throws UnknownUnit or UnitInvalid. */
+/** Validates a unit as a service (`on`) or oneshot check (`once`), and starts nothing. Throws UnknownUnit or UnitInvalid. */
 export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): StartableUnit {
   let text: string;
   try {
@@ -64,9 +64,8 @@ export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): Start
 }
 
 /**
- * Starts the unit unless it runs. Resolves when its program is loaded; the next probe shows whether it stays up. Call it
- * only under the folder's lock. Throws UnitDoesNotStart, or UnitDoesNotStop when processes of an earlier run cannot be
- * stopped.
+ * Starts a local unit under a supervisor script, unless it is running. Resolves after the exec; the next probe shows whether
+ * it stays up. Needs the folder's lock. Throws UnitDoesNotStart, or UnitDoesNotStop if an earlier run cannot be stopped.
  */
 export async function startPrepared(unit: StartableUnit): Promise<void> {
   const { place } = unit;
@@ -77,7 +76,7 @@ export async function startPrepared(unit: StartableUnit): Promise<void> {
   await untilLaunched(place, launch(unit));
 }
 
-/** Starts the supervisor and gives its pid. The supervisor waits for a line from this process before it goes on. */
+/** Spawns the supervisor and returns its pid. The supervisor starts nothing until it reads a line from this process. */
 function launch({ place, definition, command, environment }: StartableUnit): number {
   rotate(place.log);
   const log = openSync(place.log, 'a', 0o600);
@@ -153,13 +152,13 @@ function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<
     ['SHELL', shell ?? '/bin/sh'],
     ...unit.environment,
     ...files,
-    // After the unit's own variables: with another gate, a program would work on the standby.
+    // The unit must not override this. The program waits on that file, and with another path would work on a standby.
     ['UNDERSTUDY_GATE', place.gate],
     [place.marker.slice(0, marker), place.marker.slice(marker + 1)],
   ]);
 }
 
-/** `$NAME` as a word of its own is split at spaces, `${NAME}` is put in as it is, `$$` is a dollar (systemd.service(5)). */
+/** Expands variables as systemd.service(5) does: a lone `$NAME` is split at spaces, `${NAME}` is not, `$$` is a dollar. */
 export function expandArgs(
   args: readonly string[],
   environment: Readonly<Record<string, string>>,

@@ -12,7 +12,6 @@ import { recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
 
-/** How a unit is stopped. */
 export interface StopOptions {
   readonly killSignal: NodeJS.Signals;
   /** Seconds until SIGKILL. */
@@ -27,14 +26,14 @@ export function stopOptionsOf(place: UnitPlace): StopOptions {
   return parsed?.ok === true ? parsed.definition : defaultStopOptions;
 }
 
-/** How long (ms) to wait for a process to end after SIGKILL. One that waits for a disk may not end at all. */
+/** How long to wait for a process to exit after SIGKILL. One that is blocked on disk I/O may never exit. */
 const killWaitMs = 5_000;
-/** A supervisor that still runs this long (ms) after its unit has ended will not record anything any more. */
+/** How long the supervisor script gets to record the unit's exit before it is killed. */
 const supervisorMs = 1_000;
 
 /**
- * Stops the unit for good. Resolves when none of its processes is left, not even the supervisor. Call it only under the
- * folder's lock. Throws UnitDoesNotStop when a process survives SIGKILL.
+ * Stops a local unit as `systemctl stop` would: sends KillSignal=, and SIGKILL after the timeout. Resolves once all its
+ * processes and its supervisor have exited. Needs the folder's lock. Throws UnitDoesNotStop if one survives SIGKILL.
  */
 export async function stopProcesses(place: UnitPlace, options: StopOptions): Promise<void> {
   const record = recordOf(place);
@@ -42,7 +41,7 @@ export async function stopProcesses(place: UnitPlace, options: StopOptions): Pro
     recordExit(place, {});
     return;
   }
-  // The supervisor comes first, so that it does not restart the unit.
+  // Signal the supervisor first, so that it does not restart the unit.
   signal(supervisorOf(place, record), 'SIGTERM');
   const begunAt = performance.now();
   const killAt = begunAt + options.stopSeconds * 1_000;
@@ -60,7 +59,7 @@ export async function stopProcesses(place: UnitPlace, options: StopOptions): Pro
       signalled = left;
       for (const process of left) {
         signal(process, timedOut ? 'SIGKILL' : options.killSignal);
-        // A suspended process could not exit.
+        // Resume a suspended process, which could not exit otherwise.
         signal(process, 'SIGCONT');
       }
     }
@@ -76,7 +75,7 @@ export function killMain(place: UnitPlace): void {
   if (main !== undefined) signal(livingProcess(main), 'SIGKILL');
 }
 
-/** All processes except the supervisor, which still has to record how the others ended. */
+/** Lists the unit's processes except the supervisor, which still has to record how they exited. */
 function othersLeft(place: UnitPlace, record: UnitRecord | undefined): readonly ProcessId[] {
   const supervisor = supervisorOf(place, record);
   return processesOf(place, recordOf(place) ?? record).filter(({ pid }) => pid !== supervisor?.pid);
@@ -88,7 +87,7 @@ function supervisorOf(place: UnitPlace, record: UnitRecord | undefined): Process
   return known === undefined ? undefined : livingProcess(known);
 }
 
-/** Waits for the supervisor, which ends by itself after it has recorded how the unit ended. Then kills it. */
+/** Waits for the supervisor to record the unit's exit and quit. Then kills whatever is left. */
 async function endSupervisor(place: UnitPlace, supervisor: ProcessId | undefined): Promise<void> {
   const exitDueAt = performance.now() + supervisorMs;
   if (supervisor !== undefined) await untilOneIsGone([supervisor], exitDueAt);
@@ -133,7 +132,7 @@ function doesNotStop(place: UnitPlace, left: readonly ProcessId[]): HostFault {
 
 const timeoutMs = 300;
 
-/** Whether a Redis answers on the port that this stopped unit names: somebody has started it by hand. */
+/** True if a Redis answers on the port of this stopped unit, which means that somebody started it by hand. */
 export async function answersOutsideUnit({ command, workingDirectory }: UnitDefinition): Promise<boolean> {
   const [, file = ''] = command;
   const config = await readFile(resolve(workingDirectory, file), 'utf8').catch(() => '');

@@ -29,7 +29,7 @@ async function inline(text: string, folder: string): Promise<string> {
   return lines.join('\n');
 }
 
-/** Strips comments and indentation, since a piped script is sent with each call. Here-documents stay as they are. */
+/** Strips comments and indentation, since the script may be sent over SSH with each call. Keeps here-documents intact. */
 const withoutLayout = (code: string): string =>
   code.replace(
     /(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(](?: .*; \})?) #.*|^ +|^\n/gm,

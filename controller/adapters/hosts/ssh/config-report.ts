@@ -3,7 +3,7 @@ import { type Declaration, declarationKinds } from '../../../../reconcilers/plan
 import type { RoleAtStart } from '../../../ports/host.ts';
 import { remoteText } from './remote-text.ts';
 
-/** The bytes of a word that deploy/node/redis-config.sh has encoded. */
+/** Decodes a word of redis.conf that deploy/node/redis-config.sh has printed with octal escapes. */
 export function decodedWord(word: string): Buffer {
   const byte = (_: string, octal?: string): string =>
     octal === undefined ? '' : String.fromCharCode(Number.parseInt(octal, 8));
@@ -17,7 +17,7 @@ export function decodedWord(word: string): Buffer {
 
 const text = (word: string): string => remoteText(decodedWord(word).toString());
 
-/** Parses the output of deploy/node/redis-declarations.sh. An older script prints only the role. */
+/** Parses redis-declarations.sh's report of a node's redis.conf: its `replicaof` and, from newer scripts, other settings. */
 export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined {
   const [, file, replicaOf] = lines.flatMap((line) => /^role (\/.*\S) (\S+ \S+)\s*$/.exec(line) ?? []);
   if (file === undefined || replicaOf === undefined) return undefined;
@@ -35,7 +35,7 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
   };
 }
 
-/** Parses the output of deploy/node/redis-leftovers.sh. undefined: the config file could not be read. */
+/** Parses redis-leftovers.sh's list of lines that CONFIG REWRITE left behind. undefined: redis.conf was unreadable. */
 export function leftoversIn(lines: readonly string[]): Leftover[] | undefined {
   if (!lines.includes('leftovers')) return undefined;
   return lines.flatMap((line): Leftover[] => {

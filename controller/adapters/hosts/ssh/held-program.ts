@@ -11,11 +11,11 @@ interface Starting {
 
 type Reply = Answer | 'late' | 'starting' | undefined;
 
-/** A long-running program on an SSH channel, which answers queries and runs commands without a new session for each. */
+/** Keeps a remote program (`understudy-node serve`) running on one SSH channel, so that a call needs no new session. */
 export class HeldProgram {
   readonly #ssh: NodeSSH;
   #channel: QuestionChannel | undefined;
-  /** Until the program has answered once in time: the limit for its start, and the answer that is still due. */
+  /** Set until the program first replies in time: the deadline for its start, and the reply that is outstanding. */
   #starting: Starting | undefined;
   #hasRoom = true;
   #isExecuting = false;
@@ -24,19 +24,18 @@ export class HeldProgram {
     this.#ssh = ssh;
   }
 
-  /** It has been started on this connection, and the host has room for it. */
+  /** True if the program was started on this connection, and its channel was not given up. */
   get isInUse(): boolean {
     return this.#channel !== undefined && this.#hasRoom;
   }
 
   /**
-   * Sends one query at a time; `command` starts the program if it is not running. undefined: the program is unavailable on
-   * this connection. late: the query timed out. The channel is then closed, so its answer cannot be mistaken for that of
-   * a later query. starting: it timed out while the program was still starting. The channel stays open, and the late answer
-   * is dropped.
+   * Sends one query at a time; `command` starts the program if needed. Returns undefined if the program is unavailable.
+   * `late`: timed out. The channel is closed, so that the reply cannot be mistaken for that of a later query.
+   * `starting`: timed out while the program was still starting. The channel stays open, and the late reply is dropped.
    */
   async ask(question: string, command: string, deadline: Deadline): Promise<Reply> {
-    // The node's script ends without an answer when its file was replaced: the new one is asked at once.
+    // The script exits without a reply when its file was replaced. In that case, start the new one and ask again.
     const answer = this.#channel && (await this.#askOn(this.#channel, question, deadline));
     if (answer !== undefined) return answer;
     const channel = await this.#open(command, deadline);
@@ -128,10 +127,7 @@ const maxAnswerBytes = 1_048_576;
 /** Query numbers start at a random value below this, so that a line injected into an answer cannot forge its end. */
 const highestFirstNumber = 2 ** 47;
 
-/**
- * The channel to a program that answers questions one by one: `NUMBER QUESTION` is answered by lines and then
- * `end NUMBER`.
- */
+/** Frames queries on an SSH channel. It sends `NUMBER QUERY`, and reads lines up to `end NUMBER`. */
 class QuestionChannel {
   readonly #channel: ClientChannel;
   #number = randomInt(highestFirstNumber);
@@ -148,7 +144,7 @@ class QuestionChannel {
     channel.on('close', () => this.close());
   }
 
-  /** One at a time. undefined: the channel has ended without an answer. */
+  /** Sends a query; only one may be pending. Returns undefined if the channel closes without a reply. */
   async ask(question: string): Promise<Answer | undefined> {
     if (!this.isOpen) return undefined;
     this.#number += 1;

@@ -3,7 +3,7 @@ import { leaseTimes } from '../../../../reconcilers/fencing/watchdog-times.ts';
 import type { Endpoint } from '../../../ports/redis-node.ts';
 import type { Secret } from '../../../ports/secret.ts';
 
-/** The options that a node's watchdog needs to work without the controller. */
+/** Configures a node's watchdog, which blocks writes and stops the programs once the node's lease expires. */
 export interface WatchdogOptions {
   /** How long a renewal lasts. */
   readonly seconds: number;
@@ -12,18 +12,15 @@ export interface WatchdogOptions {
   readonly peers: readonly Endpoint[];
   readonly username?: string;
   readonly password?: Secret;
-  /** Certificate of the authority (PEM), or empty for those of the system; undefined without TLS. */
+  /** The CA certificate (PEM), or empty for the system's CAs; undefined without TLS. */
   readonly ca?: string;
   /** Units that have not stopped by then are killed. */
   readonly stopDeadlineSeconds: number;
 }
 
-/** The arguments and stdin of the script's `arm`, as far as they stay the same between renewals. */
+/** The arguments and stdin of `understudy-node arm`, which starts the watchdog, without those that change per renewal. */
 export interface LeaseCommand {
-  /**
-   * A hash of the watchdog's options, which reveals a watchdog that runs with other ones. It excludes the password:
-   * anyone who reads the hash could try passwords against it.
-   */
+  /** Detects a watchdog with outdated options. Excludes the password, or a reader of the hash could brute-force it. */
   readonly optionsHash: string;
   /** DEADLINE REDISPORT PEERS UNIT… */
   readonly args: readonly string[];
@@ -31,8 +28,8 @@ export interface LeaseCommand {
 }
 
 /**
- * Dummy peers whose ports carry settings: the longest time (s) by which a replica extends the lease, and, for the script of
- * c86ff7c, that three checks in a row may fail. An older script takes them for replicas that never connect.
+ * Encodes settings as the ports of fake peers, which an older script takes for replicas that never connect: the longest time
+ * (s) by which a replica extends the lease, and, for the script of commit c86ff7c, that three checks in a row may fail.
  */
 const dummyPeers = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),
@@ -41,7 +38,7 @@ const dummyPeers = (seconds: number): string[] => [
 
 export type RedisAccess = Pick<WatchdogOptions, 'redisPort' | 'username' | 'password' | 'ca'>;
 
-/** The credentials, as `read_login` in deploy/node/redis-client.sh takes them from stdin. */
+/** Formats the Redis credentials as `read_login` in deploy/node/redis-client.sh reads them from stdin. */
 export function loginInput({ username = '', password, ca }: RedisAccess): string {
   return `${[username, password?.reveal() ?? '', ...(ca === undefined ? [] : [ca])].join('\n')}\n`;
 }

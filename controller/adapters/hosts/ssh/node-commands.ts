@@ -15,17 +15,17 @@ export interface CallResult {
 /** A shell's exit code for an unknown command. */
 const notFound = 127;
 
-/** After this long (ms) a host without a held channel is asked again: `node install` may have been run. */
+/** How often a host without `serve` is checked again: `node install` may have been run since. */
 const recheckMs = 600_000;
-/** A greeting that takes longer (ms) shows a slow start of every command: a shell profile, or sudo with LDAP. */
+/** A `hello` that takes longer means that every command starts slowly, as with a heavy shell profile or sudo with LDAP. */
 const slowStartMs = 500;
 /** A call is not sent if the login has left it less than this part of its time: its timeout would close the connection. */
 const minTimeShare = 0.25;
-/** Starts the long-running program that answers probes, where the script is installed. */
+/** The long-running form of an installed script. Its SSH channel stays open, and is called the held channel below. */
 const serve = 'understudy-node serve';
-/** The read-only verbs that it accepts. */
+/** The read-only verbs that `serve` accepts. */
 const probeVerbs = ['observe', 'role-at-start'];
-/** The commands that it also accepts in the current version: those for which clients and programs wait. */
+/** The verbs that the current `serve` also accepts: those that clients and programs wait for. */
 const commandVerbs = [
   'start',
   'stop',
@@ -36,19 +36,18 @@ const commandVerbs = [
   'allow-stop',
 ];
 
-/** How the script runs at the other end of a connection, and whether it answers probes over a held channel. */
+/** What `hello` revealed about a host's script: whether it is installed (`forced`) or `piped`, and what `serve` accepts. */
 interface Remote {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
   readonly servesCommands: boolean;
-  /** It is one version older: `node install` was not run again yet. */
+  /** True if the script speaks the previous protocol version: `node install` has not been run since the upgrade. */
   readonly isFormer: boolean;
   readonly foundAt: number;
 }
 
 /**
- * Runs the node's script over the held connection, in the way that the host has it.
- *
+ * Runs the verbs (subcommands) of deploy/understudy-node on one host, over the held channel where possible.
  * A command uses its own session if it is slow, needs input or finds the held channel busy. It is sent once: if the channel
  * closes, the next probe shows the outcome. A timeout closes the channel, so a late reply cannot be mistaken for a new one.
  * With an older or piped script, or with `MaxSessions 1`, each probe uses its own session.
@@ -71,7 +70,7 @@ export class NodeCommands {
     return this.#connection.deadline(floorMs);
   }
 
-  /** Runs a verb by the deadline, plus what a slow link or host needs (SshSession). Never rejects. `Unreached`: not sent. */
+  /** Runs a verb. A slow link or host may extend the deadline. Returns `Unreached` if nothing was sent. Never rejects. */
   async ask(call: ScriptCall, deadline: Deadline): Promise<CallResult | Unreached> {
     const args = [call.verb, ...call.args];
     if (!args.every(isScriptArg)) {
@@ -92,14 +91,14 @@ export class NodeCommands {
     return { ran, reply: scriptReply(ran) };
   }
 
-  /** Logs in and runs the script once, without a group. Gives each step its whole time. Never rejects. */
+  /** Tests the login and the script with generous timeouts. Returns the problem, or undefined. Never rejects. */
   async whyUnusable(): Promise<Unreached | undefined> {
     const deadline = this.deadline(3 * loginMs);
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) return session;
     const remote = await this.#remoteOf(session, deadline);
     if ('state' in remote) return remote;
-    // The greeting has run an installed script. A piped one has yet to pass sudo.
+    // `hello` has already run an installed script. A piped script has yet to be tested through sudo.
     if (remote.mode === 'forced') return undefined;
     const asked = await this.ask({ verb: 'hello', args: [], limitSeconds: loginMs / 1000 }, deadline);
     if ('state' in asked) return asked;

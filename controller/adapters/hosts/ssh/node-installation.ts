@@ -21,7 +21,7 @@ export interface Installation {
   readonly units: readonly string[];
   /** What else the controller may use there, as KIND=NAME (deploy/understudy-node-install). */
   readonly more: readonly string[];
-  /** With this, a removal returns the node's Redis to ordinary replication. */
+  /** If given, `remove` also returns the node's Redis to ordinary replication. */
   readonly redis?: RedisAccess;
 }
 
@@ -43,13 +43,13 @@ interface NotReached {
 }
 
 const limitMs = 60_000;
-/** Longer than in the controller's loop, since an operator waits here (ms). */
+/** Longer than the controller's own connect timeout, since only an operator waits here. */
 const connectMs = 10_000;
 const loader = 'n=$1; shift; S=$(head -c "$n") && exec sh -c "$S" understudy-node-install "$@"';
 
 /**
- * Runs deploy/understudy-node-install as `admin`, and authorizes the key of `controller`. `guard` comes last, once that key
- * has been tested; `undo` rolls a new installation back. Safe to repeat. Throws UnderstudyError for a local problem.
+ * Runs one step of deploy/understudy-node-install as `admin`. `install` adds the script and the controller's key; `guard`
+ * lets programs start only where the controller permits. Idempotent. Throws UnderstudyError for a local problem.
  */
 export async function installNode(
   admin: SshLogin | AdminShell,
@@ -117,7 +117,7 @@ export async function installTried(
   return { kind: 'failed', message: [why, ...lines].join('\n') };
 }
 
-/** Why the controller's key cannot run the installed script; nothing when it can. */
+/** Returns a problem unless the controller's key runs the installed script, and only that (a forced command). */
 async function testLogin(controller: SshLogin): Promise<string | undefined> {
   const ran = await runOnce(controller, { command: 'understudy-node hello', limitMs: connectMs });
   if (ran.kind === 'unreached') return ran.message;

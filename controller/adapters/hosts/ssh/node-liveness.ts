@@ -1,6 +1,6 @@
 import type { Liveness } from '../../../ports/liveness.ts';
 
-/** Parses the output of deploy/node/units/heartbeats.sh. HTTP checks, and scripts of earlier releases, give only an age. */
+/** Parses a heartbeat's age from deploy/node/units/heartbeats.sh. HTTP checks and older scripts give no timestamp. */
 export function livenessInLines(lines: readonly string[]): Liveness {
   const answer = lines.join('\n');
   const [, stamp, now] = /^written (\d+) (\d+)$/m.exec(answer) ?? [];

@@ -6,11 +6,11 @@ import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, timerView, unitView } from './unit-show.ts';
 
-/** The result of one `observe` of the node's script. */
+/** A host's state, as `understudy-node observe` prints it. */
 export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
   /** Seconds since boot, as the node itself counts. */
   readonly uptime: number;
-  /** The line of the start record, or `none`. Absent: the host has no start hook. */
+  /** The stored line with the role that Redis will start in, or `none`. Absent: the host has no start hook to apply it. */
   readonly startRecord?: string | undefined;
   /** `optionsHash`: the hash of the options that the node's watchdog runs with. */
   readonly lease: LeaseView & { readonly optionsHash?: string };
@@ -23,7 +23,7 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
   absent: 'absent',
 };
 
-/** Reads the lines of an `observe`, in whatever order; `names`: Redis's unit first. undefined: something is missing. */
+/** Parses the output of `observe`. `names` lists the units, Redis's first. Returns undefined if the output is incomplete. */
 export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
   const { facts, shown, jobs } = groupLines(lines);
   const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
@@ -83,7 +83,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   };
 }
 
-/** An older script lists no stops. While Redis is about to stop, the virtual IP's stop is queued behind the handover. */
+/** True if a `Job=` line is a queued stop. Older scripts list none; a virtual IP's job is one while Redis is stopping. */
 function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, string>): boolean {
   if (!line.startsWith('Job=')) return false;
   const stops = facts.get('queued-stops')?.split(' ');
@@ -92,7 +92,7 @@ function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, str
 
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
 
-/** `gate INDEX STATE`, for each unit that has a gate there. */
+/** Parses the `gate INDEX STATE` lines. A gate is the FIFO at which a program waits while its node is a standby. */
 function gatesIn(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
   return new Map(
     lines.flatMap((line) => {
@@ -103,11 +103,11 @@ function gatesIn(lines: readonly string[]): ReadonlyMap<number, (typeof gateStat
   );
 }
 
-/** The node counts in hundredths of a second. */
+/** Adds the unit's CPU time, which the node reports in hundredths of a second. */
 const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
   cpu === undefined ? unit : { ...unit, cpuSeconds: cpu / 100 };
 
-/** `copies`, and a `copy …` for each; `copying running`, or `copying failed WHY`. An older script says none of it. */
+/** Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script prints none. */
 function copiesOf(
   lines: readonly string[],
   facts: ReadonlyMap<string, string>,
@@ -126,7 +126,7 @@ function copiesOf(
   };
 }
 
-/** The facts by their first word, and the `systemctl show` lines of each unit and of its jobs by its index. */
+/** Splits the output into `facts` by first word, and `systemctl show` blocks of units (`shown`) and timer jobs by index. */
 function groupLines(lines: readonly string[]): {
   facts: ReadonlyMap<string, string>;
   shown: ReadonlyMap<number, readonly string[]>;
@@ -155,7 +155,7 @@ function number(text: string | undefined, shape: RegExp): number | undefined {
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/** `STATE UNTIL TERMS [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]` */
+/** Parses `STATE UNTIL OPTIONS_HASH [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]`. */
 function leaseOf(text: string | undefined): NodeProbe['lease'] | undefined {
   const [word = '', , optionsHash, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;

@@ -4,16 +4,12 @@ import { shippedFile } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { assembleScript } from './assemble-script.ts';
 
-/**
- * How the script gets to run on a host: sent along each time, or installed there as the one command that our
- * key may run.
- */
+/** `piped`: the script is sent with each call. `forced`: it is installed as the SSH forced command of our key. */
 export type ScriptMode = 'piped' | 'forced';
 
 export interface ScriptCall {
   readonly verb: string;
   readonly args: readonly string[];
-  /** The input that the verb reads from stdin. */
   readonly input?: string;
   /** The host itself ends the script after this many seconds. */
   readonly limitSeconds: number;
@@ -23,13 +19,12 @@ export interface ScriptCall {
 const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
 const limiter = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
-/** Each script is assembled once, however many groups use it. */
+/** Caches the assembled scripts by name, for all groups. */
 const assembled = new Map<string, Promise<string>>();
 
-/** A script of deploy that runs on a host: understudy-node does everything that is done there. */
+/** Loads a shell script from deploy/, by default understudy-node, and builds the SSH command that runs it on a host. */
 export class NodeScript {
   readonly text: string;
-  /** A hash of the text. */
   readonly version: string;
 
   constructor(text: string) {
@@ -51,7 +46,7 @@ export class NodeScript {
     }
   }
 
-  /** The command line for sshd, and what goes to its stdin. */
+  /** Returns the command line for sshd and its stdin. A piped script runs as root, under timeout(1). */
   command(mode: ScriptMode, user: string, call: ScriptCall): { command: string; stdin: string } {
     const { verb, args, input = '', limitSeconds } = call;
     if (mode === 'forced') return { command: ['understudy-node', verb, ...args].join(' '), stdin: input };

@@ -16,9 +16,8 @@ export interface WitnessOptions {
   /** Name of the group, under which the host stores the group's state. */
   readonly group: string;
   readonly units: readonly string[];
-  /** The unit that runs Redis. */
   readonly redisUnit: string;
-  /** Without it no watchdog is armed on the node. */
+  /** Options for the node's watchdog, which stops the programs when the lease expires. Absent: none is started (armed). */
   readonly lease?: WatchdogOptions;
   /** Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to start it. */
   readonly probeMs?: number;
@@ -34,19 +33,19 @@ interface Renewal {
   readonly lease: WatchdogOptions;
 }
 
-/** Probes a node through its script, and renews the node's lease in the same call. */
+/** Probes a host with `understudy-node observe`, renews its lease in the same call, and arms its watchdog when needed. */
 export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
   readonly #refused = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #time = new NodeTime();
-  /** Whether the last reply had `wakes-fence`. An older script lacks it, and refuses a hold on the write fence. */
+  /** True if the last probe had `wakes-fence`. Without it, the script refuses the argument that `holdsFence` adds. */
   #wakesFence = false;
   /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
-  /** An older script arms no watchdog without units. Each attempt would cost a session. */
+  /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
   #needsUnits = false;
   /** Units that the script may report but not start or stop, as of the last probe. */
   #notSetUp: ReadonlySet<string> = new Set();
@@ -61,7 +60,7 @@ export class NodeWitness {
     this.#options = options;
   }
 
-  /** The given units, without those that the host's script would refuse to start and stop. */
+  /** Filters out the units that `node install` has not set up, which the script would refuse to start or stop. */
   setUp(units: readonly string[]): readonly string[] {
     return units.filter((name) => !this.#notSetUp.has(name));
   }
@@ -108,8 +107,8 @@ export class NodeWitness {
   }
 
   /**
-   * The node's uptime `seconds` from now and its boot id, as `UNTIL/BOOT`. The node refuses a command that carries it once
-   * that time has passed. Probes first if the last probe is too old; undefined if that gives no usable uptime.
+   * Returns `UNTIL/BOOT`: the node's uptime `seconds` from now, and its boot ID. The node refuses a command that carries it
+   * once that time has passed. Probes first if the last probe is too old; undefined if that gives no usable uptime.
    */
   async until(seconds: number): Promise<string | undefined> {
     const from = performance.now();
@@ -129,7 +128,7 @@ export class NodeWitness {
     this.#wakesFence = false;
     const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const asking = this.#commands.ask(call, deadline);
-    // The race keeps the deadline counting. A slow host may answer after it.
+    // Racing keeps the deadline counting. Await the call even after it expires, because a slow host gets extra time.
     const asked = (await deadline.race(asking, undefined)) ?? (await asking);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
@@ -164,8 +163,8 @@ export class NodeWitness {
   }
 
   /**
-   * Arming needs a session of its own, so it may outlast the probe; a later probe shows the result. That cannot
-   * extend a lease, whose end is fixed in the node's time. One runs at a time.
+   * Arms the watchdog, one attempt at a time, and waits until the deadline. Arming needs its own session, so it may outlast
+   * the probe; a later probe shows the result. A delay cannot extend the lease, whose end is fixed in the node's uptime.
    */
   async #armBy(deadline: Deadline, renewal: Renewal, command: LeaseCommand): Promise<boolean> {
     if (this.#arming !== undefined) return false;
@@ -240,8 +239,8 @@ class NodeTime {
   }
 
   /**
-   * The node's uptime that comes `seconds` after `from` (performance.now), with two decimals, never a later one:
-   * counted from when the reading was received, which was after it was taken. undefined without a fresh reading.
+   * Returns the node's uptime `seconds` after `from` (performance.now), or undefined without a fresh reading. It errs on the
+   * early side, since it counts from when the reading was received, not from when it was taken.
    */
   after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
     const reading = this.#reading;
@@ -283,7 +282,7 @@ function refusedAmong(asked: readonly string[], reply: ScriptReply): readonly st
   return reply.reason === 'NotAllowed' ? asked.filter((unit) => unit === name) : [];
 }
 
-/** A unit that could not be probed. A timer may be running there, so it must not start anywhere else. */
+/** Stands in for a unit that could not be probed. A timer counts as running, so that it starts on no other node. */
 const refusedView = (name: string): UnitView => ({
   name,
   ...(isTimer(name) ? { state: 'running', needsNewerScript: true } : { state: 'unknownUnit' }),

@@ -1,9 +1,6 @@
 import { programName } from '../../../../crd/field-formats.ts';
 
-/*
- * Validates arguments for the node's script. The script checks them too, but its refusal would come only
- * after an SSH login.
- */
+/* Validates arguments for deploy/understudy-node. The script checks them too, but only after an SSH login. */
 
 export const isUnitName = (word: string): boolean => programName.safeParse(word).success;
 

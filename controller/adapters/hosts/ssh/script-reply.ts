@@ -13,10 +13,7 @@ export const formerGreeting = 'understudy-node 1';
 /** The lines between the greeting and the final status line. */
 export type ScriptReply = Reply<readonly string[]>;
 
-/**
- * Reads what the node's script answered. Anything but a whole reply is an unknown outcome: it may have done
- * all that it was asked to.
- */
+/** Parses the script's output as done, refused or unknown. A partial reply is unknown: the script may have done its work. */
 export function scriptReply(ran: Ran): ScriptReply {
   if (ran.kind === 'lost') return unknown(ran.detail);
   if (ran.code !== 0) return unknown(failureOf(ran.code, ran.stderr));
@@ -35,15 +32,15 @@ export function scriptReply(ran: Ran): ScriptReply {
   return unknown(doubt === null ? 'its answer has no end' : remoteText(doubt[1] ?? ''));
 }
 
-/** Why the host did not run the script to its end: its exit code, and what it last said to stderr. */
+/** Explains why the script did not finish, from its exit code and the last line of its stderr. */
 export function failureOf(code: number, stderr: string): string {
   const why = lastLine(stderr);
-  // timeout(1) says 124, and 137 when it had to kill.
+  // timeout(1) exits with 124, or with 137 if it had to send SIGKILL.
   if (code === 124 || code === 137) return 'it took too long on the host';
   return why === '' ? `it ended with exit code ${code}` : why;
 }
 
-/** Reads `client OWN PEER PLACE`, the lines of `clients` in deploy/understudy-node. */
+/** Parses the `client OWN PEER PLACE` lines of `understudy-node clients`: the programs that are connected to Redis. */
 export const connectedPrograms = (lines: readonly string[]): readonly ConnectedProgram[] =>
   lines.flatMap((line) => {
     const [word, own = '', peer = '', ...place] = line.split(' ');
@@ -51,10 +48,10 @@ export const connectedPrograms = (lines: readonly string[]): readonly ConnectedP
   });
 
 const checkStates: readonly CheckView['state'][] = ['running', 'passed', 'failed', 'never', 'missing'];
-/** A check may write a whole traceback: its end says why. */
+/** Only the end of a check's log is kept, which is where a traceback has its cause. */
 const maxLogLength = 500;
 
-/** Reads `check UNIT STATE SECONDS`, the `log UNIT TEXT` after it, and `file PATH HASH`; - stands for what is not there. */
+/** Parses the results of `check` units: `check UNIT STATE SECONDS`, `log UNIT TEXT` and `file PATH HASH`. `-` is absent. */
 export function parseRehearsal(lines: readonly string[]): Rehearsed {
   const logs = new Map<string, string[]>();
   for (const line of lines) {

@@ -12,34 +12,32 @@ import { type Ran, SshSession } from './transport/ssh-session.ts';
 
 export interface SshFenceOptions {
   readonly login: SshLogin;
-  /** Program and arguments. */
+  /** The power-off command and its arguments. */
   readonly command: readonly string[];
   readonly confirm: { readonly command: readonly string[]; readonly stdout: string };
   readonly powerOn?: readonly string[];
-  /** Each call ends within this (ms). */
+  /** The timeout of each call. */
   readonly limitMs: number;
-  /** A power-off waits at most this long (ms) for the prior state. A later "on" counts; a later "off" proves nothing. */
+  /** How long a power-off first waits to learn the power state. A later "on" still counts; a later "off" proves nothing. */
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
 }
 
-/** What the confirming command reports. `unusable`: it failed. `silent`: it did not finish, or was never sent. */
+/** The result of `confirm.command`. `unusable`: it failed. `silent`: it did not finish, or was never sent. */
 interface Answer {
   readonly state: 'off' | 'on' | 'unusable' | 'silent';
   readonly text: string;
 }
 
-/** The state of one call. */
 interface Call {
   readonly deadline: Deadline;
   session: SshSession;
   isOver: boolean;
-  /** What the confirming command has reported last. */
   lastState?: Answer['state'];
 }
 
-/** The connection of the routine checks. */
+/** The connection that periodic (`routine`) checks of the fence reuse. */
 interface KeptSession {
   /** Absent: the host is not known to allow a second connection, so none is kept open. */
   session?: SshSession;
@@ -49,14 +47,14 @@ interface KeptSession {
 const pollMs = 200;
 const defaultKeepMs = 360_000;
 const defaultHeadStartMs = 500;
-/** A power-off command that still runs after this long (ms) is confirmed alongside. */
+/** If the power-off command runs longer than this, polling of `confirm.command` starts in parallel. */
 const slowCommandMs = 500;
 const done: Outcome = { kind: 'done' };
 const late: Ran = { kind: 'lost', detail: 'there was no answer in time' };
 
 /**
- * Powers a node off from another machine; it counts as off only when the confirming command says so. Only routine checks
- * share a connection. Every other call logs in anew, since a kept connection could be dead when the command is due.
+ * Powers a node off by a command over SSH, such as on its hypervisor. It counts as off only once `confirm.command` says so.
+ * Only routine checks share a connection. Other calls log in anew, since an idle connection could be dead when needed.
  */
 export class SshFence implements FencePort {
   readonly #options: SshFenceOptions;
@@ -90,7 +88,7 @@ export class SshFence implements FencePort {
     const wasOff = priorState === 'off';
     // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
-    // A host that is slow to open the channel would otherwise get the command late.
+    // Disconnect if the command has not started in time: a host that is slow to open the channel must not run it late.
     void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
     let [isRunning, hasFailed] = [true, false];
     const running = this.#run(call, command, () => started.resolve(true)).finally(() => {
@@ -106,7 +104,7 @@ export class SshFence implements FencePort {
       .then((answer) => (answer?.state === 'off' ? done : concluded));
     const outcome = await Promise.race([concluded, confirmedEarly]);
     call.isOver = true;
-    // The command may still be cleaning up, and must not lose its output meanwhile.
+    // Disconnect only after the command ends: it may still be cleaning up, and must not lose its stdout.
     void concluded.then(() => call.session.close());
     if (outcome.kind !== 'done') return outcome;
     if (wasOff) return { kind: 'done', switchedOff: false };
@@ -141,7 +139,7 @@ export class SshFence implements FencePort {
     return refused(state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
   }
 
-  /** Asks over the kept connection. If that is old or gives no answer, a new login takes its place. */
+  /** Checks the power state over the cached connection. Logs in again if that has expired or gives no reply. */
   async #checkRoutinely(): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
     if (this.#kept !== undefined && this.#kept.until.left > 0) {
@@ -163,7 +161,7 @@ export class SshFence implements FencePort {
     return outcome;
   }
 
-  /** Keeps a connection only if the host allows a second, for a power-off. `hasRoom`: two have just been open at once. */
+  /** Caches a connection, but only if the host allows a second for a power-off. Tests that, unless `allowsTwo` is true. */
   async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
     const kept: KeptSession = { until: new Deadline(keepMs) };

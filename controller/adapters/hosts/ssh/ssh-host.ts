@@ -40,7 +40,7 @@ import { loginMs, type SshLogin } from './transport/ssh-login.ts';
 
 export interface SshHostOptions extends WitnessOptions {
   readonly login: SshLogin;
-  /** Without it, the host gets no start record. */
+  /** Without Redis credentials, the host gets no start record (the role that Redis must start in). */
   readonly redis?: RedisAccess;
 }
 
@@ -64,15 +64,14 @@ const limits = {
   rehearsal: 20,
 } as const;
 /**
- * The node refuses a command that has not begun within this time (s), since another controller may have replaced its
- * sender. It must be less than what a leader's lease has left when the command is sent, so it does not grow with
- * the round trip.
+ * The node refuses a command that has not begun within this time, since its sender may no longer be the leader. It must be
+ * less than what the leader's lease has left when the command is sent, so it does not grow with the round trip.
  */
 const commandSeconds = 3;
 /** Network allowance (ms), added to each of `limits`. */
 const networkMs = 2_500;
 
-/** A machine with systemd, reached by SSH; everything there is done by deploy/understudy-node. */
+/** Controls a node's systemd host over SSH. The methods run verbs (subcommands) of deploy/understudy-node there. */
 export class SshHost implements Required<HostPort> {
   readonly #options: SshHostOptions;
   readonly #connection: SshConnection;
@@ -195,7 +194,7 @@ export class SshHost implements Required<HostPort> {
     return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
   }
 
-  /** undefined also with an older installed script, which refuses the verb. */
+  /** Reads the role in the node's redis.conf. Returns undefined on any failure, as when an older script lacks the verb. */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;
     const args = [this.#options.group, configFile];
@@ -266,7 +265,7 @@ export class SshHost implements Required<HostPort> {
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
-  /** A command that needs no epoch, and may take a while. */
+  /** Runs a verb that needs no epoch. */
   async #ask(
     verb: string,
     args: readonly string[],
@@ -282,6 +281,7 @@ export class SshHost implements Required<HostPort> {
       : { ...reply, message: `${this.#connection.name}: ${reply.message}` };
   }
 
+  /** Runs a verb with the epoch and an expiry time, so that the node refuses a replaced controller or a delayed command. */
   async #sendCommand(
     verb: string,
     epoch: number,
@@ -303,7 +303,7 @@ export class SshHost implements Required<HostPort> {
   }
 }
 
-/** sshd allows a connection ten channels, so a reader that stops early must not leave its channel open. */
+/** Streams `content` and closes the channel, even if the reader stops early: sshd allows only ten per connection. */
 async function* readAndClose(
   channel: { destroy(): void },
   content: AsyncIterable<Buffer>,

@@ -16,19 +16,19 @@ interface RecordingHost {
 
 const address = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
-/** The line of deploy/node/start/record.sh. */
+/** Formats the record as the line that deploy/node/start/record.sh stores. */
 function lineOf({ user = '-', replicaOf, minReplicas, peers }: StartRecord, port: number): string {
   const named = peers.map((peer) => `${peer.name}=${address(peer)}`).join(',');
   return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, named || '-'].join(' ');
 }
 
-/** Sends a host its start record, one at a time. */
+/** Sends a host its start record: the role and settings that its start hook applies whenever Redis starts. */
 export class StartRecorder implements StartHook {
   readonly #access: RedisAccess;
   readonly #host: RecordingHost;
-  /** undefined before the first probe. */
+  /** Whether the host answered the last probe; undefined before the first. */
   #isAnswering: boolean | undefined;
-  /** Set by each answered probe. True before the first, so that the config file is left alone. */
+  /** Whether the host has a start hook. Assumed true until a probe is answered, so that redis.conf is left alone. */
   #mayHaveHook = true;
   #reported: string | undefined;
   /** Whether this controller has stored a record. An earlier one's settings and passwords may differ, unseen by probes. */
@@ -45,7 +45,7 @@ export class StartRecorder implements StartHook {
     return this.#mayHaveHook;
   }
 
-  /** undefined: the host did not answer. */
+  /** Takes in a probe's result; undefined means that the host did not answer. */
   noteProbe(probe: Pick<NodeProbe, 'startRecord'> | undefined): void {
     this.#isAnswering = probe !== undefined;
     this.#reported = probe?.startRecord;
@@ -64,11 +64,11 @@ export class StartRecorder implements StartHook {
     return this.#sending;
   }
 
-  /** Saves changes that no action has recorded. A Redis that the controller has never changed gets no record. */
+  /** Saves the record if the host's copy is outdated. A Redis that the controller has never changed gets no record. */
   async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
     if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
     if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;
-    // The host keeps its own fence instead of this one, so the lines would never agree.
+    // `closedAtStart` is a temporary `min-replicas-to-write` that the host does not store, so the lines would never match.
     if (this.#isStored && fenceNamed(record.minReplicas) === 'closedAtStart') return;
     if (!this.#isStored || lineOf(record, this.#access.redisPort) !== this.#reported)
       await this.save(record, epoch);

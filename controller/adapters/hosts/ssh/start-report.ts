@@ -1,4 +1,4 @@
-/** Parses what a probe says of the node's assignment and journal (deploy/node/start/journal.sh). */
+/** Parses a node's assigned role, and its journal of Redis starts, stops and promotions (deploy/node/start/journal.sh). */
 import type { HostView } from '../../../../reconcilers/facts/observation.ts';
 import type { Journal } from '../../../../reconcilers/lineage/journal.ts';
 
@@ -7,7 +7,7 @@ export function assignmentIn(text = ''): Extract<HostView, { state: 'answers' }>
   return role === 'primary' || role === 'standby' ? { role, epoch: Number(epoch) } : undefined;
 }
 
-/** An entry refers to the one before it, so a damaged entry is dropped together with all earlier ones. */
+/** Parses the journal. Each entry builds on the previous one, so a damaged entry is dropped with all earlier ones. */
 export function journalIn(text: string | undefined): Journal | undefined {
   const entries = text?.split(',').map(entryOf);
   return entries?.slice(entries.lastIndexOf(undefined) + 1).filter((entry) => entry !== undefined);

@@ -14,7 +14,7 @@ const states: Readonly<Record<string, UnitState>> = {
   failed: 'failed',
 };
 
-/** UnitFileState of units that boot starts; a linked one is only found, not started (systemctl(1), is-enabled). */
+/** The UnitFileState values of units that start at boot. `linked` is not one of them (systemctl(1), is-enabled). */
 const bootStates = new Set(['enabled', 'enabled-runtime']);
 
 /** DefaultTimeoutStopSec= of systemd (s). */
@@ -24,8 +24,8 @@ const defaultStopSeconds = 90;
 const unloadable = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
 
 /**
- * The view of a unit from the `Key=Value` lines of `systemctl show`. `name` is passed in because Id differs from it
- * for an alias. `uptime`: seconds since boot at that moment. undefined if parsing fails.
+ * Parses a unit's state from the `Key=Value` lines of `systemctl show`; undefined if they are incomplete. `name` is passed
+ * in because Id differs from it for an alias. `uptime` is the node's, in seconds, at that moment.
  */
 export function unitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const values = new Map(lines.map((line) => splitAt(line, '=')));
@@ -49,13 +49,13 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   if (isDown && !left && unloadable.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
-  // An older script lacks this line, and would start the program beside the leftover processes.
+  // Report the exit only if the script prints `Leftovers`. An older one would start the program beside those processes.
   if (left && values.has('Leftovers')) return { ...view, endedAs: running };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
 
-/** The `Last…` lines come from deploy/node/units/exits.sh. systemd itself remembers a run only until the next begins. */
+/** Reads how the last run ended. systemd forgets that at a restart, so deploy/node/units/exits.sh adds `Last…` lines. */
 function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
   const recorded = values.get('LastResult');
   const prefix = recorded === undefined ? '' : 'Last';
@@ -68,7 +68,7 @@ function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastEx
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
-/** An older script does not report the type. With RemainAfterExit= a oneshot counts as running until it is stopped. */
+/** Reads Type=, which an older script omits. With RemainAfterExit= a oneshot counts as running until it is stopped. */
 function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesReady' | 'runsOnce'> {
   const type = values.get('Type');
   if (type === 'notify' || type === 'notify-reload') return { notifiesReady: true };
@@ -83,15 +83,15 @@ function mainPidOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'mainPid
   return mainPid === 0 ? {} : { mainPid };
 }
 
-/** undefined for `[not set]`, also when it is written as the largest number that fits (2^64 - 1). */
+/** Parses a number. Returns undefined for `[not set]`, also when systemd writes that as 2^64 - 1. */
 function numberOf(value: string | undefined): number | undefined {
   const number = value !== undefined && /^\d+$/.test(value) ? Number(value) : Number.NaN;
   return Number.isSafeInteger(number) ? number : undefined;
 }
 
 /**
- * systemd's timestamps are microseconds since boot, 0 if the unit never ran. In a container with its own uptime (lxcfs)
- * they can seem to lie in the future. Then no age is reported, rather than a wrong one.
+ * Returns how long ago the main process started or exited. systemd's timestamps are microseconds since boot, or 0 for never.
+ * With a container's own uptime (lxcfs) they can lie in the future. Then no age is better than a wrong one.
  */
 function ageOf(
   values: ReadonlyMap<string, string>,
@@ -107,13 +107,13 @@ function ageOf(
 interface ShownTimer {
   /** The timer's own `systemctl show` lines. */
   readonly lines: readonly string[];
-  /** Those of its job, and of any job that it had before an edit. */
+  /** The lines of its job (the service that it triggers), and of any job that it had before an edit. */
   readonly jobs: readonly (readonly string[])[];
-  /** Jobs without a boot guard. */
+  /** Jobs that lack the guard, the drop-in that lets a unit start only where the controller permits it. */
   readonly unguarded: ReadonlySet<string>;
 }
 
-/** A timer and its job as one unit, which has stopped only when both have. undefined: the lines are incomplete. */
+/** Reports a timer and its job as one unit, which is stopped only when both are. undefined: the lines are incomplete. */
 export function timerView(name: string, shown: ShownTimer, uptime: number): UnitView | undefined {
   const timer = unitView(name, shown.lines, uptime);
   const jobs = shown.jobs.flatMap((lines) => programView(shownValue(lines, 'Id') ?? '', lines, uptime) ?? []);
@@ -132,7 +132,7 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
   return { ...view, state: 'stopping', ...(isStartable ? { onlyJobRuns: true } : {}) };
 }
 
-/** As `unitView`. A start that waits for another unit, such as Redis, leaves a program inactive, with its last result. */
+/** Like `unitView`, but reports a queued start as `starting`. systemd shows it as inactive while it waits for Redis. */
 export function programView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const view = unitView(name, lines, uptime);
   if (view === undefined || mayRun(view) || !/^[1-9]/.test(shownValue(lines, 'Job') ?? '')) return view;

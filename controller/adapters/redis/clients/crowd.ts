@@ -9,13 +9,13 @@ export const crowdSize = 500;
 const maxActive = 1_000;
 /** This many IDs after the highest listed one count as active, for connections opened between the list and the pause. */
 const newClientIds = 200;
-/** How long into a pause the list is trusted. An idle client may begin a blocking read, which no pause holds. */
+/** How long into CLIENT PAUSE the list is trusted. An idle client may begin a blocking read, which is not paused. */
 const listValidMs = 100;
 
 /** With more clients than this that were last used 2 to 4 s ago, one may well wake during the handover. */
 const maxOccasional = 10;
 
-/** Commands that block although writes are paused. A module's may, too. */
+/** Commands that run, and may block, even during CLIENT PAUSE WRITE. Module commands (with a dot) may too. */
 const blocksInPause = /^(xread$|wait)|\./;
 const blockingCommands = /^(b[lrz]|xread|wait)/;
 
@@ -32,14 +32,14 @@ function isOccasional(line: ClientLine): boolean {
 }
 
 /**
- * Separates a primary's active clients from the idle ones, so that closing the idle ones need not delay the promotion
- * (docs/design/switchover.md#many-clients). It serves one handover.
+ * Shortens one switchover of a primary with many clients. Only the active ones are killed before REPLICAOF, so that closing
+ * the idle ones does not delay the promotion (docs/design/switchover.md#many-clients).
  */
 export class Crowd {
   #active: readonly number[];
-  /** Blocked when the pause began; undefined before that. */
+  /** The clients that were already blocked when CLIENT PAUSE began; undefined before that. */
   #blocked: ReadonlySet<number> | undefined;
-  /** Writers that wait for the end of the pause. REPLICAOF does not answer them. */
+  /** Writers that wait for the end of the pause. REPLICAOF sends them no UNBLOCKED, so they can be killed later. */
   #held: readonly number[] | undefined;
   #listValid: Deadline | undefined;
 
@@ -47,7 +47,7 @@ export class Crowd {
     this.#active = active;
   }
 
-  /** From a list of all clients. undefined: too many are active, or may soon be. */
+  /** Picks the active clients from a full CLIENT LIST. Returns undefined if too many are active, or may soon be. */
   static of(lines: readonly ClientLine[]): Crowd | undefined {
     const active = lines.filter((line) => isActive(line) && !hasFlag(line, /[MSP]/)).map(idOf);
     if (lines.length === 0 || active.length > maxActive) return undefined;
@@ -56,12 +56,12 @@ export class Crowd {
     return new Crowd([...active, ...Array.from({ length: newClientIds }, (_, at) => last + 1 + at)]);
   }
 
-  /** The commands to send behind CLIENT PAUSE, and once more in the next round trip. */
+  /** The commands to pipeline after CLIENT PAUSE, and once more in the next round trip. */
   get questions(): readonly Command[] {
     return this.#held === undefined && this.#active.length > 0 ? [countClients, listById(this.#active)] : [];
   }
 
-  /** Records the answers to `questions`. `known`: how many blocked clients the demotion disconnects anyway. */
+  /** Records the replies to `queries`. `killedAnyway`: how many other blocked clients the demotion disconnects. */
   take([count, listed]: readonly Answer[], known: number): void {
     if (listed === undefined) return;
     const lines = linesOf(listed).filter((line) => !hasFlag(line, /[MS]/));
@@ -75,7 +75,7 @@ export class Crowd {
     }
     this.#active = lines.filter((line) => isBlocked(line) || !hasFlag(line, /P/)).map(idOf);
     this.#blocked = new Set(blocked.map(idOf));
-    // A client that the list showed as idle may have blocked since.
+    // Trust the list only if it accounts for all `blocked_clients`: a client that was idle may have blocked since.
     const total = Number(/\nblocked_clients:(\d+)/.exec(textOf(count))?.[1]);
     if (total <= blocked.length + known) this.#listValid = new Deadline(listValidMs);
   }

@@ -14,6 +14,7 @@ const killsAtOnce = 500;
 
 interface Server {
   readonly send: Send;
+  /** Like `send`, but without claiming an epoch at the server first. */
   readonly sendUnclaimed: Send;
   readonly list: Lister;
   /** Called after all other clients were disconnected. */
@@ -35,13 +36,13 @@ export class Demotion {
   #view: ServerView | undefined;
   #areSocketsHeld = false;
   #isReplica = false;
-  /** A disconnect that waits for a child process. */
+  /** True while disconnecting the clients has to wait for a fork (BGSAVE or AOF rewrite) to exit. */
   #isDropDeferred = false;
   #crowd: Crowd | undefined;
   /** IDs of the subscribers that also block or write, as RESP3 allows. */
   #busySubscribers: readonly number[] = [];
   #late: LateClients | undefined;
-  /** No subscriber is left from a demotion by an earlier controller. */
+  /** True once no subscriber is left from a demotion by an earlier controller. */
   #isRidOfOldSubscribers = false;
   #isChecking = false;
 
@@ -67,18 +68,18 @@ export class Demotion {
     if (this.#isDropDeferred && !this.#areSocketsHeld) void this.dropClients();
   }
 
-  /** Lists the clients just before a handover pauses writes. Without an answer in time, the handover is only slower. */
+  /** Runs CLIENT LIST just before a switchover pauses writes. If it times out, the switchover is only slower. */
   async survey(timeoutMs: number): Promise<void> {
     const isCrowded = (this.#view?.clients ?? 0) > crowdSize;
     const answers = await this.#server.list([isCrowded ? ['client', 'LIST'] : listSubscribers], timeoutMs);
     const lines = linesOf(answers?.[0]);
     this.#crowd = isCrowded ? Crowd.of(lines) : undefined;
-    // In a crowd, so many kills by ID would prolong the pause.
+    // With many clients, pick only the blocked subscribers: more CLIENT KILL ID commands would prolong the pause.
     const busy = lines.filter((line) => (isCrowded ? hasFlag(line, /P.*b|b.*P/) : !onlyListens(line)));
     this.#busySubscribers = busy.map(idOf);
   }
 
-  /** The commands to send with the pause, and with each read of the replication position after it. */
+  /** The commands to pipeline with CLIENT PAUSE, and with each read of the replication offset after it. */
   get questions(): readonly Command[] {
     return this.#crowd?.questions ?? [];
   }
@@ -94,7 +95,7 @@ export class Demotion {
       childSecondsIn(parseInfo(answers.map(textOf).join(''))) !== undefined;
   }
 
-  /** The commands that precede REPLICAOF. */
+  /** Marks the node as demoted, and returns the CLIENT KILL commands to send before REPLICAOF. */
   begin(): readonly Command[] {
     this.#isReplica = true;
     if (!this.#closesClients || this.#areSocketsHeld) return [];
@@ -121,7 +122,10 @@ export class Demotion {
     return { kind: 'done', ...(this.#isReplica && subscribers > 0 && { detail: { subscribers } }) };
   }
 
-  /** Disconnects `LateClients`. After another controller's demotion it claims no epoch: at worst, clients reconnect. */
+  /**
+   * Kills clients that came back to a primary replaced `seconds` ago. After another controller's demotion it claims no
+   * epoch: at worst, clients reconnect.
+   */
   async dropLateClients(seconds?: number): Promise<Outcome> {
     if (this.#isChecking || this.#areSocketsHeld || !this.#isReplica)
       return unknown('The clients cannot be checked yet.');
@@ -136,7 +140,7 @@ export class Demotion {
     return { kind: 'done' };
   }
 
-  /** Disconnects subscribers that 0.4.0 left on a demoted node. Unlike deliberate ones, they predate that change's end. */
+  /** Kills subscribers older than the demotion, which release 0.4.0 left connected. Newer ones chose the replica. */
   async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
     const answers = await this.#server.list([listSubscribers], longListMs);
@@ -146,7 +150,7 @@ export class Demotion {
     this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
   }
 
-  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#late`. */
+  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#lateClients`. */
   async #dropReturned(late: LateClients): Promise<void> {
     const { send, sendUnclaimed, list } = this.#server;
     const counters = await sendUnclaimed(readCounters);
@@ -160,7 +164,7 @@ export class Demotion {
     if (this.#late === late) await kill(send, late.killPublishers(linesOf(answers?.[0]), performance.now()));
   }
 
-  /** The node is the primary again, so all its clients are in the right place. */
+  /** Cancels pending disconnects: the node is the primary again, so its clients are in the right place. */
   notePromotion(): void {
     this.#isReplica = false;
     this.#isDropDeferred = false;

@@ -8,11 +8,11 @@ export const readCounters: readonly Command[] = [
 
 /** When (ms after the demotion) subscribers are disconnected again. Rarely, because one may have chosen the replica. */
 const sweepsMs = [2_000, 10_000];
-/** After a long list, the next one waits this long (ms) for each client. That caps their traffic. */
+/** After a long CLIENT LIST, the next one waits this long per client, to cap the traffic. */
 const waitPerClientMs = 10;
-/** The pauses (ms) between the disconnects for refused writes. A writer that outlasts them has chosen this node. */
+/** The backoff between disconnects for refused writes. A writer that still returns is assumed to want this node. */
 const dropBackoffMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
-/** A client that first writes this long (ms) after the demotion has also chosen this node. */
+/** How long after the demotion clients are watched. One that first writes later is assumed to want this node. */
 const windowMs = 900_000;
 
 /** The counters of refused writes. A node that cannot save answers MISCONF instead of READONLY. */
@@ -31,14 +31,14 @@ const isPublisher = (line: ClientLine): boolean =>
  */
 export class LateClients {
   readonly until: number;
-  /** Another controller demoted the node, or it restarted as a replica. Only writers are known to be late then. */
+  /** True if another controller demoted the node, or it restarted as a replica. Then only refused writes cause kills. */
   readonly isInherited: boolean;
-  /** The sweeps that are left. The last one ends the search for publishers. */
+  /** When subscribers are still to be disconnected. The search for publishers ends with the last of these times. */
   #sweeps: readonly number[];
   #listAt = 0;
   #drops = 0;
   #dropAt = 0;
-  /** The counters after the last disconnect. */
+  /** The INFO errorstats and commandstats text after the last disconnect. */
   #counters: string | undefined;
 
   constructor(demotedAt: number, how?: 'inherited') {
@@ -51,7 +51,7 @@ export class LateClients {
     this.#counters = answers.map(textOf).join('');
   }
 
-  /** Whom to disconnect, by the answers to `readCounters`. */
+  /** Decides whom to disconnect, from the replies to `readCounters`: all clients if a write was refused meanwhile. */
   take(
     answers: readonly Answer[],
     now: number,

@@ -2,14 +2,14 @@ import { type Command, list, type Send } from '../answers.ts';
 
 /** StackExchange.Redis remembers each node's role for a minute, unless a message on this channel makes it ask again. */
 const channel = '__Booksleeve_MasterChanged';
-/** When (ms after the promotion) it is sent. The library ignores it while it waits for a dead node, by default for 5 s. */
+/** When to publish, in ms after the promotion. The library ignores it while it waits for a dead node, by default 5 s. */
 const scheduleMs = [0, 2_000, 6_000];
 
-/** Announces one promotion to the clients of that node. Nothing waits for it, and a refusal has no consequence. */
+/** Tells StackExchange.Redis clients of a promotion, by PUBLISH. Best effort: nothing waits for it, errors are ignored. */
 export class PromotionNotice {
   #dueAt = scheduleMs.map((ms) => performance.now() + ms);
 
-  /** `sendAside` uses another connection, because a pause of writes holds PUBLISH too. */
+  /** Publishes if it is time and anyone subscribes. `sendAside` uses another connection, as CLIENT PAUSE blocks PUBLISH. */
   async sendIfDue(query: Send, sendAside: (commands: readonly Command[]) => Promise<unknown>): Promise<void> {
     const later = this.#dueAt.filter((at) => at > performance.now());
     if (later.length === this.#dueAt.length) return;

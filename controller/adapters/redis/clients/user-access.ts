@@ -5,11 +5,10 @@ import { type Answer, type Command, list } from '../answers.ts';
 import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, type Lister, linesOf } from '../client-list.ts';
 import { UserList, usersIn } from '../probe/user-list.ts';
 
-/** A pass waits at most this long (ms) for a list of the clients. */
 const listTimeoutMs = 2_000;
-/** A long list that blocks a switchover is reused this long (ms) per client. That caps the traffic of a pending request. */
+/** A long CLIENT LIST that blocks a switchover is cached this long per client, to cap the traffic while that waits. */
 const cacheMsPerClient = 3;
-/** The same (ms) for a list that did not arrive in time. */
+/** How long to wait before repeating a CLIENT LIST that timed out, or an ACL CAT that was denied. */
 const restAfterTimeoutMs = 30_000;
 
 interface Server {
@@ -22,7 +21,7 @@ interface Server {
 export class UserAccess implements UserAccessPort {
   readonly #server: Server;
   #last: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;
-  /** Each refusal adds an entry to the server's ACL LOG. */
+  /** The backoff after a denied ACL CAT, because each denial adds an entry to the server's ACL LOG. */
   #categoriesDenied: Deadline | undefined;
 
   constructor(server: Server) {
@@ -47,7 +46,7 @@ export class UserAccess implements UserAccessPort {
 
   async connectedAmong(users: readonly string[]): Promise<readonly string[]> {
     const last = this.#last;
-    // Only a refusal may rest on an earlier list.
+    // Use the cached list only if it shows connected users, which blocks the switchover. Allowing one needs a new list.
     const known = last !== undefined && last.rest.left > 0 ? last.connected : [];
     if (known.length > 0 && known.every((user) => users.includes(user))) return known;
     const questions: Command[] = [
@@ -65,7 +64,7 @@ export class UserAccess implements UserAccessPort {
     return connected;
   }
 
-  /** Replicas, controllers, commands, and the node scripts, which only ask for the role. */
+  /** True for replication links, controllers, CLI commands, and the node scripts, which send only ROLE or INFO. */
   #isOurs(line: ClientLine): boolean {
     if (hasFlag(line, /[MS]/) || fieldOf(line, 'name').startsWith('understudy')) return true;
     const isOwnUser = fieldOf(line, 'user') === (this.#server.username ?? 'default');

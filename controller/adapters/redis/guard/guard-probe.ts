@@ -4,15 +4,17 @@ import { type Answer, type Command, textOf } from '../answers.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
-/** While a permission is missing, only one full probe in this many asks again: each refusal goes to the ACL LOG. */
+/** While a permission is missing, this many full probes skip the ACL commands: each denial goes to the ACL LOG. */
 const probesBetween = 6;
-/** How long the state that a probe has read may be reused. */
 const maxStateAgeMs = 1_000;
 
 export const isDenial = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
 
-/** The part of a full probe that reads the resync guard. */
+/**
+ * Reads the state of a server's resync guard during a full probe. The guard gives each replica its own ACL user, which the
+ * controller enables only when a resync would lose no data.
+ */
 export class GuardProbe {
   static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
 
@@ -28,7 +30,7 @@ export class GuardProbe {
     this.options = options;
   }
 
-  /** The commands to add to a full probe. Call it once for each, since it counts them. */
+  /** Returns the commands to add to a full probe. Call it once per probe, since it counts them. */
   commands(connection: object): readonly Command[] {
     if (this.#permittedOn === connection) return [listUsers, countCommands];
     this.#probesLeft -= 1;
@@ -47,7 +49,7 @@ export class GuardProbe {
     }
   }
 
-  /** The state that a probe over this connection has just read, unless we have changed something since. */
+  /** Returns the state that a probe has just read over this connection, unless we have changed something since. */
   justRead(connection: object): GuardState | undefined {
     const last = this.#last;
     return this.#permittedOn === connection && last !== undefined && last.fresh.left > 0
@@ -59,14 +61,14 @@ export class GuardProbe {
     this.#last = undefined;
   }
 
-  /** The server has refused an ACL command. */
+  /** Records that the server has refused an ACL command, and starts the backoff. */
   denied(): void {
     this.#permittedOn = undefined;
     this.#users = undefined;
     this.#probesLeft = probesBetween;
   }
 
-  /** `settings`: the answers to CONFIG GET. */
+  /** Builds the guard's view from the last ACL LIST, from INFO, and from the CONFIG GET results in `settings`. */
   view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
@@ -78,7 +80,7 @@ export class GuardProbe {
     return {
       ...state.view,
       ...(aclFile ? { aclFile } : {}),
-      // The probe has just run ACL LIST, which later servers count as `acl|list`.
+      // A plain `cmdstat_acl` means Redis 6.2, which does not count subcommands, so that ACL SAVE cannot be detected.
       ...(/^cmdstat_acl:/m.test(textOf(this.#counts)) && { hidesSaves: true }),
     };
   }

@@ -14,41 +14,41 @@ import {
 } from './guard-users.ts';
 
 /**
- * How often one server process has written its ACL users to disk, or read them from there. The controller stores the counts
- * after each of its own saves, so different counts show that somebody else has saved or loaded. Redis 6.2 does not count
- * subcommands: there they stay 0.
+ * Counts a server process's CONFIG REWRITE, ACL SAVE and ACL LOAD calls. The controller stores the counts after its own
+ * saves. Different counts reveal somebody else's save, which may have written an enabled guard user to disk (see
+ * `GuardState`). Redis 6.2 does not count subcommands: there they stay 0.
  */
 interface SaveStamp {
   readonly runId: string;
   readonly configRewrites: number;
   readonly aclSaves: number;
   readonly aclLoads: number;
-  /** The ACL file may admit replicas, and the controller's ACL SAVE has failed. */
+  /** True if the ACL file may have enabled guard users, and the controller's ACL SAVE has failed. */
   readonly hasAclSaveFailed: boolean;
 }
 
 export type SaveKind = 'configRewrites' | 'aclSaves';
 
-/** The hex digits after the run ID, in order. Stamps of 0.2.0 have zeros for the two fields in the middle. */
+/** The width of each field after the run ID, in hex digits. Release 0.2.0 wrote zeros for the two in the middle. */
 const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves: 6 } as const;
 
-/** A count that no server reaches: the file admits replicas, or may. */
+/** A count that no server reaches. Storing it forces a save, for a file that may have enabled guard users. */
 export const unsafeCount = 16 ** digits.aclSaves - 1;
 
-/** From the texts of INFO server and INFO commandstats. */
+/** Reads the current counts from INFO server and INFO commandstats. */
 export function stampOfInfo(info: string, counts: string = info): SaveStamp {
   const [, loads = 0, failed = 0] = /^cmdstat_acl\|load:calls=(\d+).*?failed_calls=(\d+)/m.exec(counts) ?? [];
   return {
     runId: /^run_id:(\w+)/m.exec(info)?.[1] ?? '',
     configRewrites: Number(/^cmdstat_config\|rewrite:calls=(\d+)/m.exec(counts)?.[1] ?? 0),
     aclSaves: Number(/^cmdstat_acl\|save:calls=(\d+)/m.exec(counts)?.[1] ?? 0) % unsafeCount,
-    // A failed load means that somebody is still editing the file.
+    // Ignore failed loads, which mean that somebody is still editing the file.
     aclLoads: (Number(loads) - Number(failed)) % 16 ** digits.aclLoads,
     hasAclSaveFailed: false,
   };
 }
 
-/** Encodes the stamp as a password hash. A disabled ACL user holds it, which outlives the controller and needs no key. */
+/** Encodes the stamp as the password hash of a disabled ACL user. So it outlives the controller, and needs no Redis key. */
 function formatStamp(stamp: SaveStamp): string {
   const hex = (field: keyof typeof digits): string =>
     Number(stamp[field]).toString(16).padStart(digits[field], '0');
@@ -92,8 +92,8 @@ interface Replies {
 }
 
 /**
- * Computes `GuardState.safe`. Users that were loaded from disk show what the files hold. An exported ACL LIST includes
- * the stamp, so a stamp of this process does not rule out a load.
+ * Computes `GuardState.safe`. After a restart or ACL LOAD, the users in memory show what the files hold. A file exported
+ * from ACL LIST includes the stamp, so a stamp with this run ID does not rule out a load.
  */
 function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
   if (stored.runId !== current.runId)
@@ -104,13 +104,16 @@ function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean)
   return { ...current, configRewrites, ...(isUnsafe && { aclSaves: unsafeCount }) };
 }
 
-/** The resync guard of one server at one moment, and the commands that change it. */
+/**
+ * Parses one server's resync guard, and builds the commands that change it. Each replica logs in as its own ACL user, and is
+ * "admitted" while that guard user is enabled. This must never be saved, or a primary that restarts empty could wipe it.
+ */
 export class GuardState {
   readonly isOn: boolean;
   readonly hasWrongLogin: boolean;
   readonly admitted: readonly string[];
   readonly current: SaveStamp;
-  /** The counts up to which the files are known to admit no replica. */
+  /** The counts at which the files on disk were last known to admit no replica. */
   readonly safe: SaveStamp;
   readonly #options: GuardOptions;
   readonly #users: ReadonlyMap<string, ListedUser>;
@@ -149,7 +152,7 @@ export class GuardState {
     };
   }
 
-  /** An ACL file may admit replicas, and the controller has not tried to save it since. */
+  /** True if the ACL file may admit replicas, and the controller has not tried ACL SAVE since. */
   get isAclFileDue(): boolean {
     return this.safe.aclSaves !== this.current.aclSaves;
   }
@@ -163,7 +166,10 @@ export class GuardState {
     });
   }
 
-  /** What `masterauth` must be with the guard on, or off. By default it keeps its password: a rotation has its own order. */
+  /**
+   * Returns the right `masterauth`. With the guard on, it starts with the group's ID (its mark). By default the password is
+   * kept, since a rotation has its own order of steps.
+   */
   masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
     const hasPassword = this.#options.password !== undefined;
     if (!isOn) return hasPassword ? password : '';
@@ -175,7 +181,7 @@ export class GuardState {
     return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
   }
 
-  /** A peer's password rules, with and without this group's mark: the peer may have started from an older file. */
+  /** Returns a peer's password hashes, with and without the mark: the peer may have started from an older config file. */
   #passwordsOf(peer: string): readonly string[] {
     const mark = this.#markOf(peer);
     if (mark === '') return this.#passwords;
@@ -184,7 +190,7 @@ export class GuardState {
       .map((one) => one.reveal())
       .filter((one) => this.#passwords.includes(ruleFor(one)));
     const known = [password?.reveal() ?? placeholderPassword, ...former];
-    // The marked form of a previous password cannot be made from its hash.
+    // Keep the existing hashes if we know a previous password only by its hash, since we cannot add the mark to that.
     const lacksFormer = isRotating === true && this.#passwords.length > known.length;
     const kept = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
     const rules = [
@@ -195,7 +201,7 @@ export class GuardState {
     return [...new Set(rules)].filter((rule) => rule !== 'nopass').sort();
   }
 
-  /** The controller has created its users on this server. */
+  /** True if the controller has created its guard users on this server. */
   get isSetUp(): boolean {
     return this.#users.has(guardUser(this.#options.node));
   }
@@ -213,7 +219,7 @@ export class GuardState {
     ];
   }
 
-  /** The command that stores the stamp in the node's own guard user, which is free: no node replicates from itself. */
+  /** Returns the command that stores the stamp in the node's own guard user, as no node replicates from itself. */
   stamp(counts: Partial<SaveStamp>): Command {
     const passwords = [formatStamp({ ...this.safe, ...counts })];
     return defineUser(this.#options.node, { isEnabled: false, passwords });

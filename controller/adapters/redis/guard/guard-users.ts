@@ -3,15 +3,15 @@ import type { Secret } from '../../../ports/secret.ts';
 import type { Command } from '../answers.ts';
 import { withoutMark } from '../membership/group-mark.ts';
 
-/** The ACL users of the resync guard (reconcilers/facts/replication/resync-guard.ts): one for each node, on every server. */
+/** Names the ACL user that a node replicates as. The resync guard enables it on a primary only when a resync is safe. */
 export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
-/** Redis sends masteruser only together with a password. The node script knows this value, too. */
+/** For a group without a password, since Redis sends `masteruser` only with one. The node script has this value too. */
 export const placeholderPassword = 'understudy-no-password';
 
-/** Valkey's dual-channel replication sends SYNC. `reset` alone leaves the channels to `acl-pubsub-default`. */
+/** A guard user's rules. Valkey's dual-channel replication needs SYNC. `reset` leaves channels to `acl-pubsub-default`. */
 const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
 
 /** Rules that `reset` implies, and that only some servers list. */
@@ -26,7 +26,7 @@ export interface AclUser {
 }
 
 export interface ListedUser extends AclUser {
-  /** It has the permissions of a guard user, and no other rule. */
+  /** True if the user has exactly the permissions of a guard user. */
   readonly hasGuardRules: boolean;
 }
 
@@ -46,7 +46,7 @@ export function parseUsers(lines: readonly string[]): ReadonlyMap<string, Listed
   );
 }
 
-/** The nodes whose guard users are enabled. */
+/** Returns the nodes that may replicate from this server: those whose guard users are enabled. */
 export function admittedIn(users: ReadonlyMap<string, AclUser>): string[] {
   return [...users].flatMap(([name, { isEnabled }]) =>
     isGuardUser(name) && isEnabled ? [name.slice(prefix.length)] : [],
@@ -81,12 +81,11 @@ export class ReplicationLogin {
     this.#password = password;
   }
 
-  /** For CONFIG SET. */
   settings(): Readonly<Record<'masterauth' | 'masteruser', string>> {
     return { masterauth: this.#password.reveal(), masteruser: this.#username };
   }
 
-  /** undefined when the server did not give both settings. */
+  /** Checks a node's two settings. Returns undefined if the server did not report both. */
   verdict(masterauth: string | undefined, masteruser: string | undefined): 'right' | 'wrong' | undefined {
     if (masterauth === undefined || masteruser === undefined) return undefined;
     const isGuarded = isGuardUser(masteruser);

@@ -16,7 +16,7 @@ import {
 } from './guard-state.ts';
 import { guardUser, type ReplicationLogin, switchUser } from './guard-users.ts';
 
-/** Pipelines commands on one claimed connection, and so to one server process. An error reply counts as an answer. */
+/** Pipelines commands on one connection, and so to one server process. Error replies are returned like any other. */
 export interface Pipeline {
   (commands: readonly Command[]): Promise<Reply<readonly Answer[]>>;
   readonly connection: object;
@@ -34,7 +34,10 @@ const outcomeOf = (reply: Reply<readonly Answer[]>): Outcome =>
 
 type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean, link?: Answer) => Promise<Outcome>;
 
-/** Changes a server's resync guard. Every save of its ACL users goes through here, so no admission reaches the disk. */
+/**
+ * Controls which replicas may sync from a server: `admit` enables their ACL users, in memory only. Every CONFIG REWRITE and
+ * ACL SAVE goes through here, so that a primary that restarts with less data rejects its replicas instead of wiping them.
+ */
 export class ResyncGuard {
   readonly #probe: GuardProbe;
   readonly #open: () => Promise<Reply<Pipeline>>;
@@ -57,19 +60,19 @@ export class ResyncGuard {
     };
     const opened = await this.#open();
     if (opened.kind !== 'done') return opened;
-    // A failover waits for this.
+    // Reuse the state from the last probe to save a round trip, since a failover waits for this.
     const known = this.#probe.justRead(opened.value.connection);
     return known === undefined ? this.#withState(step) : step(known, opened.value, false);
   }
 
-  /** Switches the replication login. The caller rewrites the config file, and retries until that has worked. */
+  /** Turns the guard on or off by setting `masteruser`. The caller rewrites the config file, and retries until it works. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#withState(async (state, run, hasAclFile, link) => {
       const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
-      // The old login would pass the guard. And a password that appears in a handshake stalls it until repl-timeout.
+      // Restart a pending handshake: its old login would bypass the guard, and a new password stalls it until repl-timeout.
       const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
       const reply = await run([...this.#loginCommands(on, state.masterauthFor(on)), ...restart, ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
@@ -109,7 +112,7 @@ export class ResyncGuard {
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
       const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
       const saved = kind === 'aclSaves' ? { aclSaves: count, hasAclSaveFailed } : { configRewrites: count };
-      // If the stamp is lost, the next probe asks for another save.
+      // Store the save count, by which probes detect other people's saves. If that fails, the next probe asks for a save.
       if (state.isSetUp) await run([state.stamp(saved)]);
       return outcome;
     });

@@ -1,14 +1,14 @@
-/** A guarded server carries its group's mark in front of the password in `masterauth` (docs/design/identity.md). */
+/** Formats and parses the mark: a prefix in `masterauth` that says which group a server is in (docs/design/identity.md). */
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../../../ports/redis-node.ts';
 
 export interface GroupMark {
   readonly groupId: string;
-  /** Stands for the address under which that group knows the server. */
+  /** A hash of the server's host and port in that group's spec. */
   readonly addressTag: string;
 }
 
-/** deploy/node/replication-login.sh and deploy/local-redis.sh know this form, too. */
+/** deploy/node/replication-login.sh and deploy/local-redis.sh use the same format. */
 const markPattern = /^understudy-group-([0-9a-f]{16})-([0-9a-f]{8}):/;
 
 export const formatMark = ({ groupId, addressTag }: GroupMark): string =>

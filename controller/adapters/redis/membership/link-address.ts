@@ -3,7 +3,7 @@ import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { type Send, textOf } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
-/** Rewrites a replica's view to name its primary as the spec does, and adds the IP address of the replication link. */
+/** Maps a replica's `master_host` from a pinned IP address back to the name in the spec, and adds the link's IP address. */
 export class LinkAddress {
   readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
   readonly #query: Send;
@@ -21,6 +21,7 @@ export class LinkAddress {
     this.#known = undefined;
     if (view.state !== 'answers' || view.role !== 'replica' || membership === undefined) return view;
     const node = member?.node ?? '';
+    // A replica that carries a group ID but whose link is down may point at a node's previous IP address.
     const isStranded = view.link === 'down' && view.guard?.groupId !== undefined;
     const named =
       membership.named(node, view.of) ??

@@ -7,23 +7,23 @@ import type { Endpoint } from '../../../ports/redis-node.ts';
 import { HostNames } from '../transport/host-names.ts';
 import { addressTagOf, formatMark, markIn } from './group-mark.ts';
 
-/** The settings by which a server says who it is. */
+/** The Redis settings that identify a server. `masterauth` may begin with a mark: the group's ID and an address hash. */
 export interface Credentials {
   readonly masterauth: string | undefined;
   /** `replica-announce-ip`. */
   readonly announced?: string | undefined;
 }
 
-/** `unproved`: nothing shows that it is this very node, or that it belongs to another group. */
+/** `foreign`: another group's server, or another pod. `unproved`: nothing shows whether it is the expected node. */
 export type Standing = 'member' | 'unproved' | 'foreign';
 
 type Member = Pick<NodeSpec, 'name' | 'redis'>;
 
-/** Which servers are a group's own, and at which addresses. All connections of the group share it. */
+/** Checks that the Redis at an address is this group's, since IPs get reused, and tracks each node's IP addresses. */
 export class Membership {
   readonly names: HostNames;
   readonly #nodes: readonly (Member & { readonly addressTag: string })[];
-  /** By node: where its name has last led to a server that is not foreign. */
+  /** By node: the last IP address at which its host name led to a server that is not foreign. */
   readonly #reached = new Map<string, string>();
   #status: Status = {};
 
@@ -46,7 +46,7 @@ export class Membership {
     return this.#reached.get(this.#nodeAt(endpoint)?.name ?? '');
   }
 
-  /** Whether the server at `endpoint` is the group's. Without a group ID in status, the address in its mark decides. */
+  /** Classifies the server at `endpoint`. Without a group ID in status, the address hash in its mark decides. */
   standingOf(endpoint: Endpoint, { masterauth, announced = '' }: Credentials): Standing {
     const [pod, expectedPod] = [podOf(announced), podOf(endpoint.host)];
     if (pod !== undefined && expectedPod !== undefined && pod !== expectedPod) return 'foreign';
@@ -58,14 +58,14 @@ export class Membership {
     return isAtItsAddress ? 'member' : 'unproved';
   }
 
-  /** Empty while the group has no ID. Until one is on record, a server keeps the ID in its `masterauth`. */
+  /** Returns the mark for a node's `masterauth`. Without a group ID in status, keeps the server's own, or returns ''. */
   markOf(node: string, masterauth?: string): string {
     const groupId = this.#status.groupId ?? markIn(masterauth)?.groupId;
     const addressTag = this.#nodes.find(({ name }) => name === node)?.addressTag;
     return groupId === undefined || addressTag === undefined ? '' : formatMark({ groupId, addressTag });
   }
 
-  /** The node that `replica` means by an IP address: the other node that has had it last. */
+  /** Maps the IP address that `replica` replicates from to the spec endpoint of the node that had it most recently. */
   named(replica: string, source: Endpoint): Endpoint | undefined {
     if (isIP(source.host) === 0 || this.#nodeAt(source) !== undefined) return undefined;
     const [holder] = this.#nodes
@@ -77,8 +77,8 @@ export class Membership {
   }
 
   /**
-   * Guesses what `named` cannot know when status is lost. A marked replica's primary must have been a node. A node with
-   * an IP address in the spec has had no other, unless the group has taken a mark that was made for other addresses.
+   * Like `endpointOfIp`, but guesses, for when status is lost. A marked replica's primary must have been a node. A node with
+   * an IP address in the spec has had no other, unless the group has adopted a mark that was made for other addresses.
    */
   namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;
@@ -89,7 +89,7 @@ export class Membership {
     )?.redis;
   }
 
-  /** The address to give `replica` for a primary: one that needs no name server, if that is known to work. */
+  /** Returns the primary's address for REPLICAOF: an IP address if that is known to work, so that Redis needs no DNS. */
   resolved(replica: Endpoint, primary: Endpoint): Endpoint {
     const ip = sharedIp(this.#status, {
       primary: this.reachedAt(primary),
@@ -102,14 +102,14 @@ export class Membership {
     return this.#nodes.find(({ redis }) => redis.host === host && redis.port === port);
   }
 
-  /** The newest first. */
+  /** Returns the IP addresses that a node is known to have had, newest first. */
   #ipsOf({ name, redis }: Member): readonly string[] {
     const recorded = this.#status.nodes?.find((node) => node.name === name)?.addresses;
     return [this.#reached.get(name) ?? [], recorded?.host === redis.host ? (recorded.ips ?? []) : []].flat();
   }
 }
 
-/** NAMESPACE/POD, from a name of the form POD.SERVICE.NAMESPACE.svc. A new pod has this before it has a mark. */
+/** Returns NAMESPACE/POD for a host POD.SERVICE.NAMESPACE.svc. It identifies a new pod that has no mark yet. */
 function podOf(host: string): string | undefined {
   const pod = podNamedBy(host);
   return pod && `${pod.namespace}/${pod.name}`;

@@ -6,7 +6,7 @@ interface AnonymousAccess {
   readonly ignoresRequirepass: boolean;
 }
 
-/** What Redis reveals to a client without a password. The group's own login may fail on just such a server. */
+/** Connects without a password, to learn if Redis ignores `requirepass`. The group's login may fail on such a server. */
 export async function anonymousAccess(node: Pick<GroupNode, 'direct'>): Promise<AnonymousAccess> {
   const client = node.direct?.({ username: '', password: '' });
   const [info, setting] = await Promise.all([

@@ -25,11 +25,11 @@ const reusedFields: readonly InfoField[] = [
   'connected_clients',
 ];
 
-/** Long texts that a view keeps, and that rarely change. */
+/** Long values that rarely change. The string from the full probe is reused for them, to save memory. */
 const internedFields: readonly InfoField[] = ['master_replid', 'master_replid2', 'master_host'];
 
 interface FullProbe {
-  /** The connection, which ends with the server's process. */
+  /** The connection that it ran on. The same connection implies the same server process. */
   readonly over: object;
   readonly fields: InfoFields;
   readonly beside: BesideInfo;
@@ -37,7 +37,7 @@ interface FullProbe {
 
 /** A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe. */
 export class BriefProbe {
-  /** Only `stats` shows that a replica has dropped writes, which any probe may be the last to see. */
+  /** Includes `stats`, the only section that shows that a replica dropped writes. Any probe may be the last to see that. */
   static readonly question: Command = ['info', ...positionSections, 'stats'];
 
   #known: FullProbe | undefined;
@@ -54,7 +54,7 @@ export class BriefProbe {
     return this.#known?.over === connection;
   }
 
-  /** undefined: something has changed, so a full probe is needed. */
+  /** Builds the view from the INFO reply. Returns undefined if something has changed, so that a full probe is needed. */
   view(answer: Answer | undefined): RedisView | undefined {
     const known = this.#known;
     if (known === undefined || answer === undefined) return undefined;
@@ -77,15 +77,12 @@ export class BriefProbe {
 /** INFO has this field only while min-replicas-to-write is set. */
 const fenceField = 'min_slaves_good_slaves';
 
-/**
- * Whether the role is the same, the replica's link is up, and the write fence is still on, or still
- * off: a failover relies on that.
- */
+/** True unless the role, a replication link, or whether min-replicas-to-write is set has changed. Failovers rely on it. */
 function isUnchanged(now: InfoFields, before: InfoFields): boolean {
   const role = now.get('role');
   const isLinked = role === 'master' || now.get('master_link_status') === 'up';
   const isSame = role === before.get('role') && now.get('loading') === '0';
-  // ACL LOAD removes the guard users, which disconnects the replicas.
+  // A lost replica needs a full probe: ACL LOAD may have removed the ACL users that the replicas log in as.
   const hasLostReplica = Number(now.get('connected_slaves')) < Number(before.get('connected_slaves'));
   return isSame && isLinked && !hasLostReplica && now.has(fenceField) === before.has(fenceField);
 }

@@ -1,13 +1,13 @@
 import { type Answer, type Command, errorOf } from '../answers.ts';
 
-/** How many commands a server has, which shows those that `rename-command` disables. Asked once for each connection. */
+/** Reads COMMAND COUNT once per connection. A lower count reveals commands that `rename-command` has disabled. */
 export class CommandCount {
   static readonly question: Command = ['command', 'COUNT'];
 
   #commands: number | undefined;
   #answeredOn: object | undefined;
 
-  /** Empty if the user may not ask. */
+  /** The count, as a field of the probe's view. Empty if the ACL forbids the command. */
   get found(): { readonly commands?: number } {
     return this.#commands === undefined ? {} : { commands: this.#commands };
   }

@@ -16,21 +16,21 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 
 /** While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG. */
 const probesAfterDenial = 30;
-/** The same for a user who may not list users, and so cannot see its rules change. Each trial counts in INFO errorstats. */
+/** The interval for a user who may not run ACL LIST, and so cannot see its rules change. Trials count in INFO errorstats. */
 const probesWithoutAcl = 600;
 
-/** Whether the server would accept the commands of a failover. Asked for each connection, and when its ACL has changed. */
+/** Tests whether Redis would accept the commands of a failover. Runs once per connection, and when the ACL changes. */
 export class CommandTrial {
   static readonly questions: readonly Command[] = trials.map(([, trial]) => trial);
 
   #denied: readonly string[] = [];
   #renamed: readonly string[] = [];
-  /** The connection over which the server has answered every question. */
+  /** The connection on which the last test was completed. */
   #answeredOn: object | undefined;
   #acl: object | undefined;
   #probesLeft = 0;
 
-  /** Commands that the user has no right to, and those that redis.conf renames. */
+  /** The commands that the ACL denies, and those that redis.conf renames. */
   get found(): { readonly deniedCommands?: readonly string[]; readonly renamedCommands?: readonly string[] } {
     return {
       ...(this.#denied.length > 0 && { deniedCommands: this.#denied }),
@@ -38,7 +38,7 @@ export class CommandTrial {
     };
   }
 
-  /** Call this exactly once for each probe, since it counts them. `acl` is `UserList.known`, compared by identity. */
+  /** True if this probe must run the test. Call it once per probe. `acl` is the last ACL LIST, compared by identity. */
   isDue(connection: object, acl: object | undefined): boolean {
     if (this.#answeredOn !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
@@ -46,10 +46,10 @@ export class CommandTrial {
     return this.#probesLeft < 0;
   }
 
-  /** The answers to `questions`, in their order. */
+  /** Records the replies to the trial commands, in their order. */
   take(connection: object, acl: object | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
-    // LOADING, BUSY: the server has not checked the command yet.
+    // Discard the result after LOADING or BUSY, since the server has not checked the command then.
     if (!errors.every((error) => /^(ERR|NOPERM)\b/.test(error))) return;
     const commandsWith = (pattern: RegExp) =>
       trials.flatMap(([command], at) => (pattern.test(errors[at] ?? '') ? [command] : []));

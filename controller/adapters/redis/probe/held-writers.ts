@@ -10,25 +10,24 @@ import {
 } from '../client-list.ts';
 import type { Wire } from '../transport/connection.ts';
 
-/** A line of CLIENT LIST: a blocked client whose command blocks only in a pause. */
+/** Matches a CLIENT LIST line of a client blocked in a write command, which only CLIENT PAUSE can cause. */
 const heldWriter =
   /^id=(\d+) .* flags=\w*b.* cmd=(?:[mh]?set(?:nx|ex)?|hmset|h?(?:in|de)cr\w*|[lr](?:push|pop)|[szx]add|[sz]rem|h?del|unlink|p?expire|eval(?:sha)?|fcall|exec|publish) /m;
 
-/** After a long list that showed no pause, the next one waits this long (ms) for each client. That caps their traffic. */
+/** After a long CLIENT LIST that showed no pause, the next one waits this long per client, to cap the traffic. */
 const waitPerClientMs = 150;
 
-/** Finds a pause by the clients that wait for its end, for a user who may not write. */
+/** Detects CLIENT PAUSE by finding blocked writers in CLIENT LIST. Used if the controller's user may not try a write. */
 export class HeldWriters {
   static readonly questions: readonly Command[] = [countClients, ['info', 'persistence']];
 
-  /** The ID of the writer that was last found waiting. */
   #writer: string | undefined;
   #changes: string | undefined;
   /** How many clients were blocked at the last long list that showed no pause. */
   #blockedBaseline = '0';
   #backoff: Deadline | undefined;
 
-  /** Whether a pause is holding any writer, given the answers to `questions`. */
+  /** True if CLIENT PAUSE is blocking any writer. Takes the replies to INFO clients and INFO persistence. */
   async areThere(
     connection: Wire,
     [clients, persistence]: readonly Answer[],
@@ -43,7 +42,7 @@ export class HeldWriters {
     if (count <= fewClients) return this.#find(connection, listClients, timeoutMs);
     if (this.#writer !== undefined && (await this.#find(connection, listById([this.#writer]), timeoutMs)))
       return true;
-    // Workers block all day. A pause also stops all writes, and blocks further clients.
+    // Queue workers are always blocked. Pay for a full list only if writes have stopped and `blocked_clients` has changed.
     if (!isIdle || blocked === this.#blockedBaseline || (this.#backoff?.left ?? 0) > 0) return false;
     if (await this.#find(connection, listClients, longListMs)) return true;
     this.#blockedBaseline = blocked;

@@ -8,7 +8,7 @@ import type {
 import { type History, historyOf, isRedis6 } from '../../../../reconcilers/lineage/history.ts';
 import type { ReplicationPosition } from '../../../ports/redis-node.ts';
 
-/** The fields that this program reads. `slaveN` and `dbN` are read too. */
+/** The INFO fields that are parsed, besides `slaveN` and `dbN`. */
 const parsedFields = [
   'redis_version',
   'valkey_version',
@@ -74,26 +74,23 @@ const parsedFields = [
 
 export type InfoField = (typeof parsedFields)[number] | `slave${number}` | `db${number}`;
 
-/**
- * INFO's `field:value` lines, with Redis's own names (https://redis.io/docs/latest/commands/info/). The type allows only
- * the fields in `parsedFields`, since no others are parsed.
- */
+/** The parsed `field:value` lines of INFO (https://redis.io/docs/latest/commands/info/). */
 export type InfoFields = ReadonlyMap<InfoField, string>;
 
 /** Matches the parsed lines. A regex runs natively from the start; a loop stays slow in a mostly idle process. */
 const wantedLine = new RegExp(`\\n(${parsedFields.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
 
-/** Reads the listed fields. A complete probe brings about two hundred lines, and most of them are skipped. */
+/** Parses the `parsedFields` out of an INFO reply, and skips the rest of its roughly two hundred lines. */
 export function parseInfo(text: string): Map<InfoField, string> {
   const fields = new Map<InfoField, string>();
-  // Redis starts with a section title.
+  // The pattern needs a newline before each field. A real reply starts with a section title, so it has one.
   const lines = text.startsWith('#') ? text : `\n${text}`;
   for (let line = wantedLine.exec(lines); line !== null; line = wantedLine.exec(lines))
     fields.set(line[1] as InfoField, line[2] ?? '');
   return fields;
 }
 
-/** The facts that INFO does not show. */
+/** The parts of a server's view that come from other commands than INFO. */
 export type BesideInfo = Pick<
   RedisData,
   | 'config'
@@ -116,7 +113,7 @@ export type BesideInfo = Pick<
   | 'renamedCommands'
 >;
 
-/** Translates INFO's default sections. `unusable` when a field is missing that every supported version has. */
+/** Builds the controller's view of a server from INFO. It is `unusable` without a field that all supported versions have. */
 export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
   const mode = modeOf(info);
   if (mode !== 'standalone') return { state: 'unusable', detail: `it runs in ${mode} mode` };
@@ -200,14 +197,14 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   return Object.assign(data, version(info), previousHistory(info), appendOnlyFile(info));
 }
 
-/** Changes with each save. The time has whole seconds and is set at start; the count (not in 6.2) rises as one begins. */
+/** A value that changes with each save. The time is coarse and set at start; the count (7.0+) rises as one begins. */
 function lastSaveIn(info: InfoFields): number | undefined {
   const saves = natural(info, 'rdb_saves') ?? 0;
   if (saves === 0 && natural(info, 'rdb_last_bgsave_time_sec') === undefined) return undefined;
   return saves + (natural(info, 'rdb_last_save_time') ?? 0);
 }
 
-/** The age of the process that writes a snapshot, also for a full resync, or rewrites the AOF. undefined: none runs. */
+/** Returns the age of the fork that writes an RDB (also for a full resync) or rewrites the AOF; undefined if none runs. */
 export const childSecondsIn = (info: InfoFields): number | undefined =>
   natural(info, 'rdb_current_bgsave_time_sec') ?? natural(info, 'aof_current_rewrite_time_sec');
 
@@ -231,7 +228,7 @@ function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
 const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
   Number.isNaN(port) || Number.isNaN(offset) || Number.isNaN(lagSeconds);
 
-/** The uptime, only if loading began at start-up. DEBUG RELOAD loads too, in a process that has accepted writes. */
+/** Returns the uptime only if loading began at start-up. DEBUG RELOAD loads too, in a process that has accepted writes. */
 function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
   const uptimeSeconds = natural(info, 'uptime_in_seconds');
   const loadingSeconds = Number(info.get('server_time_usec')) / 1e6 - Number(info.get('loading_start_time'));
@@ -239,8 +236,8 @@ function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
 }
 
 /**
- * A replica that has discarded its replication state for a full resync shows the offset 1, whatever data it holds. So
- * does one that has never had any, but its link has never been up either.
+ * True if a replica has discarded its replication state for a full resync. It then shows offset 1, whatever data it holds.
+ * So does a replica that never had any state, but its link has never been up.
  */
 const hasDiscardedState = (info: InfoFields): boolean =>
   info.get('slave_repl_offset') === '1' &&
@@ -264,17 +261,17 @@ function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBackl
   return info.get('repl_backlog_active') === '1' && start && bytes ? { backlog: { start, bytes } } : {};
 }
 
-/** FAILOVER holds all writes until a replica has caught up, by default without a timeout. */
+/** Detects Redis's FAILOVER command, which blocks writes until a replica has caught up, by default without a timeout. */
 const ownFailover = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
   info.get('master_failover_state') === 'waiting-for-sync' ? { writeBlock: 'failover' } : {};
 
-/** `module:name=ReJSON,ver=20609,…`, one line for each module. */
+/** Parses the module names from lines such as `module:name=ReJSON,ver=20609,…`. */
 export function modulesIn(text: string): { modules?: string[] } {
   const modules = text.match(/\nmodule:name=[\w.-]+/g)?.map((line) => line.slice(line.indexOf('=') + 1));
   return modules === undefined ? {} : { modules: modules.sort() };
 }
 
-/** What shows whether a replica applied every write. INFO must include the keyspace section. */
+/** Returns the counters that show whether a replica applied every write. INFO must include the keyspace section. */
 export function contentsOfInfo(
   info: InfoFields,
 ): Omit<ReplicationPosition, 'role' | 'replicationId' | 'offset'> {
@@ -287,11 +284,11 @@ export function contentsOfInfo(
   };
 }
 
-/** Valkey 8 calls it server_mode. */
+/** Returns standalone, cluster or sentinel. Valkey 8 calls the field server_mode. */
 export const modeOf = (info: InfoFields): string =>
   info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
 
-/** Valkey also names the Redis that it is compatible with. */
+/** Returns the product and version. Checks Valkey first, since it also reports a `redis_version`. */
 export function version(info: InfoFields): { version?: string } {
   const [redis, valkey] = [info.get('redis_version'), info.get('valkey_version')];
   if (valkey !== undefined) return { version: `Valkey ${valkey}` };
@@ -301,7 +298,7 @@ export function version(info: InfoFields): { version?: string } {
 /** The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about the offset. */
 export const positionSections: readonly string[] = ['replication', 'persistence', 'keyspace'];
 
-/** A replica's own offset is what it has applied (`slave_repl_offset`). */
+/** Returns the role, replication ID and offset. A replica's offset is what it has applied (`slave_repl_offset`). */
 export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
@@ -332,8 +329,8 @@ function previousHistory(info: InfoFields): { previousReplicationId?: string; pr
 export const emptyBaseBytes = 100;
 
 /**
- * The size includes buffered writes, as the offset does. It excludes an empty base file, which Redis 7 and later count only
- * after a restart: that would hide a lost tail of the same size.
+ * Returns the AOF's size. It includes buffered writes, as the offset does. It excludes an empty base file, which Redis 7 and
+ * later count only after a restart: that would hide a lost tail of the same size.
  */
 function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: number } {
   const size = info.get('aof_enabled') === '1' ? natural(info, 'aof_current_size') : undefined;
@@ -344,7 +341,7 @@ function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: n
   return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
 }
 
-/** `db0:keys=12,expires=0,…`, one line for each database that holds a key. */
+/** Sums the keyspace lines, such as `db0:keys=12,expires=0,…`, over all databases. */
 export function countKeys(info: InfoFields): {
   keys: number;
   persistentKeys: number;
@@ -387,13 +384,13 @@ export function partOf(line: string, name: string): string | undefined {
   return line.slice(at + name.length + 1, end === -1 ? line.length : end);
 }
 
-/** A whole number from 0; undefined when absent or negative (Redis says -1 for never). */
+/** Reads a non-negative integer field. Returns undefined if it is absent or negative (Redis reports -1 for never). */
 function natural(info: InfoFields, field: InfoField): number | undefined {
   const value = Number(info.get(field) ?? Number.NaN);
   return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
 }
 
-/** undefined when the server was started without a config file. */
+/** Returns the path of the server's config file, or undefined if it was started without one. */
 export function configFileOf(info: InfoFields): string | undefined {
   const shown = info.get('config_file');
   // The start hook may name the file through a link to / (deploy/node/start/config.sh).

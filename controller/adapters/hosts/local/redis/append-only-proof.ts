@@ -20,7 +20,7 @@ const headBytes = 64;
 const select = '*2\r\n$6\r\nSELECT\r\n';
 const leadingSelect = /^(?:\*1\r\n\$5\r\nMULTI\r\n)?(\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)/;
 
-/** Whether the primary's previous process appended exactly what the replica did. False in any doubt. */
+/** True if, since both were last in sync, the primary's previous process appended what the replica did. False in doubt. */
 export async function haveSameAppends(
   replica: Server,
   primary: Server,
@@ -40,7 +40,7 @@ export async function haveSameAppends(
   }
 }
 
-/** Where the AOF ended when it had these sizes. Rejects if it was rewritten since `time`, and before Redis 7. */
+/** Finds the file and offset where the AOF ended at `sizes`. Rejects if it was rewritten since `time`, or on Redis 6. */
 async function locate(
   server: Server,
   sizes: AofSizes,
@@ -58,7 +58,10 @@ async function locate(
   return { file: join(dir, folder, increments), position };
 }
 
-/** Whether `position` repeats the last SELECT. Only a new process does that, so earlier bytes replaced no lost tail. */
+/**
+ * True if a new process began to append at `position`: only that repeats the AOF's last SELECT. It proves that the bytes
+ * before it come from the previous process, and do not replace a lost tail.
+ */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
   const [, selection] = leadingSelect.exec(await read(file, position, headBytes)) ?? [];
   if (selection === undefined) return false;

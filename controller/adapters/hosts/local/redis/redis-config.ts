@@ -6,13 +6,15 @@ import { shippedFile } from '../../../../ports/shipped-files.ts';
 import { leftoversIn, roleAtStartIn } from '../../ssh/config-report.ts';
 import type { UnitDefinition } from '../unit-file.ts';
 
-/** How the local host runs Redis. Callers pass none if something else runs it. */
+/** The unit that runs Redis on the local host. Callers omit it if something else runs Redis. */
 export type RedisUnit = Pick<UnitDefinition, 'command' | 'workingDirectory'>;
 
+/** Reads from redis.conf and the command line the `replicaof` that Redis would start with. */
 export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleAtStart | undefined> {
   return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
 }
 
+/** Lists what CONFIG REWRITE has left behind in redis.conf. Without a path, takes it from the unit's command. */
 export async function configLeftovers(named?: string, unit?: RedisUnit): Promise<Leftover[] | undefined> {
   const file =
     named ??
@@ -23,7 +25,7 @@ export async function configLeftovers(named?: string, unit?: RedisUnit): Promise
 const script = `set -uf; root='' parts=$0; . "$parts/coreutils.sh"
 for part in config declarations leftovers; do . "$parts/redis-$part.sh"; done; "$@"`;
 
-/** Runs a function of the node script, so that both kinds of host read a file alike. */
+/** Runs a config-parsing shell function of deploy/node, so that local and SSH hosts read redis.conf alike. */
 export async function runReader(name: string, file: string, unit?: RedisUnit): Promise<string[] | undefined> {
   const env = {
     PATH: `${process.env.PATH ?? '/usr/local/bin'}:/usr/bin:/bin`,
@@ -41,7 +43,7 @@ export async function runReader(name: string, file: string, unit?: RedisUnit): P
   }
 }
 
-/** The command line as lines of a config file, which is how Redis reads it. */
+/** Converts the command line's options to config lines, as Redis does. Adds `#unread` if they are not fully known. */
 function optionsOf(file: string, command: readonly string[]): string {
   const isKnown = command[1] === file && !command.some((word) => word.includes('$'));
   const args = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));

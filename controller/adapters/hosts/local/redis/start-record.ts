@@ -27,7 +27,7 @@ export const takesRedisOptions = ([program = '']: readonly string[]): boolean =>
 
 const hookPath = ({ recordFile }: HookedUnit, name = ''): string => join(`${recordFile}.d`, name);
 
-/** Earlier releases stored no epoch. */
+/** Reads the record file; empty if it is unreadable. Earlier releases stored no epoch. */
 const storedRecord = ({ recordFile }: HookedUnit): Partial<StartRecord & { epoch: number }> =>
   attempt(() => JSON.parse(readFileSync(recordFile, 'utf8'))) ?? {};
 
@@ -38,7 +38,10 @@ export function assignmentOf(unit: HookedUnit): Assignment {
   return { role: replicaOf === undefined ? 'primary' : 'standby', epoch };
 }
 
-/** Stores what deploy/local-redis.sh applies at each start of a Redis unit, one write at a time and only when it changes. */
+/**
+ * Writes a local Redis's start record: the role and `min-replicas-to-write` that the start hook (deploy/local-redis.sh)
+ * applies whenever Redis starts. Writes run one at a time.
+ */
 export class LocalStartRecord {
   readonly #address: RedisAddress | undefined;
   #stored: string | undefined;
@@ -71,7 +74,7 @@ export class LocalStartRecord {
     await writeDurably(hookPath(unit, 'standby'), String(epoch));
   }
 
-  /** Registers this process with the start hook. While the process lives, a primary starts closed. */
+  /** Registers this process with the start hook. While the process lives, a primary starts with writes refused. */
   announceController(unit: HookedUnit): void {
     mkdirSync(hookPath(unit), { recursive: true });
     if (this.#address === undefined || this.#isClosed) return;
@@ -92,6 +95,7 @@ export class LocalStartRecord {
   async #write(unit: HookedUnit | undefined, record: StartRecord, epoch: number): Promise<void> {
     if (unit === undefined) return;
     const { recordFile, command, workingDirectory: cwd } = unit;
+    // `closedAtStart` is the hook's own temporary `min-replicas-to-write`. Keep the stored value instead.
     const isClosed = fenceNamed(record.minReplicas) === 'closedAtStart';
     const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
     this.announceController(unit);

@@ -26,14 +26,14 @@ type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 
 type SshSecrets = Pick<SecretsPort, 'read' | 'pathOf' | 'loginBackoffs'>;
 
-/** The hosts and fences of a group that are reached by SSH. */
+/** Factories for a node's SSH host, its SSH power fence, and a test of whether a fresh login to it works. */
 export interface SshReach {
   host(node: NodeSpec): SshHost | undefined;
   fence(node: NodeSpec): SshFence | undefined;
   newLogin(node: NodeSpec): NewLogins['host'];
 }
 
-/** Where the credentials of a group come from. Throws UnderstudyError when the spec names none. */
+/** Returns a factory for logins that use the group's `spec.ssh` credentials. Throws UnderstudyError if there are none. */
 export function sshLogins(
   { spec, metadata: { name, namespace } }: FailoverGroup,
   secrets: SshSecrets,
@@ -69,7 +69,7 @@ export async function endLoginBackoff({ spec }: FailoverGroup, secrets: SshSecre
   if (file !== undefined) await succeeds(utimes(file, new Date(), new Date()));
 }
 
-/** Reads the key, known hosts and node script once, to report problems with them at once. Throws UnderstudyError. */
+/** Prepares SSH access to a group's nodes. Reads the key, known hosts and script now, to fail early with UnderstudyError. */
 export async function reachBySsh(
   group: FailoverGroup,
   redisLogin: RedisLogin,
@@ -81,7 +81,7 @@ export async function reachBySsh(
     ...sshLogins(group, secrets)(target),
     lookup: names?.lookup,
   });
-  // A fence is first needed in a failure, which may have taken the name server with it.
+  // Resolve the fence hosts now to cache their addresses: the failure that needs a fence may take DNS down too.
   for (const { fence } of spec.nodes)
     if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
   const first = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];

@@ -14,10 +14,9 @@ interface KnownLine extends KnownKey {
   readonly patterns: string;
 }
 
-/** The known keys of one host. */
 export interface HostKeys {
   readonly accepted: readonly KnownKey[];
-  /** A line for it trusts a certificate authority, which is not supported: its plain key is needed. */
+  /** True if a @cert-authority line matches the host. That is not supported: the host's plain key is needed. */
   readonly hasAuthority: boolean;
 }
 
@@ -33,9 +32,8 @@ const algorithmsOf: Readonly<Record<string, readonly ssh2.ServerHostKeyAlgorithm
 };
 
 /**
- * The lines of a known_hosts file (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT): names, `[name]:port`, wildcards,
- * negations, hashed names, several keys a host, @revoked. Lines that cannot be read are passed over, as
- * OpenSSH does: a host that only they name is unknown.
+ * Checks host keys against a known_hosts file (sshd(8)). Supports `[name]:port`, wildcards, negations, hashed names, several
+ * keys per host and @revoked. Like OpenSSH, it skips lines that it cannot parse.
  */
 export class KnownHosts {
   readonly #lines: readonly KnownLine[];
@@ -78,12 +76,12 @@ export function hostKeyAlgorithms(keys: readonly { readonly type: string }[]): s
   return [...new Set(keys.flatMap(({ type }) => algorithmsOf[type] ?? []))];
 }
 
-/** As `ssh-keygen -l` shows it. */
+/** Formats a key's fingerprint as `ssh-keygen -l` does. */
 export function fingerprint(key: Buffer): string {
   return `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
 }
 
-/** The type that the key's own bytes name (RFC 4253, 6.6). */
+/** Reads the key type from the key's wire format (RFC 4253, 6.6). */
 export function keyType(key: Buffer): string {
   const length = key.length >= 4 ? key.readUInt32BE(0) : 0;
   return key.subarray(4, 4 + length).toString('latin1');

@@ -5,9 +5,9 @@ import { Deadline } from '../../../time/deadline.ts';
  * that count from a rate, and rounds. One refusal in this time (ms) keeps it at three, leaving room for an urgent login.
  */
 const refusalCostMs = 375_000;
-/** The first retry comes soon (ms), since the fault may be a passing one. OpenSSH's own penalty has run out by then. */
+/** The first retry comes soon, since the fault may be transient. OpenSSH's own penalty has expired by then. */
 const firstRetryMs = 15_000;
-/** The pause (ms) between urgent retries. fail2ban's count must have fallen from four again. */
+/** The pause between urgent retries (for a power-off), in which fail2ban's count falls below four again. */
 const urgentRetryMs = 120_000;
 /** How long (ms) a refused login reuses the result of a handshake. OpenSSH 9.8 and later add 1 s of penalty for each. */
 const handshakeMs = 5_000;
@@ -26,21 +26,21 @@ interface Refusal<Failure> {
 }
 
 /**
- * Paces the refused logins to one host, over all connections of the process. Only the authentication is held back, and
- * handshakes go on: a refusal shows that the host is alive, so it must not outlast the host. `id` identifies user and keys.
+ * Rate-limits the retries of refused SSH logins to one host, so that fail2ban does not ban the controller. Handshakes go on
+ * without authentication: a refusal proves the host alive, so it must not be reported of a dead one. `id`: user and keys.
  */
 export class LoginBackoff<Failure> {
   readonly #now: () => number;
   readonly #refusals = new Map<string, Refusal<Failure>>();
   readonly #underway = new Map<string, Promise<void>>();
-  /** When (ms) the cost of all refusals has run out. */
+  /** A leaky bucket: each refusal moves this time `refusalCostMs` further ahead, and retries wait while it is far off. */
   #freeAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
   }
 
-  /** The result of a recent connection, if a new one could not authenticate either. */
+  /** Returns the result of a recent connection, to use instead of a new one that could not authenticate either. */
   recentFailure(id: string, urgency: Urgency): Promise<Failure | undefined> | undefined {
     const latest = this.#refusals.get(id)?.latest;
     if (latest === undefined || this.#now() - latest.at >= handshakeMs) return undefined;
@@ -52,7 +52,7 @@ export class LoginBackoff<Failure> {
     if (refusal !== undefined) refusal.latest = { at: this.#now(), failure };
   }
 
-  /** Whether a connection may send its key now. If so, `result` is recorded, and a refusal's `failure` is shared. */
+  /** True if a connection may send its key now. If so, records `result`, and caches `failure` for `recentFailure`. */
   async admit(
     id: string,
     urgency: Urgency,
@@ -62,7 +62,7 @@ export class LoginBackoff<Failure> {
     const other = this.#underway.get(id);
     if (other !== undefined) await new Deadline(sharingMs[urgency]).race(other, undefined);
     if (!this.#isDue(id, urgency)) return false;
-    // A retry counts from its start, so that others do not begin beside it.
+    // Count a retry as refused up front, so that no other starts concurrently. The cost is refunded if it is not.
     const isRetry = this.#refusals.has(id);
     if (isRetry) this.#noteRefusal(id, urgency === 'urgent');
     const recorded = result.then((outcome) => {

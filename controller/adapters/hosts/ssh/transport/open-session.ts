@@ -19,7 +19,7 @@ const connectMs = 2_000;
 /** The round trips until the keys are exchanged: TCP, the offers of algorithms, and the exchange itself. */
 const keyExchangeTrips = 3;
 
-/** Connects and logs in by key, to a host whose key is known, within `limitMs` if given. Never rejects. */
+/** Opens an SSH connection, verifies the host key and logs in by key. Returns why if that fails; never rejects. */
 export async function openSession(
   login: SshLogin,
   limitMs?: number,
@@ -53,6 +53,7 @@ function loginId({ user, keyFile }: SshLogin, { privateKey, knownHosts }: SshCre
   return hash('sha256', JSON.stringify([user, privateKey.reveal(), knownHosts, touchedAt]));
 }
 
+/** Asks the login backoff whether the key may be sent now, and tells it the result. */
 type Admit = (result: Promise<AuthResult>) => Promise<boolean>;
 
 async function logIn(
@@ -83,9 +84,9 @@ async function logIn(
     username: user,
     ...(privateKey === undefined ? {} : { privateKey }),
     ...(agent === undefined ? {} : { agent }),
-    // By default an empty login is tried first.
+    // A custom handler, because by default ssh2 tries the `none` method first.
     authHandler: (_left, _isPartial, next) => {
-      // The first call follows the key exchange by one round trip, without the time of its arithmetic.
+      // Measure the link: the first call comes one round trip after the key exchange, and includes no time for crypto.
       limits.roundTrip.noteReply(performance.now() - exchangedAt);
       admitted ??= admit(
         connecting.then(
@@ -101,7 +102,7 @@ async function logIn(
     readyTimeout: 0,
     // Just above the default probe period, so that a host that answers its probes needs none.
     keepaliveInterval: keepaliveMs + 50,
-    // sshd answers none while PAM opens the session. After that, SshSession notices a dead host much sooner.
+    // sshd answers no keepalives while PAM opens the session. After that, SshSession notices a dead host much sooner.
     keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
     algorithms: { serverHostKey },
     // Must be synchronous: ssh2 treats a returned promise as acceptance.
@@ -165,8 +166,8 @@ function connectWithin({ host, port, lookup }: SshLogin, limitMs: number): Socke
 }
 
 /**
- * sshd accepts the key first, and reads on only after the PAM session has opened, which runs the MOTD. The reply to any
- * request shows that. This one changes nothing: it cancels a forwarding that does not exist (RFC 4254, 7.1).
+ * Waits until sshd has opened the PAM session, which runs the MOTD. Only then does it reply to requests, so this sends a
+ * harmless one: it cancels a forwarding that does not exist (RFC 4254, 7.1).
  */
 function untilSessionReady({ connection }: NodeSSH): Promise<boolean> {
   return new Promise((resolve) => {
@@ -176,7 +177,7 @@ function untilSessionReady({ connection }: NodeSSH): Promise<boolean> {
   });
 }
 
-/** A key with a passphrase is left to ssh-agent. Throws UnderstudyError if there is neither a usable key nor an agent. */
+/** Returns the private key, or undefined to leave an unusable one to ssh-agent. Without an agent, throws UnderstudyError. */
 function usableKey({ agent, places }: SshLogin, { privateKey }: SshCredentials): string | undefined {
   try {
     publicKeyOf(privateKey, places.privateKey);

@@ -8,7 +8,7 @@ import { SshSession } from './ssh-session.ts';
 /** The round trips from the TCP handshake to the first reply of the node script. */
 const loginTrips = 16;
 
-/** One held connection to a host: made when it is needed, and again after it was lost. */
+/** Maintains one SSH connection to a host: connects on first use, and again on the next use after it was lost. */
 export class SshConnection {
   readonly #login: SshLogin;
   readonly #roundTrip = new RoundTrip();
@@ -33,7 +33,7 @@ export class SshConnection {
     return this.#roundTrip.deadline(floorMs, this.#session === undefined ? loginTrips : 0);
   }
 
-  /** The connection, or why there is none by the deadline. Concurrent callers share one connection attempt. */
+  /** Returns the open session, or why there is none by the deadline. Concurrent callers share one connection attempt. */
   async session(deadline: Deadline): Promise<SshSession | Unreached> {
     if (this.#session?.isOpen === true) return this.#session;
     this.#attempt ??= this.#open().finally(() => {

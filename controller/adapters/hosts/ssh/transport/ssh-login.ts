@@ -18,31 +18,32 @@ export interface SshCredentials {
   readonly knownHosts: string;
 }
 
+/** Everything that `openSession` needs to log in to one host. */
 export interface SshLogin extends SshTarget {
-  /** Rejects with an UnderstudyError that names the field. */
+  /** Loads the credentials. Rejects with an UnderstudyError that names the spec field. */
   readonly read: () => Promise<SshCredentials>;
   /** Where the key and the known hosts come from, for messages: `spec.ssh.knownHostsFrom (/etc/…)`. */
   readonly places: { readonly privateKey: string; readonly knownHosts: string };
-  /** The `setup` command, if that manages the known hosts. It replaces only the keys of nodes. */
+  /** The `understudy setup` command to suggest for host key errors. It can replace only a node's key (`replacesKey`). */
   readonly setup?: { readonly command: string; readonly replacesKey: boolean } | undefined;
   /** Socket of an ssh-agent, whose keys are tried after the private key: for people, not for the controller. */
   readonly agent?: string;
   readonly lookup?: LookupFunction | undefined;
-  /** Absent: every login is tried. */
+  /** Delays retries after a refused key. Absent: every login is tried. */
   readonly backoff?: LoginBackoff<Unreached> | undefined;
   readonly urgency?: Urgency;
   /** Touching this file counts as a change of the key. That is how another process ends the backoff. */
   readonly keyFile?: string | undefined;
 }
 
-/** Why there is no connection. Nothing was sent to the host then. */
+/** Why no command was sent. `silent`: the host is unreachable or timed out. `unusable`: a key or the setup is at fault. */
 export interface Unreached {
   readonly state: 'silent' | 'unusable';
   /** For a person: the problem and what to do about it. */
   readonly detail: string;
-  /** The host refuses the key: that is fixed on the host. */
+  /** The host rejected the key, which must be fixed on the host. */
   readonly refusesKey?: true;
-  /** The script that is installed there is of another version. */
+  /** The host's installed understudy-node script has an incompatible version. */
   readonly isOutdated?: true;
 }
 

@@ -13,13 +13,12 @@ import { remoteText } from '../remote-text.ts';
 export interface Command {
   readonly command: string;
   readonly stdin?: string;
-  /** No longer than this (ms), waiting for a free channel included. */
+  /** The timeout, including the wait for a free channel. */
   readonly limitMs: number;
   /** Called when the host has accepted the command. */
   readonly onStart?: () => void;
 }
 
-/** The result of a command. */
 export type Ran =
   | {
       readonly kind: 'ended';
@@ -29,7 +28,7 @@ export type Ran =
       /** When it was sent and when its result arrived, on the monotonic clock (performance.now). */
       readonly sentAt: number;
       readonly heardAt: number;
-      /** How long (ms) it ran after the host had opened its session. Absent: the held program answered. */
+      /** How long the command ran after the host had opened its session. Absent if `HeldProgram` ran it. */
       readonly ranMs?: number;
     }
   /** The connection was lost, or the command timed out. It may have run, or still be running. */
@@ -37,7 +36,7 @@ export type Ran =
 
 /** Concurrent calls on one connection. OpenSSH allows 10 sessions (MaxSessions), and hosts are often set to fewer. */
 const maxChannels = 4;
-/** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1): OpenSSH says so when it has no session left. */
+/** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1), which OpenSSH returns when MaxSessions is reached. */
 const openFailed = 2;
 const retryMs = 20;
 const mostOutputBytes = 1_048_576;
@@ -49,7 +48,7 @@ const openTrips = 2;
 /** The round trips after that. A piped node script takes four under TCP slow start. */
 const runTrips = 6;
 
-/** One authenticated SSH connection. It never reconnects. */
+/** Runs commands over one authenticated SSH connection, and closes it when the host goes quiet. It never reconnects. */
 export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
@@ -60,9 +59,9 @@ export class SshSession {
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
-  /** The held program is busy with a query or command. */
+  /** True while the held program (a long-running `understudy-node serve`) is handling a call. */
   isAsked = false;
-  /** How long (ms) the host needs to start a command, if that is slow. Each command that it accepts gets this on top. */
+  /** How long a slow host needs to start a command. Added to the timeout of each command that the host has accepted. */
   startMs = 0;
 
   constructor(ssh: NodeSSH, socket: Socket, roundTrip: RoundTrip) {
@@ -81,13 +80,13 @@ export class SshSession {
     this.#closeWhenQuiet();
   }
 
-  /** The shortest limit (ms) that is of use on this link. A command that times out may close the connection. */
+  /** The shortest sensible timeout on this link. A shorter one could expire needlessly, and close the connection. */
   get leastLimitMs(): number {
     return this.#roundTrip.allowanceMs(2 * openTrips);
   }
 
   #closeWhenQuiet(): void {
-    // The first check comes early, so it counts the login's bytes.
+    // Start from 0, so that the first check, which may come early, counts the login's bytes as activity.
     let [heard, quiet] = [0, 0];
     const stop = onBeat(keepaliveMs / 2, () => {
       quiet = this.#socket.bytesRead === heard ? quiet + 1 : 0;
@@ -103,14 +102,14 @@ export class SshSession {
   }
 
   /**
-   * Asks the held program, which `command` starts when it is not running. One question at a time: see `isAsked`. Never
-   * rejects. undefined: the program is unavailable on this connection.
+   * Sends a query to the held program, which `command` starts if needed. Call it only while `isHeldBusy` is false. Returns
+   * undefined if the program is unavailable on this connection. Never rejects.
    */
   ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#useHeld(limitMs, (deadline) => this.#held.ask(question, command, deadline));
   }
 
-  /** As `ask`, for a command. undefined: the held program is not running, and the command was not sent. */
+  /** Sends a command to the held program. Returns undefined, and sends nothing, if the program is not running. */
   runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#useHeld(limitMs, (deadline) => this.#held.runCommand(command, deadline));
   }
@@ -136,7 +135,7 @@ export class SshSession {
     }
   }
 
-  /** What a command prints, as it comes. Closing the stream ends it. */
+  /** Runs a command and streams its output. Closing the stream ends the command. */
   stream(command: string, stdin: string): Promise<ClientChannel> {
     return new Promise((resolve, reject) => {
       const { connection } = this.#ssh;
@@ -149,7 +148,7 @@ export class SshSession {
     });
   }
 
-  /** An SFTP session, which lasts as long as the connection. */
+  /** Opens an SFTP session, which lasts as long as the connection. */
   files(): Promise<SFTPWrapper> {
     return this.#ssh.requestSFTP();
   }
@@ -188,7 +187,7 @@ export class SshSession {
         onStart?.();
       });
       const inTime = await deadline.race(running, 'late' as const);
-      // A dead host opens no session, so it gets no more time.
+      // Give extra time only to a host that has opened the session. A dead host opens none.
       const extraMs = this.startMs + this.#roundTrip.allowanceMs(runTrips);
       const isStarting = inTime === 'late' && channels.length > 0;
       const result = isStarting ? await new Deadline(extraMs).ignoreStalls().race(running, inTime) : inTime;
@@ -207,7 +206,7 @@ export class SshSession {
       }
       if ('kind' in result) return result;
       const { code, signal, stdout, stderr } = result;
-      // node-ssh also reports a connection that was lost in the middle this way.
+      // node-ssh gives no exit code after a signal, or if the connection was lost during the command.
       if (code === null)
         return lost(signal === null ? 'the connection was lost' : `it was ended by ${signal}`);
       return {
@@ -215,7 +214,7 @@ export class SshSession {
         code,
         stdout: utf8(stdout),
         stderr: utf8(stderr),
-        // The command read the node's clock only after it had arrived and started.
+        // Exclude transfer and start-up time: callers use `sentAt` to judge how fresh the node's reported uptime is.
         sentAt: Math.min(sentAt + extraMs, performance.now()),
         heardAt: performance.now(),
         ranMs: performance.now() - openedAt,
@@ -264,8 +263,8 @@ export class SshSession {
   }
 
   /**
-   * A timeout ends the connection, unless others wait on it, or it carries the probes of a host that is only slow: on an
-   * overloaded host, a new login can take longer than the lease lasts. The keepalives then decide whether it is dead.
+   * Closes the connection after a timeout, unless other calls use it, or it carries the probes of a host that is only slow:
+   * there a new login can take longer than the node's lease lasts. The keepalives then decide whether it is dead.
    */
   #noteTimeout(bytesBefore: number): void {
     this.#hasTimedOut = true;
