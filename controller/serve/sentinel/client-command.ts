@@ -1,20 +1,5 @@
-import type { Protocol, Reply } from './resp-reply.ts';
-
-/** The state of one client connection. */
-export interface SentinelClient {
-  readonly id: number;
-  /** host:port */
-  readonly address: string;
-  protocol: Protocol;
-  hasPassword: boolean;
-  name?: string | undefined;
-  /** A Sentinel has no keys, so tracking never sends anything. */
-  isTracking?: boolean;
-  /** How many replies CLIENT REPLY still suppresses, its own included. */
-  muted: number;
-  readonly channels: Set<string>;
-  readonly patterns: Set<string>;
-}
+import type { SentinelClient } from './connection.ts';
+import type { Reply } from './resp-reply.ts';
 
 type Handler = (client: SentinelClient, argument: string | undefined) => Reply;
 

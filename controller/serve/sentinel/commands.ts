@@ -2,7 +2,8 @@ import { timingSafeEqual } from 'node:crypto';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import type { Directory, ListedGroup, WaitLimits } from '../clients/directory.ts';
-import { answerClient, type SentinelClient } from './client-command.ts';
+import { answerClient } from './client-command.ts';
+import { type SentinelClient, subscriptionCount } from './connection.ts';
 import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
@@ -188,7 +189,7 @@ const unknownCommand = (args: Args, known: readonly string[]): Reply =>
 
 const commands: Readonly<Record<string, Handler>> = {
   PING: (_backend, client, [word]) =>
-    client.protocol === 2 && client.channels.size + client.patterns.size > 0
+    client.protocol === 2 && subscriptionCount(client) > 0
       ? ['pong', word ?? '']
       : (word ?? { plain: 'PONG' }),
   AUTH: logIn,

@@ -53,7 +53,7 @@ const limits: readonly Limit[] = [
   ['`backup` in the controller', '# ms', 'controller/loop/tasks/task-runner.ts', 'backupMs'],
   ['HTTP connections', connections, 'controller/serve/telemetry/http-endpoint.ts', 'maxConnections'],
   ['Sentinel request', '# bytes', 'controller/adapters/redis/transport/resp-request.ts', 'longestRequest'],
-  ['Sentinel connections', connections, 'controller/serve/sentinel/server.ts', 'maxClients'],
+  ['Sentinel connections', connections, 'controller/serve/sentinel/listener.ts', 'maxClients'],
   ['Sentinel command', '# arguments', 'controller/adapters/redis/transport/resp-request.ts', 'maxArgs'],
   ['Sentinel argument', '# bytes', 'controller/adapters/redis/transport/resp-request.ts', 'maxArgBytes'],
   ['Sentinel subscriptions', '# per connection', 'controller/serve/sentinel/server.ts', 'maxSubscriptions'],

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { Listener } from '../../../../controller/serve/sentinel/server.ts';
+import { Listener } from '../../../../controller/serve/sentinel/listener.ts';
 import { type Certificate as Issued, TlsAuthority } from '../../../support/redis/tls-authority.ts';
 
 let authority: TlsAuthority;
