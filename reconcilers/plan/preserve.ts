@@ -63,7 +63,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
 }
 
 /** True if diverged data gets no snapshot. Never while paused: nothing would promote a replica with the better data. */
-export const discardsData = ({ spec }: GroupFacts): boolean =>
+export const discardsData = ({ spec }: Pick<GroupFacts, 'spec'>): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
 /** Where a node's snapshot would go. A host that is only unreachable is waited for. */

@@ -7,6 +7,7 @@ import type { Status } from '../../../../crd/status.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { discardsData } from '../../../../reconcilers/plan/preserve.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { expectsController, whyPending } from '../../operations/who-acts.ts';
@@ -14,12 +15,16 @@ import { checkNode } from '../check-node.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 import type { WaitFlags } from '../program-frame.ts';
 
-/** An operator's answers to what status asks: the annotation that holds each, and its effect. */
+const snapshotFirst =
+  'It first saves their data in a snapshot. If status has reported PreserveImpossible for a node, that node is overwritten without one.';
+const noSnapshot = 'It saves no snapshot of them, because spec.divergedData.policy is Discard.';
+
+/** The decisions that only an operator can make: the annotation that holds each, and its effect. */
 const answers = {
   'accept-data-of': {
     annotation: acceptDataOfAnnotation,
-    effect: (node: string) =>
-      `The controller continues with the data of ${node} and gives up writes that only other nodes have. It first saves their data in a snapshot. If status has reported PreserveImpossible for a node, that node is overwritten without one. This answer applies only once.`,
+    effect: (node: string, isDiscarded: boolean) =>
+      `The controller continues with the data of ${node} and gives up writes that only other nodes have. ${isDiscarded ? noSnapshot : snapshotFirst} This answer applies only once.`,
   },
   'confirm-off': {
     annotation: confirmFencedAnnotation,
@@ -55,7 +60,7 @@ export async function answerCommand(
   await access.request(annotation, () => value);
   const idleReason = await whyPending(access);
   const end = (isDone: boolean, state: string) =>
-    (isDone ? done : timedOut)(`${effect(node)} ${state}`, { node, epoch });
+    (isDone ? done : timedOut)(`${effect(node, discardsData(group))} ${state}`, { node, epoch });
   if (options.wait !== true) return end(true, idleReason ?? 'The controller acts on it now.');
   if (idleReason !== undefined) return end(false, idleReason);
   if (await untilTrue(access, options.timeout, isServing))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { withGroup } from '../../../../controller/commands/access/open-group.ts';
 import type { Status } from '../../../../crd/status.ts';
@@ -65,4 +65,16 @@ test('what the controller asks is answered by the command that status prints', a
     const { epoch } = await stage.status();
     assert.equal(await confirmation(), `a@${epoch}`);
   });
+});
+
+test('accept-data-of promises a snapshot only if the policy keeps one', async (t) => {
+  const stage = await GroupStage.start();
+  t.after(() => stage.stop());
+  assert.match((await stage.command('accept-data-of', 'b')).out, /It first saves their data in a snapshot/);
+
+  const text = await readFile(stage.file, 'utf8');
+  await writeFile(stage.file, text.replace(/^spec:\n/m, '$&  divergedData: { policy: Discard }\n'));
+  const { out } = await stage.command('accept-data-of', 'b');
+  assert.match(out, /saves no snapshot of them, because spec.divergedData.policy is Discard/);
+  assert.doesNotMatch(out, /first saves/);
 });
