@@ -8,8 +8,8 @@ import { shouldWait, type WaitFlags } from '../program-frame.ts';
 import { requested, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 
-const keepRunningAdvice =
-  'Keep the controller running: without it, a replica may not reconnect after the primary crashes. If no node has the start hook, stopping the controller turns the guard off instead.';
+const stoppedControllerNote =
+  'If you stop the controller and the primary then crashes, its replicas may wait until the controller is back. If no node has the start hook, stopping the controller turns the guard off instead.';
 
 /** Sets spec.paused and waits until the controller has read it. */
 export function pauseCommand(
@@ -43,7 +43,7 @@ async function awaitRead(access: GroupAccess, paused: boolean, seconds: number):
     return { code: ExitCode.timeout, text, document: { outcome: read, paused } };
   }
   const text = paused
-    ? `Paused: the controller watches the group and changes no role. There is no failover until you resume it. The resync guard stays on. ${keepRunningAdvice} To resume, run: ${operatorCommand(access, 'resume')}`
+    ? `Paused: the controller watches the group and changes no role. There is no failover until you resume it. The resync guard stays on. ${stoppedControllerNote} To resume, run: ${operatorCommand(access, 'resume')}`
     : 'Resumed: the controller manages the group again.';
   return done(text, { paused });
 }
