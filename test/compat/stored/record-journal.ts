@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { group, verdict } from '../../deploy/node-script/node-stage.ts';
@@ -23,10 +24,9 @@ export async function recordJournal(root: string, release: string): Promise<void
   type Parse = typeof import('../../../controller/adapters/hosts/ssh/node-probe.ts').parseProbe;
   const ssh = 'controller/adapters/hosts/ssh';
   // Until 0.5.0, the file and its function had other names.
-  const parseProbe = await importFrom<{ parseProbe: Parse }>(root, `${ssh}/node-probe.ts`).then(
-    (module) => module.parseProbe,
-    async () => (await importFrom<{ nodeLook: Parse }>(root, `${ssh}/node-look.ts`)).nodeLook,
-  );
+  const parseProbe = existsSync(join(root, ssh, 'node-look.ts'))
+    ? (await importFrom<{ nodeLook: Parse }>(root, `${ssh}/node-look.ts`)).nodeLook
+    : (await importFrom<{ parseProbe: Parse }>(root, `${ssh}/node-probe.ts`)).parseProbe;
   await using cleanup = new AsyncDisposableStack();
   const a = cleanup.adopt(await RedisServer.start(journalServer), (server) => server.stop());
   const b = cleanup.adopt(await RedisServer.start({ ...journalServer, replicaOf: a.endpoint }), (server) =>
