@@ -32,27 +32,27 @@ function integerFormat(node: Schema): Schema {
 }
 
 /** Converts JSON Schema to a Kubernetes structural schema: translates the allowed keywords, and drops the others. */
-function structural(node: Schema, path: readonly string[]): Schema {
+function toStructural(node: Schema, path: readonly string[]): Schema {
   const { additionalProperties, propertyNames: _names, example: _example, ...kept } = node;
   if (openEnums.includes(path.join('.'))) delete kept.enum;
   if (kept['x-kubernetes-int-or-string'] === true) {
     const { maxLength, pattern } = kept;
     return { 'x-kubernetes-int-or-string': true, maxLength, pattern };
   }
-  for (const word of ['anyOf', 'oneOf', 'allOf', '$ref', 'const']) {
-    if (word in kept) throw new Error(`${path.join('.')}: ${word} is not structural`);
+  for (const keyword of ['anyOf', 'oneOf', 'allOf', '$ref', 'const']) {
+    if (keyword in kept) throw new Error(`${path.join('.')}: ${keyword} is not structural`);
   }
   const result = kept.type === 'integer' ? integerFormat(kept) : kept;
   if (isRecord(result.properties)) {
     result.properties = Object.fromEntries(
       Object.entries(result.properties).flatMap(([name, child]) =>
-        withFormerName(name, structural(child as Schema, [...path, name])),
+        withFormerName(name, toStructural(child as Schema, [...path, name])),
       ),
     );
   }
-  if (isRecord(result.items)) result.items = structural(result.items, path);
+  if (isRecord(result.items)) result.items = toStructural(result.items, path);
   if (isRecord(additionalProperties) && Object.keys(additionalProperties).length > 0) {
-    result.additionalProperties = structural(additionalProperties, path);
+    result.additionalProperties = toStructural(additionalProperties, path);
   }
   // Only the controller writes status. Tracking an owner for each field would cost the server a fifth of every write.
   if (path.join('.') === 'status') result['x-kubernetes-map-type'] = 'atomic';
@@ -80,8 +80,8 @@ const keywordOrder = ['description', 'type', 'format', 'default', 'enum', 'requi
 function sortKeys(value: unknown, inProperties = false): unknown {
   if (Array.isArray(value)) return value.map((item) => sortKeys(item));
   if (!isRecord(value)) return value;
-  const rank = (word: string): number =>
-    keywordOrder.includes(word) ? keywordOrder.indexOf(word) : keywordOrder.length;
+  const rank = (keyword: string): number =>
+    keywordOrder.includes(keyword) ? keywordOrder.indexOf(keyword) : keywordOrder.length;
   const names = Object.keys(value);
   if (!inProperties) names.sort((a, b) => rank(a) - rank(b));
   return Object.fromEntries(
@@ -94,7 +94,7 @@ function sortKeys(value: unknown, inProperties = false): unknown {
 
 function schemaOf(schema: z.ZodType, name: string): unknown {
   const json = z.toJSONSchema(schema, { io: 'input', target: 'openapi-3.0', reused: 'inline' });
-  return sortKeys(structural(json as Schema, [name]));
+  return sortKeys(toStructural(json as Schema, [name]));
 }
 
 /** Shown with `-o wide`. */

@@ -15,7 +15,7 @@ const webhook =
     .source;
 
 /** Patterns for running text, where a value's end is unknown. A URL may have one slash, if it was normalized as a path. */
-const inText: readonly RegExp[] = [
+const textPatterns: readonly RegExp[] = [
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\\n|\s)+[\w+/-]{9}.*?(?=-----END|$))/gs,
   new RegExp(`(${scheme}[^\\s:/[]*:)(${urlPassword})`, 'gi'),
   /((?:https?|rediss?):\/\/?)([^\s:/]+)(?=@[^\s@]*(?:\s|$))/gi,
@@ -26,7 +26,7 @@ const inText: readonly RegExp[] = [
 ];
 
 /** Patterns for one whole value, such as a field or an argument. They would match too much in running text. */
-const inValue: readonly RegExp[] = [
+const valuePatterns: readonly RegExp[] = [
   // URL credentials, and user:password@host. A unit name may look like the latter.
   /^([^:]*:\/\/?[^\s:/]*:|[\w./-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
   // YAML has cut the URL at a comma or a comment.
@@ -43,14 +43,14 @@ const redact = (text: string, patterns: readonly RegExp[]): string =>
 const secretHint = /[@=]|:\/|\.(?:com|sh)\/|-----|\d:[A-Z]|xox|sec_|tk_|gh._|eyJ/;
 
 /** Redacts the secrets that are recognizable by their form. Idempotent. */
-export const maskText = (text: string): string => (secretHint.test(text) ? redact(text, inText) : text);
+export const maskText = (text: string): string => (secretHint.test(text) ? redact(text, textPatterns) : text);
 
 /** Like `maskText`, for one whole value. Apply it before the value is truncated, split or quoted. */
-export const maskValue = (value: string): string => maskText(redact(value, inValue));
+export const maskValue = (value: string): string => maskText(redact(value, valuePatterns));
 
 /** The secret parts of one whole value, such as the password of a URL. */
 export const secretsIn = (value: string): string[] =>
-  [...inValue, ...inText].flatMap((pattern) =>
+  [...valuePatterns, ...textPatterns].flatMap((pattern) =>
     [...value.matchAll(pattern)].map(([, , secret = '']) => secret),
   );
 

@@ -37,12 +37,12 @@ export const repeats = <Key>(keys: readonly Key[]): { key: Key; index: number; f
 
 /** The value at a path inside a document of unknown shape, or undefined. */
 export function valueAt(value: unknown, ...path: readonly PropertyKey[]): unknown {
-  let here = value;
+  let current = value;
   for (const key of path) {
-    if (typeof here !== 'object' || here === null || !Object.hasOwn(here, key)) return undefined;
-    here = (here as Record<PropertyKey, unknown>)[key];
+    if (typeof current !== 'object' || current === null || !Object.hasOwn(current, key)) return undefined;
+    current = (current as Record<PropertyKey, unknown>)[key];
   }
-  return here;
+  return current;
 }
 
 /** The list at a path inside a document of unknown shape; empty when there is none. */

@@ -15,17 +15,17 @@ type Issue = z.core.$ZodIssue;
  * value is not a status at all.
  */
 export function readStatus(written: unknown): ReadStatus | undefined {
-  const kept = withoutFormerNames(written ?? {});
+  const remaining = withoutFormerNames(written ?? {});
   const leftOut: string[] = [];
   // Until the rest is valid, remove the top-level field, or the entry of a top-level list, that has an invalid value.
   for (;;) {
-    const read = statusSchema.safeParse(kept);
-    if (read.success) return { status: read.data, leftOut };
-    const wrong = read.error.issues.find((issue) => issue.code !== 'unrecognized_keys');
+    const result = statusSchema.safeParse(remaining);
+    if (result.success) return { status: result.data, leftOut };
+    const invalid = result.error.issues.find((issue) => issue.code !== 'unrecognized_keys');
     // The schema neither transforms nor adds anything, so the checked value is the status.
-    if (wrong === undefined) return { status: kept as Status, leftOut };
-    if (!leaveOut(kept, wrong)) return undefined;
-    leftOut.push(wrong.path.join('.'));
+    if (invalid === undefined) return { status: remaining as Status, leftOut };
+    if (!leaveOut(remaining, invalid)) return undefined;
+    leftOut.push(invalid.path.join('.'));
   }
 }
 

@@ -11,12 +11,12 @@ import {
 } from './facts/memory.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/programs/unit-run.ts';
-import { failed, holdMs, type Preserving } from './facts/replication/preserving.ts';
+import { asFailedCopy, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { isPowerOff, noteFenceOutcome, notePowerOffSent } from './fencing/fence-commands.ts';
 import { withPromotion } from './lineage/update-ledger.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
-import { acceptConfig, refuseConfig } from './plan/settings/redis-config.ts';
+import { noteAcceptedConfig, noteRefusedConfig } from './plan/settings/redis-config.ts';
 import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isPermanent } from './transition/failed-attempt.ts';
 import { type CompletedStep, isAliveThere, noteProgress, withProgress } from './transition/progress.ts';
@@ -33,8 +33,10 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, st
   if (action.kind === 'record') {
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
     const { isChangeInDoubt, ...rest } = memory;
-    const settled = isChangeInDoubt === true ? rest : memory;
-    return action.opens === true ? withProgress(settled, action.status.transition, endedAt) : settled;
+    const withoutDoubt = isChangeInDoubt === true ? rest : memory;
+    return action.opens === true
+      ? withProgress(withoutDoubt, action.status.transition, endedAt)
+      : withoutDoubt;
   }
   const withEffect = noteEffect(
     noteNewerEpoch(notePromotion(memory, action, outcome), action, outcome),
@@ -43,8 +45,8 @@ export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, st
     endedAt,
   );
   const noted = noteRepetition(noteWrite(withEffect, action, outcome, endedAt), action, outcome, step);
-  const fenced = noteFenceOutcome(noteSent(noted, action), action, outcome, endedAt);
-  return noteProgress(fenced, action, outcome, step);
+  const withFence = noteFenceOutcome(noteSent(noted, action), action, outcome, endedAt);
+  return noteProgress(withFence, action, outcome, step);
 }
 
 function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory {
@@ -57,11 +59,11 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
   if (isPowerOff(action)) return notePowerOffSent(memory, action.node);
-  return opensToWrites(action) ? noteMaybeOpen(memory, action.node) : memory;
+  return opensToWrites(action) ? noteMaybeUnfenced(memory, action.node) : memory;
 }
 
 /** Assumes until the next probe that the node accepts writes without a replica, since such a setting was sent to it. */
-function noteMaybeOpen(memory: Memory, node: string): Memory {
+function noteMaybeUnfenced(memory: Memory, node: string): Memory {
   const { lastSeen } = nodeMemory(memory, node);
   if (lastSeen === undefined) return memory;
   return withNodeMemory(memory, node, { lastSeen: { ...lastSeen, refusesAlone: false } });
@@ -77,21 +79,23 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
   const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity'>): Memory =>
     withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
-  const lasting = refused !== undefined && isPermanent(refused.reason) ? refused.message : undefined;
+  const permanentRefusal = refused !== undefined && isPermanent(refused.reason) ? refused.message : undefined;
   switch (action.kind) {
     case 'applyConfig': {
       const { settings, mayPass } = action;
-      if (refused?.reason === invalidSetting) return refuseConfig(memory, action, refused, now);
+      if (refused?.reason === invalidSetting) return noteRefusedConfig(memory, action, refused, now);
       const times = {
         ...(mayPass && { passingSetAt: now }),
         ...(opensToWrites(action) && { openedAt: now }),
       };
-      return isDone ? withNodeMemory(acceptConfig(memory, node, settings), node, times) : memory;
+      return isDone ? withNodeMemory(noteAcceptedConfig(memory, node, settings), node, times) : memory;
     }
     case 'startUnits': {
-      if (isDone && areResting(known, action)) return note({ unitRuns: runsBegun(memory, action, now) });
+      if (isDone && haveExitedCleanly(known, action))
+        return note({ unitRuns: runsAfterStart(memory, action, now) });
       const unitStarts = nextStart(known.unitStarts, now, retriedWithinMs);
-      if (isDone) return note({ unitStarts, unitRuns: runsBegun(memory, action, now), warmUps: undefined });
+      if (isDone)
+        return note({ unitStarts, unitRuns: runsAfterStart(memory, action, now), warmUps: undefined });
       return refused === undefined
         ? memory
         : note({ unitStarts: { ...unitStarts, refusal: refused.message } });
@@ -104,14 +108,16 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'promote':
     case 'repoint':
       if (isDone) return noteNewRole(memory, action);
-      return lasting === undefined ? memory : note({ roleRefusal: lasting });
+      return permanentRefusal === undefined ? memory : note({ roleRefusal: permanentRefusal });
     case 'fence':
       return isAliveThere(outcome) ? note({ aliveThereAt: now }) : memory;
     case 'setPasswordHash':
       if (isDone) return note({ newPassword: action });
-      return lasting === undefined ? memory : note({ newPassword: { ...action, refusal: lasting } });
+      return permanentRefusal === undefined
+        ? memory
+        : note({ newPassword: { ...action, refusal: permanentRefusal } });
     case 'disconnectClients':
-      return isDone || lasting !== undefined ? note({ disconnectedFor: action.rotation }) : memory;
+      return isDone || permanentRefusal !== undefined ? note({ disconnectedFor: action.rotation }) : memory;
     case 'resyncReplica':
       // Note the resync now, because a small data set is copied before the next probe.
       return isDone && known.integrity !== undefined
@@ -124,7 +130,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
     case 'startRedis':
       return note({ redisStarts: nextStart(known.redisStarts, now, 300_000) });
     case 'warmUp':
-      return isDone && areResting(known, action)
+      return isDone && haveExitedCleanly(known, action)
         ? memory
         : note({ warmUps: nextStart(known.warmUps, now, 300_000) });
     case 'rehearse':
@@ -160,8 +166,8 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
 /** Notes that the units were asked to stop, and resets the backoff of their starts. */
 function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
   const { unitRuns = {} } = nodeMemory(memory, node);
-  const asked = Object.fromEntries(units.map((unit) => [unit, runAfterStop(unitRuns[unit], now)]));
-  return withNodeMemory(memory, node, { unitStarts: undefined, unitRuns: { ...unitRuns, ...asked } });
+  const stoppedRuns = Object.fromEntries(units.map((unit) => [unit, runAfterStop(unitRuns[unit], now)]));
+  return withNodeMemory(memory, node, { unitStarts: undefined, unitRuns: { ...unitRuns, ...stoppedRuns } });
 }
 
 const noteRole = (memory: Memory, node: string, follows?: string): Memory =>
@@ -187,7 +193,7 @@ function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: n
   if (outcome.kind === 'refused') {
     // Another save began after ours. The file is complete again when that one has ended too.
     if (action.step === 'copy' && outcome.reason === saveBusy) return memory;
-    return withNodeMemory(memory, action.node, { preserving: failed(before, outcome.message, now) });
+    return withNodeMemory(memory, action.node, { preserving: asFailedCopy(before, outcome.message, now) });
   }
   const { detail = {} } = outcome;
   const { replicationId } = action.data;
@@ -216,10 +222,10 @@ function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Pr
 }
 
 /** True if all the units had exited cleanly. Starting them is then no retry, and adds nothing to the backoff. */
-const areResting = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
+const haveExitedCleanly = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
   units.every((unit) => isResting(known, unit));
 
-function runsBegun(
+function runsAfterStart(
   memory: Memory,
   { node, units }: EffectOf<'startUnits'>,
   now: number,

@@ -6,8 +6,8 @@ import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts
 import { lastSeenNow } from './facts/last-seen.ts';
 import {
   type ConfigMemory,
-  longestUnseenMs,
   type Memory,
+  maxProbeGapMs,
   type NodeMemory,
   type ProgramMemory,
   roleName,
@@ -66,13 +66,15 @@ function heartbeatsNow(
   primary: string | undefined,
 ): Pick<Memory, 'heartbeats'> {
   const nodes = spec.nodes.map(({ name }) => name);
-  const beside = all.find(({ name }) => name === primary);
-  const noted = spec.units.flatMap(({ name, heartbeat }) => {
+  const primaryNode = all.find(({ name }) => name === primary);
+  const entries = spec.units.flatMap(({ name, heartbeat }) => {
     const before = memory.heartbeats?.[name];
     const view = reports.heartbeats?.find(({ unit }) => unit === name);
     if (heartbeat === undefined) return [];
     const hindrance =
-      heartbeat.redis === undefined ? view?.hindrance : beside && whyKeyIsStuck(beside, before?.readAt ?? 0);
+      heartbeat.redis === undefined
+        ? view?.hindrance
+        : primaryNode && whyKeyIsUnwritable(primaryNode, before?.readAt ?? 0);
     const after =
       view === undefined
         ? before
@@ -83,7 +85,7 @@ function heartbeatsNow(
           );
     return after === undefined ? [] : [[name, after] as const];
   });
-  return noted.length === 0 ? {} : { heartbeats: Object.fromEntries(noted) };
+  return entries.length === 0 ? {} : { heartbeats: Object.fromEntries(entries) };
 }
 
 /** Takes the controller's own downtime off a heartbeat's age, because the program may have been paused with it. */
@@ -111,7 +113,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   const rejectedAt = lastGrowth(node, 'rejectedConnections', now) ?? before.rejectedAt;
   const access = watchdogAccessNow(node, nodes, isRecent(rejectedAt, now));
   // The spreads come last: V8 adds each field after a spread one by one, and this runs for every probe.
-  const noted: NodeMemory = {
+  const updated: NodeMemory = {
     run,
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
@@ -123,7 +125,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     scriptStays: data === undefined ? before.scriptStays : undefined,
     restartingAt: restartingAt(node, now),
     fence: fenceNow(group, node),
-    acceptedConfig: data === undefined ? before.acceptedConfig : shown(before.acceptedConfig, data.config),
+    acceptedConfig:
+      data === undefined ? before.acceptedConfig : withShownValues(before.acceptedConfig, data.config),
     // A node that is primary again, whoever promoted it, is no longer demoted.
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
@@ -142,7 +145,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     unitStarts: unitStartsNow(node, bootId),
     bootId,
     // A rollout brings new code, so earlier starts cause no backoff.
-    warmUps: isRestarting(group, node.name) ? undefined : before.warmUps,
+    warmUps: isStoppedByRollout(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
     outOfSyncSince: isBehind ? (before.outOfSyncSince ?? now) : undefined,
@@ -175,7 +178,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     ...programsNow(group, node),
     ...keysNow(group, node),
   };
-  return fillMissing(before, noted);
+  return fillMissing(before, updated);
 }
 
 function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
@@ -214,10 +217,10 @@ function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: numb
 function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): number | undefined {
   const isStarting = host.state === 'answers' && host.redisUnit?.state === 'starting';
   // An unreachable Redis counts as loading while its systemd unit is starting, which lasts until the load is done.
-  const loads = redis.state === 'loading' || (redis.state === 'silent' && isStarting);
+  const isLoading = redis.state === 'loading' || (redis.state === 'silent' && isStarting);
   const uptimeMs = redis.state === 'loading' ? (redis.uptimeSeconds ?? 0) * 1000 : 0;
   // INFO counts whole seconds, and may show one too many.
-  if (loads) return memory.loadingSince ?? begunAt - Math.max(0, uptimeMs - 1000);
+  if (isLoading) return memory.loadingSince ?? begunAt - Math.max(0, uptimeMs - 1000);
   return isStarting || redis.state === 'refused' ? memory.loadingSince : undefined;
 }
 
@@ -240,16 +243,16 @@ function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begu
   // Only the controller's own delay makes a probe last over 2.5 s, and its login may have reached Redis meanwhile.
   const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
   if (redis.state !== 'silent' || redisHeardAt === undefined) return askedAt;
-  return Math.max(redisHeardAt, askedAt - longestUnseenMs);
+  return Math.max(redisHeardAt, askedAt - maxProbeGapMs);
 }
 
 function unreachableAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state === 'silent') return begunAt;
-  const hears = data !== undefined && (data.role === 'primary' || data.link !== 'down');
-  return hears ? undefined : memory.redisUnreachableAt;
+  const isLinked = data !== undefined && (data.role === 'primary' || data.link !== 'down');
+  return isLinked ? undefined : memory.redisUnreachableAt;
 }
 
-const isRestarting = ({ status }: GroupFacts, node: string): boolean =>
+const isStoppedByRollout = ({ status }: GroupFacts, node: string): boolean =>
   rolloutAt(status, 'Stop', node) !== undefined;
 
 function programsNow(group: GroupFacts, node: NodeFacts): ProgramMemory {
@@ -271,8 +274,8 @@ function unitStartsNow(
   bootId: string | undefined,
 ): NodeMemory['unitStarts'] {
   // Programs that stop with their machine have not failed. And an old backoff must not delay their return, maybe fixed.
-  const isOver = isLeaving || replica !== undefined || bootId !== (memory.bootId ?? bootId);
-  return isOver ? undefined : memory.unitStarts;
+  const shouldReset = isLeaving || replica !== undefined || bootId !== (memory.bootId ?? bootId);
+  return shouldReset ? undefined : memory.unitStarts;
 }
 
 function unitRunsNow(
@@ -280,7 +283,7 @@ function unitRunsNow(
   { name, memory: { unitRuns }, host, isLeaving }: NodeFacts,
 ): NodeMemory['unitRuns'] {
   if (host.state !== 'answers') return unitRuns;
-  const areStopped = isLeaving || isRestarting(group, name) || host.lease?.state === 'expired';
+  const areStopped = isLeaving || isStoppedByRollout(group, name) || host.lease?.state === 'expired';
   const note = (unit: UnitView) => (areStopped || isHeld(group, unit.name) ? runWhileHeld : runAfter);
   return Object.fromEntries(
     host.units.map((unit) => [unit.name, note(unit)(unitRuns?.[unit.name], unit, group.now)]),
@@ -294,7 +297,7 @@ function heardNow({ memory, replica }: NodeFacts, begunAt: number): NodeMemory['
 }
 
 /** Notes what CONFIG GET first shows for each setting that was applied, because Redis may show it in another form. */
-function shown(
+function withShownValues(
   accepted: NodeMemory['acceptedConfig'],
   config: Readonly<Record<string, string>>,
 ): NodeMemory['acceptedConfig'] {
@@ -302,14 +305,14 @@ function shown(
     return accepted;
   return Object.fromEntries(
     Object.entries(accepted).map(([name, { wanted, shown: before }]) => {
-      const settled = before ?? config[name];
-      return [name, settled === undefined ? { wanted } : { wanted, shown: settled }];
+      const shownValue = before ?? config[name];
+      return [name, shownValue === undefined ? { wanted } : { wanted, shown: shownValue }];
     }),
   );
 }
 
 /** Why a healthy program could not write its heartbeat to this node's Redis. */
-function whyKeyIsStuck({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
+function whyKeyIsUnwritable({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
   if (data === undefined) return undefined;
   if (primary === undefined) return `Redis on ${name} is a replica, which takes no writes.`;
   if (primary.diskFailing) return `Redis on ${name} cannot save its data, so it may refuse writes.`;

@@ -77,7 +77,7 @@ export function reconcile(situation: Situation): Decision {
   const withFences = withMemory(group, fencesAfter(group, plan.actions, situation.status));
   const counted = withMemory(withFences, repetitionsAfter(withFences, plan, epochOf(outcome)));
   const planned = { group: counted, verdict, plan, outcome };
-  return decision(situation, planned, report(situation, planned));
+  return buildDecision(situation, planned, report(situation, planned));
 }
 
 interface Planned {
@@ -115,28 +115,30 @@ function withSource({ observation }: Situation, { source: recorded, ...status }:
 }
 
 /** Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next probe. */
-function decision(
+function buildDecision(
   situation: Situation,
   { group, verdict, plan, outcome }: Planned,
   status: Status,
 ): Decision {
   const hasChanged = isWorthWriting(situation.status, status, situation.wall);
   // Postpone the status write if nothing is planned and the difference may last only a moment.
-  const isPutOff = hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
-  const due = withoutBackedOff(group, plan);
-  const lookAgainInMs = nextProbe(group, verdict, due, isPutOff);
+  const defersWrite =
+    hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
+  const duePlan = withoutBackedOff(group, plan);
+  const lookAgainInMs = nextProbe(group, verdict, duePlan, defersWrite);
   // Before a lift of the write fence that risks a split brain, write status to prove that this controller still leads.
-  const needsStore = situation.isElected === true && due.actions.some((action) => isRiskyLift(group, action));
+  const needsStore =
+    situation.isElected === true && duePlan.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
-  const first = due.actions.filter((action) => action === plan.lift && mayPrecede);
-  const rest = due.actions.filter((action) => !first.includes(action));
+  const earlyLift = duePlan.actions.filter((action) => action === plan.lift && mayPrecede);
+  const rest = duePlan.actions.filter((action) => !earlyLift.includes(action));
   // safeguard: record-first
   const recorded =
-    (hasChanged && !isPutOff) || needsStore ? [recordAction(situation.status, status), ...rest] : rest;
+    (hasChanged && !defersWrite) || needsStore ? [recordAction(situation.status, status), ...rest] : rest;
   return {
     verdict,
     plan,
-    actions: [...first, ...recorded],
+    actions: [...earlyLift, ...recorded],
     epoch: epochOf(outcome),
     status,
     memory: memoryAfter(group, verdict),
@@ -157,10 +159,10 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
 /** Takes over a change of primary that another controller began, by raising its epoch. undefined: there is none. */
 export function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
-  const known = derive(situation);
-  const status = withTakeoverEpoch(known);
+  const facts = derive(situation);
+  const status = withTakeoverEpoch(facts);
   if (status === undefined) return undefined;
-  const group = withProbe(known);
+  const group = withProbe(facts);
   return {
     verdict: decidePrimary(group),
     // This replaces `reconcile` for one pass, and acts on nothing that this probe shows.

@@ -106,8 +106,8 @@ export function holderOf(
   nodes: readonly Pick<GroupNode, 'name' | 'host' | 'pulled'>[],
   { node, onController }: PreservedSnapshot,
 ): Pick<HostPort, 'readCopy' | 'removeCopy'> | undefined {
-  const found = nodes.find(({ name }) => name === node);
-  return onController === true ? found?.pulled : found?.host;
+  const owner = nodes.find(({ name }) => name === node);
+  return onController === true ? owner?.pulled : owner?.host;
 }
 
 export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
@@ -124,7 +124,7 @@ export async function settingsOf(
 ): Promise<(string | undefined)[]> {
   const client = node.direct?.();
   if (client === undefined) throw new Error('no access to its settings');
-  const asked = names.map((name) => client.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>);
-  const pairs = await Promise.all(asked).finally(() => client.disconnect());
+  const replies = names.map((name) => client.callBuffer('CONFIG', 'GET', name) as Promise<Buffer[]>);
+  const pairs = await Promise.all(replies).finally(() => client.disconnect());
   return pairs.map(([, value]) => value?.toString());
 }

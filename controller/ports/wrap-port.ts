@@ -1,6 +1,6 @@
 import type { Failure } from '../../reconcilers/action.ts';
 
-type AnswerOf<Method> = Method extends (...given: never[]) => Promise<infer Answer> ? Answer : never;
+type AnswerOf<Method> = Method extends (...args: never[]) => Promise<infer Answer> ? Answer : never;
 
 /** The names of the methods whose result may be a `Failure`, so that a wrapper can refuse the call. */
 type Fallible<Port> = {
@@ -34,7 +34,7 @@ export function wrapPort<Port extends object, Direct extends keyof Port>(
       if (typeof member !== 'function' || name in Object.prototype) return member;
       if (Object.hasOwn(replaced, name)) return Reflect.get(replaced, name);
       if (directNames.has(name)) return member.bind(port);
-      return (...given: unknown[]) => intercept(() => member.apply(port, given), String(name));
+      return (...args: unknown[]) => intercept(() => member.apply(port, args), String(name));
     },
   });
 }

@@ -5,7 +5,7 @@ import { fenceAgentSpec } from './fence-agent-spec.ts';
 import { sshTarget } from './ssh-target.ts';
 
 const defaultFenceTimeoutSeconds = 15;
-export const longestFenceTimeoutSeconds = 600;
+export const maxFenceTimeoutSeconds = 600;
 
 const command = z
   .array(plainLine)
@@ -40,7 +40,7 @@ const fenceFields = z.strictObject({
   timeoutSeconds: z
     .int()
     .min(1)
-    .max(longestFenceTimeoutSeconds)
+    .max(maxFenceTimeoutSeconds)
     .optional()
     .describe(
       `How long a power-off may take until it is confirmed. Default: ${defaultFenceTimeoutSeconds}. The failover does not wait for it if the lease proves the same sooner.`,
@@ -49,7 +49,7 @@ const fenceFields = z.strictObject({
 
 const sshParts = ['ssh', 'command', 'confirm'] as const;
 
-function besideAgentFaults(fence: unknown): readonly Fault[] {
+function agentConflicts(fence: unknown): readonly Fault[] {
   if (valueAt(fence, 'agent') === undefined) return [];
   return [...sshParts, 'powerOn'].flatMap((part) => {
     const remedy = part === 'powerOn' ? 'write powerOn: true under agent' : 'give the one or the other';
@@ -69,7 +69,7 @@ const hasSshParts = z.superRefine(
 );
 
 /** `spec.nodes[].fence`: how to power a node off, with a fence agent or with a command over SSH. */
-export const fenceSpec = checkAcross(fenceFields.check(hasSshParts), besideAgentFaults).meta({
+export const fenceSpec = checkAcross(fenceFields.check(hasSshParts), agentConflicts).meta({
   'x-kubernetes-validations': [
     {
       rule: '!has(self.agent) || !(has(self.ssh) || has(self.command) || has(self.confirm) || has(self.powerOn))',

@@ -95,9 +95,9 @@ const sqlPart =
   /--[^\n]*|\/\*[\s\S]*?\*\/|\$(\w*)\$[\s\S]*?\$\1\$|\b[eE]'(?:\\[\s\S]|''|[^'\\])*'|"[^"]*"|'(?:''|[^'])*'|\$([A-Za-z_]\w*)/g;
 
 /** Replaces each `$name` in an SQL statement, except inside quotes and comments. */
-export const replaceNames = (statement: string, by: (name: string) => string): string =>
+export const replaceNames = (statement: string, replace: (name: string) => string): string =>
   statement.replace(sqlPart, (found, _tag: unknown, name?: string) =>
-    name === undefined ? found : by(name),
+    name === undefined ? found : replace(name),
   );
 
 export function namesIn(statement: string): readonly string[] {
@@ -165,9 +165,9 @@ const otherSinks = {
     .describe('A URL that is called as long as the controller works.'),
 };
 
-const presets = { ...webhooks, ...otherSinks };
-export type SinkKind = keyof typeof presets;
-export const sinkKinds = Object.keys(presets) as readonly SinkKind[];
+const sinkSchemas = { ...webhooks, ...otherSinks };
+export type SinkKind = keyof typeof sinkSchemas;
+export const sinkKinds = Object.keys(sinkSchemas) as readonly SinkKind[];
 /** These sinks get no notifications, so `on`, `afterSeconds` and `remind` do not apply to them. */
 export const messagelessSinks: readonly SinkKind[] = ['postgres', 'ping'];
 
@@ -192,7 +192,7 @@ const fields = z.strictObject({
     .describe(
       'Reminds people of a problem that stands: daily if it is critical, otherwise weekly. Default: true, except for a webhook.',
     ),
-  ...presets,
+  ...sinkSchemas,
 });
 
 function faults(value: unknown): readonly Fault[] {
@@ -203,11 +203,11 @@ function faults(value: unknown): readonly Fault[] {
     return [
       { path: ['remind'], message: 'has no effect on webhook, which gets each event once; take it out' },
     ];
-  const chosen = (['on', 'afterSeconds', 'remind'] as const).filter(
+  const setFields = (['on', 'afterSeconds', 'remind'] as const).filter(
     (field) => valueAt(value, field) !== undefined,
   );
   return messagelessSinks.includes(kind)
-    ? chosen.map((field) => ({
+    ? setFields.map((field) => ({
         path: [field],
         message: `has no effect on ${kind}, which gets no messages; take it out`,
       }))

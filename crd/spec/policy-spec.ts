@@ -4,17 +4,17 @@ import { checkAcross } from '../partial-check.ts';
 import { windowSpec } from './window-spec.ts';
 
 // Above 0, the lease must outlive a few probes (1 s) and one slow round trip.
-const shortestLeaseSeconds = 5;
+const minLeaseSeconds = 5;
 
 const leaseSeconds = checkAcross(wholeSeconds, (value) =>
-  typeof value === 'number' && value > 0 && value < shortestLeaseSeconds
-    ? [{ path: [], message: `is ${value}, but must be 0 (off) or at least ${shortestLeaseSeconds}` }]
+  typeof value === 'number' && value > 0 && value < minLeaseSeconds
+    ? [{ path: [], message: `is ${value}, but must be 0 (off) or at least ${minLeaseSeconds}` }]
     : [],
 ).meta({
   'x-kubernetes-validations': [
     {
-      rule: `self == 0 || self >= ${shortestLeaseSeconds}`,
-      message: `leaseSeconds must be 0 (off) or at least ${shortestLeaseSeconds}`,
+      rule: `self == 0 || self >= ${minLeaseSeconds}`,
+      message: `leaseSeconds must be 0 (off) or at least ${minLeaseSeconds}`,
     },
   ],
 });

@@ -84,12 +84,12 @@ export function truncateStrings(value: unknown, schema: Schema | undefined): unk
   if (schema instanceof z.ZodUnknown) return value;
   if (typeof value === 'string') return value.slice(0, maxLengthOf(schema) + 1);
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;
-  const bounded = (item: unknown, key: PropertyKey): unknown =>
+  const truncate = (item: unknown, key: PropertyKey): unknown =>
     truncateStrings(item, schema && childOf(schema, key));
-  if (Array.isArray(value)) return value.map(bounded);
-  const keyRoom =
+  if (Array.isArray(value)) return value.map(truncate);
+  const maxKeyLength =
     schema !== undefined && unwrapped(schema) instanceof z.ZodRecord ? undefined : maxWordLength;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key.slice(0, keyRoom), bounded(item, key)]),
+    Object.entries(value).map(([key, item]) => [key.slice(0, maxKeyLength), truncate(item, key)]),
   );
 }

@@ -62,7 +62,7 @@ function primaryFaults(spec: unknown, names: readonly Named[]): readonly Fault[]
 function unitFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const units = listAt(spec, 'units');
   const redisUnit = valueAt(spec, 'redis', 'unit');
-  const taken = [...namesOf(units).map(({ name }) => name), redisUnit];
+  const usedNames = [...namesOf(units).map(({ name }) => name), redisUnit];
   const faults = [...repeatedNames(spec, 'units')];
   for (const { name, index } of namesOf(units)) {
     const message = 'is spec.redis.unit: Redis runs on every node and is no unit of the group';
@@ -70,7 +70,7 @@ function unitFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] 
   }
   for (const [index, unit] of units.entries()) {
     const message = 'is a unit that runs beside the primary: a check is a unit of its own, with Type=oneshot';
-    if (taken.includes(valueAt(unit, 'check') ?? ''))
+    if (usedNames.includes(valueAt(unit, 'check') ?? ''))
       faults.push({ path: ['units', index, 'check'], message });
   }
   for (const [index, node] of nodes.entries()) {

@@ -24,6 +24,6 @@ export function editBytes(bytes: Buffer, edit: (text: string) => string): Buffer
   const encoding = encodingOf(bytes);
   if (encoding === 'utf16be') return Buffer.from(edit(decodeText(bytes)), 'utf16le').swap16();
   if (encoding !== 'latin1') return Buffer.from(edit(bytes.toString(encoding)), encoding);
-  const mark = bytes.subarray(0, bytes.toString('utf8', 0, 3) === '\uFEFF' ? 3 : 0);
-  return Buffer.concat([mark, Buffer.from(edit(bytes.toString(encoding, mark.length)), encoding)]);
+  const bom = bytes.subarray(0, bytes.toString('utf8', 0, 3) === '\uFEFF' ? 3 : 0);
+  return Buffer.concat([bom, Buffer.from(edit(bytes.toString(encoding, bom.length)), encoding)]);
 }

@@ -17,7 +17,7 @@ export interface Violation {
   readonly message: string;
 }
 
-const uncounted: readonly unknown[] = ['space', 'newline', 'comment', 'scalar'];
+const uncountedTokens: readonly unknown[] = ['space', 'newline', 'comment', 'scalar'];
 
 /** Returns the first size limit that a YAML text exceeds. Stops there, since parsing the rest could block the controller. */
 export function exceededLimit(text: string): Violation | undefined {
@@ -31,13 +31,13 @@ export function exceededLimit(text: string): Violation | undefined {
   let tokens = 0;
   for (const lexeme of new Lexer().lex(text)) {
     Array.from(parser.next(lexeme));
-    if (!uncounted.includes(CST.tokenType(lexeme))) tokens += 1;
+    if (!uncountedTokens.includes(CST.tokenType(lexeme))) tokens += 1;
     if (tokens > maxTokens) return tooMany(`${maxTokens} tokens`);
-    const open = parser.stack.at(-1);
-    if (!CST.isCollection(open)) continue;
+    const collection = parser.stack.at(-1);
+    if (!CST.isCollection(collection)) continue;
     // The stack begins with the document.
     if (parser.stack.length - 1 > maxDepth) return tooMany(`${maxDepth} nested levels`);
-    if (open.items.length > maxEntries) return tooMany(`${maxEntries} entries in one map or list`);
+    if (collection.items.length > maxEntries) return tooMany(`${maxEntries} entries in one map or list`);
   }
   return undefined;
 }

@@ -79,7 +79,7 @@ function positionAt(counter: LineCounter, offset: number): Position {
   return { line: Math.max(line, 1), column: Math.max(col, 1) };
 }
 
-function describe(error: unknown, counter: LineCounter): YamlFault {
+function toFault(error: unknown, counter: LineCounter): YamlFault {
   if (error instanceof YAMLError) {
     const message = messages[error.code] ?? `not valid YAML (${error.code})`;
     return { ...positionAt(counter, error.pos[0]), message };
@@ -183,9 +183,9 @@ export function yamlDocuments(
   });
   // For an empty text the package returns a list that is not an array.
   return [...documents].filter(({ contents, errors }) => {
-    const nothing =
+    const isEmpty =
       contents === null || (isScalar(contents) && contents.value === null && contents.source === '');
-    return !nothing || errors.length > 0;
+    return !isEmpty || errors.length > 0;
   });
 }
 
@@ -198,7 +198,7 @@ export function readYaml(text: string): YamlReading {
   try {
     documents = yamlDocuments(text, counter);
   } catch (error) {
-    return { ok: false, faults: [describe(error, counter)] };
+    return { ok: false, faults: [toFault(error, counter)] };
   }
   const [first, second] = documents;
   if (first === undefined) return fault('the file is empty: it must hold one FailoverGroup');
@@ -206,7 +206,7 @@ export function readYaml(text: string): YamlReading {
   const alias = unresolvedAlias(first);
   if (alias !== undefined && errors.every(({ pos }) => pos[0] >= alias.offset)) return faultAt(text, alias);
   if (errors.length > 0)
-    return { ok: false, faults: worthReporting(errors).map((error) => describe(error, counter)) };
+    return { ok: false, faults: worthReporting(errors).map((error) => toFault(error, counter)) };
   if (second !== undefined) {
     const offset = second.contents?.range?.[0] ?? second.range[0];
     return fault('a second document: put each group into a file of its own', positionAt(counter, offset));

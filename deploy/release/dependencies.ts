@@ -17,7 +17,7 @@ export interface Dependency {
 export const architectures = ['amd64', 'arm64'] as const;
 export type Architecture = (typeof architectures)[number];
 
-function locked(): Dependency[] {
+function lockedPackages(): Dependency[] {
   const packages: Record<string, Omit<Dependency, 'name' | 'path'>> = JSON.parse(
     source('package-lock.json'),
   ).packages;
@@ -28,7 +28,7 @@ function locked(): Dependency[] {
 
 /** Lists the npm libraries that a release ships. Omits type declarations and the Bare runtime's shims, which never load. */
 export function libraries(): Dependency[] {
-  return locked()
+  return lockedPackages()
     .filter(({ name, dev, optional }) => !dev && !optional && !/^(@types\/|undici-types$|bare-)/.test(name))
     .map((library) => ({
       ...library,
@@ -38,9 +38,9 @@ export function libraries(): Dependency[] {
 
 export function nodeRuntime(architecture: Architecture): Dependency {
   const wanted = `node-linux-${architecture === 'amd64' ? 'x64' : architecture}`;
-  const found = locked().find(({ name }) => name === wanted);
-  if (found === undefined) throw new Error(`package-lock.json has no ${wanted}`);
-  return found;
+  const runtime = lockedPackages().find(({ name }) => name === wanted);
+  if (runtime === undefined) throw new Error(`package-lock.json has no ${wanted}`);
+  return runtime;
 }
 
 /** The folder with bin/node and its LICENSE. npm installs only this machine's; another is fetched into `scratch`. */

@@ -15,11 +15,11 @@ function buildah(args: readonly string[], remedy = ''): string {
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT')
       throw new NotBuilt('buildah is not installed. Run: sudo apt install buildah', { cause });
-    const said = String((cause as { stderr?: string }).stderr)
+    const tail = String((cause as { stderr?: string }).stderr)
       .trim()
       .split('\n')
       .slice(-5);
-    throw new NotBuilt([`buildah ${args[0]} failed:`, ...said, remedy].join('\n  ').trimEnd(), { cause });
+    throw new NotBuilt([`buildah ${args[0]} failed:`, ...tail, remedy].join('\n  ').trimEnd(), { cause });
   }
 }
 

@@ -2,14 +2,14 @@ import { foundPrograms, isSingleton } from './programs.ts';
 import { primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
 /** The directory in which systemd provides the controller's secrets (deploy/systemd/understudy.service). */
-const credentials = '/run/credentials/understudy.service';
+const credentialsDir = '/run/credentials/understudy.service';
 
 /** What differs between a file for the service and a manifest for a cluster. */
 const targets = {
   service: {
     guide: 'docs/two-hosts.md',
-    password: `{file: ${credentials}/redis-password}`,
-    ssh: (key: string): string => `{file: ${credentials}/${key}}`,
+    password: `{file: ${credentialsDir}/redis-password}`,
+    ssh: (key: string): string => `{file: ${credentialsDir}/${key}}`,
   },
   cluster: {
     guide: 'docs/kubernetes.md',
@@ -113,13 +113,13 @@ function copiedSettings(primary: SurveyedHost | undefined): string[] {
 }
 
 function programLines(hosts: readonly SurveyedHost[]): string[] {
-  const found = foundPrograms(hosts);
-  const single = found.filter(isSingleton);
-  const others = found.filter((program) => !isSingleton(program));
+  const programs = foundPrograms(hosts);
+  const singletons = programs.filter(isSingleton);
+  const others = programs.filter((program) => !isSingleton(program));
   return [
     '  # These run beside the primary, and nowhere else. Leave out what does not depend on it.',
-    single.length === 0 ? '  units: []' : '  units:',
-    ...single.map(({ unit }) => `    - {name: ${unit}}`),
+    singletons.length === 0 ? '  units: []' : '  units:',
+    ...singletons.map(({ unit }) => `    - {name: ${unit}}`),
     ...others.map(
       ({ unit, on, peers }) =>
         `    # - {name: ${unit}}   # ${peers === undefined ? 'starts after Redis, but is not connected now' : `runs on ${on.map(({ name }) => name).join(' and ')} at once`}`,

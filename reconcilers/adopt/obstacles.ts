@@ -25,7 +25,7 @@ import {
 
 /** Returns the user's command line with more arguments appended. */
 type RerunCommand = (...more: string[]) => string;
-type Obstacle = (
+type HostCheck = (
   host: SurveyedHost,
   hosts: readonly SurveyedHost[],
   rerun: RerunCommand,
@@ -33,7 +33,7 @@ type Obstacle = (
 
 const minVersion = [6, 2] as const;
 
-const noRedis: Obstacle = ({ name, redis, ports }) =>
+const noRedis: HostCheck = ({ name, redis, ports }) =>
   redis !== undefined || ports.length > 1
     ? undefined
     : {
@@ -43,7 +43,7 @@ const noRedis: Obstacle = ({ name, redis, ports }) =>
         command: 'apt-get install -y redis-server && systemctl start redis-server',
       };
 
-const severalServers: Obstacle = ({ name, ports }, _hosts, rerun) =>
+const severalServers: HostCheck = ({ name, ports }, _hosts, rerun) =>
   ports.length < 2
     ? undefined
     : {
@@ -56,7 +56,7 @@ const severalServers: Obstacle = ({ name, ports }, _hosts, rerun) =>
 const answersPing = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 
 /** Finds a `user default` line that makes Redis need no password, or reject the `requirepass` of its own config file. */
-const overriddenPassword: Obstacle = ({ name, redis }) => {
+const overriddenPassword: HostCheck = ({ name, redis }) => {
   if (redis === undefined) return undefined;
   return leftoverFindings(name, redis).find(
     (one) =>
@@ -65,7 +65,7 @@ const overriddenPassword: Obstacle = ({ name, redis }) => {
   );
 };
 
-const noAnswer: Obstacle = (host, hosts, rerun) => {
+const noAnswer: HostCheck = (host, hosts, rerun) => {
   const { name, redis } = host;
   if (redis === undefined || answersPing(redis) || overriddenPassword(host, hosts, rerun)) return undefined;
   const { answer, unit } = redis;
@@ -84,14 +84,14 @@ const noAnswer: Obstacle = (host, hosts, rerun) => {
   };
 };
 
-const notStandalone: Obstacle = ({ name, redis }) => {
+const notStandalone: HostCheck = ({ name, redis }) => {
   const mode = redis?.info?.mode ?? 'standalone';
   if (mode === 'standalone') return undefined;
   const message = `Redis on ${name} runs as ${mode}. Understudy looks after a single primary with its replicas.`;
   return { reason: 'redis-mode', message };
 };
 
-const tooOld: Obstacle = ({ name, redis }) => {
+const tooOld: HostCheck = ({ name, redis }) => {
   const version = redis?.info?.version;
   const [, major = 99, minor = 0] = (/ (\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number);
   if (major > minVersion[0] || (major === minVersion[0] && minor >= minVersion[1])) return undefined;
@@ -104,10 +104,10 @@ const tooOld: Obstacle = ({ name, redis }) => {
   };
 };
 
-const scriptsBypassFence: Obstacle = ({ name, redis }) =>
+const scriptsBypassFence: HostCheck = ({ name, redis }) =>
   hasUnfencedScripts(redis?.info?.version) ? unfencedScripts(name) : undefined;
 
-const unlistedPrimary: Obstacle = (host, hosts, rerun) => {
+const unlistedPrimary: HostCheck = (host, hosts, rerun) => {
   const source = host.redis?.info?.follows;
   if (source === undefined || hosts.some(({ name, address }) => source === name || source === address))
     return undefined;
@@ -119,26 +119,26 @@ const unlistedPrimary: Obstacle = (host, hosts, rerun) => {
   };
 };
 
-const twoPrimaries: Obstacle = (host, hosts) => {
+const twoPrimaries: HostCheck = (host, hosts) => {
   const primary = primaryAmong(hosts);
   if (primary === undefined || host === primary || isReplica(host) || keysOf(host) === 0) return undefined;
   const message = `${host.name} is a primary with data of its own (${plural(keysOf(host), 'key')}; ${primary.name} has ${keysOf(primary)}). Only one of them can stay: the controller will ask you whose data to keep. The other's is copied aside.`;
   return { reason: 'two-primaries', message };
 };
 
-const loopbackOnly: Obstacle = ({ name, address, redis }) => {
+const loopbackOnly: HostCheck = ({ name, address, redis }) => {
   if (redis === undefined || !answersPing(redis) || !redis.listens.every(isLocal)) return undefined;
   const cli = redis.info?.version?.startsWith('Valkey') === true ? 'valkey-cli' : 'redis-cli';
-  const ask = `${cli} -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
+  const cliCommand = `${cli} -p ${redis.port}${redis.password === undefined ? '' : ' --askpass'}`;
   return {
     reason: 'listens',
     message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it. The command needs no restart. Also add ${address} to the bind line of its config file.`,
     on: name,
-    command: `${ask} CONFIG SET bind "127.0.0.1 ${address}"`,
+    command: `${cliCommand} CONFIG SET bind "127.0.0.1 ${address}"`,
   };
 };
 
-const noPassword: Obstacle = ({ name, redis }) =>
+const noPassword: HostCheck = ({ name, redis }) =>
   redis === undefined || !answersPing(redis) || redis.password !== undefined
     ? undefined
     : {
@@ -146,7 +146,7 @@ const noPassword: Obstacle = ({ name, redis }) =>
         message: `Redis on ${name} has no password, so it answers nobody from outside (protected-mode). Give every node the same one, as in docs/two-hosts.md, and your programs too.`,
       };
 
-const otherPassword: Obstacle = ({ name, redis }, [first]) =>
+const otherPassword: HostCheck = ({ name, redis }, [first]) =>
   redis?.password === undefined ||
   first?.redis?.password === undefined ||
   first.redis.password === redis.password
@@ -156,7 +156,7 @@ const otherPassword: Obstacle = ({ name, redis }, [first]) =>
         message: `Redis on ${name} has another password than on ${first.name}. Give both the same one, as requirepass and as masterauth.`,
       };
 
-const restartsItself: Obstacle = ({ name, redis }) => {
+const restartsItself: HostCheck = ({ name, redis }) => {
   const { unit = '', restart = 'no' } = redis ?? {};
   if (unit === '' || restart === 'no') return undefined;
   const folder = shellWord(`/etc/systemd/system/${unit}.d`);
@@ -170,7 +170,7 @@ const restartsItself: Obstacle = ({ name, redis }) => {
   };
 };
 
-const noRedisUnit: Obstacle = ({ name, redis }) =>
+const noRedisUnit: HostCheck = ({ name, redis }) =>
   redis === undefined || redis.unit !== ''
     ? undefined
     : {
@@ -178,7 +178,7 @@ const noRedisUnit: Obstacle = ({ name, redis }) =>
         message: `Redis on ${name} is no service of systemd: after a reboot nobody starts it, and Understudy cannot tell a crash from a cut network.`,
       };
 
-const otherUnit: Obstacle = ({ name, redis }, [first]) =>
+const otherUnit: HostCheck = ({ name, redis }, [first]) =>
   !redis?.unit || !first?.redis?.unit || first.redis.unit === redis.unit
     ? undefined
     : {
@@ -188,7 +188,7 @@ const otherUnit: Obstacle = ({ name, redis }, [first]) =>
 
 const sentinelGuide = 'docs/migrating-from-sentinel.md';
 
-const sentinelInTheWay: Obstacle = ({ name, sentinels: [unit] = [] }) =>
+const competingSentinel: HostCheck = ({ name, sentinels: [unit] = [] }) =>
   unit === undefined
     ? undefined
     : {
@@ -199,7 +199,7 @@ const sentinelInTheWay: Obstacle = ({ name, sentinels: [unit] = [] }) =>
       };
 
 /** Until the group is resumed, failover and discovery depend on Sentinel. */
-const sentinelStillNeeded: Obstacle = ({ name, sentinels: [unit] = [] }) =>
+const sentinelStillNeeded: HostCheck = ({ name, sentinels: [unit] = [] }) =>
   unit === undefined
     ? undefined
     : {
@@ -207,7 +207,7 @@ const sentinelStillNeeded: Obstacle = ({ name, sentinels: [unit] = [] }) =>
         message: `${unit} runs on ${name}. Leave it running for now: the paused group does not compete with it. ${sentinelGuide} says when to stop it.`,
       };
 
-const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
+const otherAgents: HostCheck = ({ name, agents: [agent] }) =>
   agent === undefined
     ? undefined
     : {
@@ -217,14 +217,14 @@ const otherAgents: Obstacle = ({ name, agents: [agent] }) =>
         command: commandLine(['systemctl', 'disable', '--now', agent]),
       };
 
-const unreachablePeer: Obstacle = ({ name, cutOffFrom }, hosts) => {
+const unreachablePeer: HostCheck = ({ name, cutOffFrom }, hosts) => {
   const other = hosts.find((host) => cutOffFrom.includes(host.name));
   if (other?.redis === undefined || other.redis.listens.every(isLocal)) return undefined;
   const message = `${name} cannot connect to Redis on ${other.name} (${other.address}:${other.redis.port}). Check the firewalls, the route, and bind on ${other.name}.`;
   return { reason: 'reach', message };
 };
 
-const obstacles: readonly Obstacle[] = [
+const otherChecks: readonly HostCheck[] = [
   tooOld,
   scriptsBypassFence,
   twoPrimaries,
@@ -239,7 +239,7 @@ const obstacles: readonly Obstacle[] = [
 ];
 
 /** These obstacles prevent generating the group's file. */
-const blocking: readonly Obstacle[] = [
+const blockingChecks: readonly HostCheck[] = [
   noRedis,
   severalServers,
   overriddenPassword,
@@ -249,7 +249,7 @@ const blocking: readonly Obstacle[] = [
 ];
 
 const runChecks = (
-  checks: readonly Obstacle[],
+  checks: readonly HostCheck[],
   hosts: readonly SurveyedHost[],
   rerun: RerunCommand,
 ): DoctorFinding[] =>
@@ -258,7 +258,7 @@ const runChecks = (
 export const blockingObstacles = (
   hosts: readonly SurveyedHost[],
   rerun: RerunCommand,
-): readonly DoctorFinding[] => runChecks(blocking, hosts, rerun);
+): readonly DoctorFinding[] => runChecks(blockingChecks, hosts, rerun);
 
 /** Returns every problem that keeps these hosts from forming a group that can fail over, the most urgent first. */
 export function obstaclesOf(
@@ -266,8 +266,8 @@ export function obstaclesOf(
   rerun: RerunCommand,
   { staysPaused = false }: { readonly staysPaused?: boolean } = {},
 ): readonly DoctorFinding[] {
-  const sentinel = staysPaused ? sentinelStillNeeded : sentinelInTheWay;
-  const all = runChecks([...blocking, sentinel, ...obstacles], hosts, rerun);
+  const sentinel = staysPaused ? sentinelStillNeeded : competingSentinel;
+  const all = runChecks([...blockingChecks, sentinel, ...otherChecks], hosts, rerun);
   return [...all, ...programObstacles(hosts).map(asObstacle)].sort(
     (one, other) => one.urgency - other.urgency,
   );
@@ -275,9 +275,9 @@ export function obstaclesOf(
 
 /** Reports what CONFIG REWRITE has done, or will do, to the hosts' config files. None of it prevents a failover. */
 export function configNotes(hosts: readonly SurveyedHost[]): readonly DoctorFinding[] {
-  const unhooked = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
+  const withoutStartHook = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
   return [
     ...hosts.flatMap(({ name, redis }) => leftoverFindings(name, redis ?? {})),
-    ...rewriteNotes(unhooked),
+    ...rewriteNotes(withoutStartHook),
   ].map((one) => asDoctorFinding(withDefaults(one)));
 }

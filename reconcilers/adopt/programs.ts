@@ -1,13 +1,13 @@
 import { isLocal, type SurveyedHost, type SurveyedProgram } from './surveyed-host.ts';
 
-const isOwn = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
+const isRedisOrUnderstudy = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   unit.startsWith('understudy') || hosts.some(({ redis }) => redis?.unit === unit);
 
 /** True for a Sentinel unit. The name counts too: a stopped Sentinel is still among the units that start after Redis. */
 const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   /^(redis|valkey|keydb)-sentinel[@.]/.test(unit) || hosts.some(({ sentinels }) => sentinels?.includes(unit));
 
-/** True if the connection from `clientAddress` (IP:port) on `host` belongs to a Sentinel, with or without a unit. */
+/** True if the connection from `own` (IP:port) on `host` belongs to a Sentinel, with or without a unit. */
 export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly SurveyedHost[]): boolean =>
   (isLocal(own) ? [host] : hosts).some(({ redis }) => redis?.sentinelLinks?.includes(own));
 
@@ -27,17 +27,17 @@ export interface FoundProgram {
 
 /** Lists the services that connect to Redis or start after it, sorted by name. A timer's job is listed as the timer. */
 export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundProgram[] {
-  const listedAs = (service: string): string =>
+  const timerOrService = (service: string): string =>
     hosts.flatMap(({ timers }) => timers?.[service] ?? [])[0] ?? service;
   const connected = hosts.flatMap(({ programs }) =>
     programs.flatMap((program) => {
       const service = serviceOf(program);
-      return service === undefined ? [] : [{ unit: listedAs(service), peer: program.peer }];
+      return service === undefined ? [] : [{ unit: timerOrService(service), peer: program.peer }];
     }),
   );
-  const after = hosts.flatMap(({ redis }) => redis?.after ?? []).map(listedAs);
-  const names = [...new Set([...connected.map(({ unit }) => unit), ...after])]
-    .filter((unit) => !isOwn(unit, hosts) && !isSentinel(unit, hosts))
+  const startedAfterRedis = hosts.flatMap(({ redis }) => redis?.after ?? []).map(timerOrService);
+  const names = [...new Set([...connected.map(({ unit }) => unit), ...startedAfterRedis])]
+    .filter((unit) => !isRedisOrUnderstudy(unit, hosts) && !isSentinel(unit, hosts))
     .sort();
   return names.map((unit) => ({
     unit,

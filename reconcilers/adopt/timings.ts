@@ -3,7 +3,7 @@ import { lanLines, pairLines } from './group-draft.ts';
 /** A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings allow. */
 const maxLanRttMs = 20;
 
-export interface Link {
+export interface MeasuredLink {
   readonly from: string;
   readonly to: string;
   /** undefined: it could not be measured. */
@@ -18,19 +18,19 @@ export interface Timings {
 }
 
 /** Chooses a new group's failover timings: fast ones if every round trip is known to be a LAN's, otherwise the defaults. */
-export function timingsFor(links: readonly Link[], controllers: 'one' | 'onEachNode'): Timings {
-  const [slowest] = links.toSorted((one, other) => rankOf(other) - rankOf(one));
+export function timingsFor(links: readonly MeasuredLink[], controllers: 'one' | 'onEachNode'): Timings {
+  const [slowest] = links.toSorted((one, other) => rttOrMax(other) - rttOrMax(one));
   const defaults = 'so the group keeps the default timings of spec.failover.';
   if (slowest === undefined) return { lines: '', message: `No link was measured, ${defaults}` };
   const { from, to, ms } = slowest;
   if (ms === undefined)
     return { lines: '', message: `The round trip from ${from} to ${to} could not be measured, ${defaults}` };
-  const seen = `The longest round trip is ${ms < 1 ? 'under 1' : Math.round(ms)} ms (${from} to ${to})`;
-  if (ms > maxLanRttMs) return { lines: '', message: `${seen}, ${defaults}` };
+  const rttText = `The longest round trip is ${ms < 1 ? 'under 1' : Math.round(ms)} ms (${from} to ${to})`;
+  if (ms > maxLanRttMs) return { lines: '', message: `${rttText}, ${defaults}` };
   return {
     lines: controllers === 'one' ? lanLines : pairLines,
-    message: `${seen}, so the group gets the fast timings for a LAN in spec.failover.`,
+    message: `${rttText}, so the group gets the fast timings for a LAN in spec.failover.`,
   };
 }
 
-const rankOf = ({ ms }: Link): number => ms ?? Number.MAX_VALUE;
+const rttOrMax = ({ ms }: MeasuredLink): number => ms ?? Number.MAX_VALUE;

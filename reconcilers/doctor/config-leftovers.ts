@@ -16,11 +16,11 @@ const managedAlways = [
   'primaryauth',
 ];
 
-const placeOf = (place: ConfigLine | undefined): string =>
+const locationText = (place: ConfigLine | undefined): string =>
   place === undefined || place.file === commandLine ? "Redis's command line" : `${place.file}:${place.line}`;
 
 function findingOf(node: string, { kind, name, at, overrides }: Leftover): Finding {
-  const [here, there] = [placeOf(at), placeOf(overrides)];
+  const [here, there] = [locationText(at), locationText(overrides)];
   const remedy =
     'Delete that line, or give it the new password if its other rules are yours. Then restart Redis.';
   switch (kind) {
@@ -69,16 +69,18 @@ export function leftoverFindings(
 ): WithFix<Finding>[] {
   const isIntended = ({ kind, name }: Leftover): boolean =>
     kind === 'overriding' && [...managedAlways, ...managed].includes(name);
-  const found = leftovers.map((one) => findingOf(node, isIntended(one) ? { ...one, kind: 'copied' } : one));
+  const findings = leftovers.map((one) =>
+    findingOf(node, isIntended(one) ? { ...one, kind: 'copied' } : one),
+  );
   const isUnexplained = ignoresRequirepass === true && !leftovers.some(({ kind }) => kind === 'open');
-  return [...(isUnexplained ? [openRedis(node)] : []), ...found].map((one) => ({
+  return [...(isUnexplained ? [noPasswordNeeded(node)] : []), ...findings].map((one) => ({
     ...one,
     subject: node,
     on: node,
   }));
 }
 
-const openRedis = (node: string): Finding => ({
+const noPasswordNeeded = (node: string): Finding => ({
   reason: Reason.PasswordOverridden,
   severity: 'critical',
   message: `Redis on ${node} accepts commands without a password although requirepass is set, because 'user default on nopass' overrides it. CONFIG REWRITE adds that line to redis.conf: delete it, or give the default user the password in the aclfile if there is one. Then restart Redis.`,

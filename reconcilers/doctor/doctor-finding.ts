@@ -1,6 +1,6 @@
 import type { Remedy, ReportedFinding, Severity } from '../../crd/status/finding-status.ts';
 import { printed } from '../facts/advice.ts';
-import { reported, severityOf } from '../findings/reported.ts';
+import { severityOf, toReportedFinding } from '../findings/reported.ts';
 import { type Finding, traitsOf } from '../reasons.ts';
 
 /** A finding as `doctor` and `adopt` print it. The fields are their public JSON format. */
@@ -40,7 +40,7 @@ export function asDoctorFinding(finding: WithFix<ReportedFinding>): DoctorFindin
 /** Fills in the default severity and subject. */
 export function withDefaults(finding: WithFix<Finding>): WithFix<ReportedFinding> {
   const { on } = finding;
-  return { ...reported({}, finding), ...(on && { on }) };
+  return { ...toReportedFinding({}, finding), ...(on && { on }) };
 }
 
 /** Converts a finding for `adopt`. Its own checks name no subject, and are printed without `reason` and `about`. */

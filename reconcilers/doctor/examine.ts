@@ -34,12 +34,13 @@ const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
 /** Sorts findings into the lists. One of `fromDoctor` replaces a finding of status with the same fault and subject. */
 export function examination(
   findings: readonly ReportedFinding[],
-  own: readonly WithFix<ReportedFinding>[] = [],
+  fromDoctor: readonly WithFix<ReportedFinding>[] = [],
 ): Examination {
-  const others = findings.filter(
-    ({ reason, subject }) => !own.some((one) => faultOf(one.reason) === reason && one.subject === subject),
+  const fromStatus = findings.filter(
+    ({ reason, subject }) =>
+      !fromDoctor.some((one) => faultOf(one.reason) === reason && one.subject === subject),
   );
-  const lists = Object.groupBy(underCauses([...others, ...own]), (one) =>
+  const lists = Object.groupBy(underCauses([...fromStatus, ...fromDoctor]), (one) =>
     one.acknowledged === true ? 'acknowledged' : isNote(one) ? 'notes' : 'ailments',
   );
   return {
@@ -61,14 +62,14 @@ function withSafeRemedy(finding: ReportedFinding, { group, nodes }: ExaminedGrou
 /** Adds the end of each stopped program's log to the finding that names them. */
 const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup): Found[] =>
   nodes.flatMap(({ facts: { name }, logs }) => {
-    const found = findings.find(
+    const notRunning = findings.find(
       ({ reason, subject }) => reason === Reason.UnitsNotRunning && subject === name,
     );
     const tails = Object.entries(logs)
       .filter(([, lines]) => lines.length > 0)
       .map(([unit, lines]) => [`The log of ${unit} ends with:`, ...lines].join('\n  '));
-    if (found === undefined || Object.keys(logs).length === 0) return [];
-    return { ...found, reason: 'program', message: [found.message, ...tails].join('\n') };
+    if (notRunning === undefined || Object.keys(logs).length === 0) return [];
+    return { ...notRunning, reason: 'program', message: [notRunning.message, ...tails].join('\n') };
   });
 
 /** Runs doctor's checks, and merges them with the `findings` of status. `more`: the results of checks that need I/O. */
@@ -79,20 +80,21 @@ export function examine(
 ): Examination {
   const checks = [groupFindings, fenceQueryFindings, machineFindings, redisFindings, rewriteFindings];
   const outdated = findings.filter((finding) => isOutdatedFailure(finding, examined));
-  const own = [
+  const fromDoctor = [
     ...withLogs(findings, examined),
     ...checks.flatMap((check) => check(examined, findings)),
     ...more,
   ].map((one) => {
     const finding = withDefaults(one);
     // Doctor's reason `fence` replaces `FenceFailing`, so it is as urgent, and either name acknowledges it.
-    const twin = one.reason === 'fence' ? outdated.find(({ subject }) => subject === one.subject) : undefined;
+    const superseded =
+      one.reason === 'fence' ? outdated.find(({ subject }) => subject === one.subject) : undefined;
     const acknowledged =
-      twin?.acknowledged === true ||
+      superseded?.acknowledged === true ||
       isAcknowledged(examined.group.spec, { ...finding, reason: faultOf(one.reason) });
-    return { ...finding, ...(twin?.condition && { condition: twin.condition }), acknowledged };
+    return { ...finding, ...(superseded?.condition && { condition: superseded.condition }), acknowledged };
   });
   const safe = findings.map((finding) => withSafeRemedy(finding, examined));
   const current = safe.filter((finding) => !outdated.includes(finding));
-  return { ...examination(current, own), findings: safe };
+  return { ...examination(current, fromDoctor), findings: safe };
 }

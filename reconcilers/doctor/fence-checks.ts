@@ -17,7 +17,7 @@ export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boo
 /** Reports each power fence that failed doctor's status query, or that called a running node "off". */
 export const fenceQueryFindings = (
   { group, nodes }: ExaminedGroup,
-  known: readonly ReportedFinding[],
+  statusFindings: readonly ReportedFinding[],
 ): Finding[] =>
   nodes.flatMap(({ facts, fence }): Finding | never[] => {
     const { name: subject, powerFence } = facts;
@@ -26,10 +26,12 @@ export const fenceQueryFindings = (
       const message = `The fence of ${subject} does not work, so a dead ${subject} could not be proved off: ${fence.answer.message}`;
       return { reason: 'fence', subject, message };
     }
-    const isKnown = known.some((one) => one.subject === subject && wrongOffReasons.includes(one.reason));
-    if (!fence.ranThroughout || isKnown) return [];
-    const wrong = fenceFault(group, { ...facts, powerFence: { ...powerFence, state: 'Wrong' } });
-    return wrong === undefined ? [] : { ...wrong, subject };
+    const isReported = statusFindings.some(
+      (one) => one.subject === subject && wrongOffReasons.includes(one.reason),
+    );
+    if (!fence.ranThroughout || isReported) return [];
+    const finding = fenceFault(group, { ...facts, powerFence: { ...powerFence, state: 'Wrong' } });
+    return finding === undefined ? [] : { ...finding, subject };
   });
 
 /**

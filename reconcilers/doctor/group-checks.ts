@@ -7,7 +7,7 @@ import type { ExaminedGroup } from './examined-group.ts';
 /** Runs doctor's checks for timer jobs that fail or start at boot, rejected client logins and world-readable secrets. */
 export const groupFindings = (examined: ExaminedGroup): Finding[] => [
   ...timerFindings(examined),
-  ...refusedFindings(examined),
+  ...refusedLoginFindings(examined),
   ...examined.openSecrets.map(
     (file): Finding => ({
       reason: 'open-secret',
@@ -18,24 +18,26 @@ export const groupFindings = (examined: ExaminedGroup): Finding[] => [
   ),
 ];
 
-const refusedFindings = ({ group, refusedLogins }: ExaminedGroup): Finding[] =>
+const refusedLoginFindings = ({ group, refusedLogins }: ExaminedGroup): Finding[] =>
   group.nodes.flatMap((node) => {
-    const who = new Set(refusedLogins.filter((login) => login.node === node.name).map((login) => login.who));
-    if (who.size === 0) return [];
+    const clients = new Set(
+      refusedLogins.filter((login) => login.node === node.name).map((login) => login.who),
+    );
+    if (clients.size === 0) return [];
     return {
       reason: 'refused-login',
       subject: node.name,
-      message: `Redis on ${node.name} refused the password of ${[...who].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
+      message: `Redis on ${node.name} refused the password of ${[...clients].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
       remedies: [redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])],
     };
   });
 
-interface Job extends NonNullable<UnitView['job']> {
+interface TimerJob extends NonNullable<UnitView['job']> {
   readonly timer: UnitView;
   readonly node: string;
 }
 
-type JobCheck = (job: Job) => Finding | false | undefined;
+type JobCheck = (job: TimerJob) => Finding | false | undefined;
 
 const lastRunFailed: JobCheck = ({ name, failedWith, timer, node }) =>
   failedWith !== undefined &&
@@ -45,7 +47,7 @@ const lastRunFailed: JobCheck = ({ name, failedWith, timer, node }) =>
     remedies: [runOn(node, 'journalctl', '-u', name)],
   };
 
-const atBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
+const startsAtBoot: JobCheck = ({ name, enabledAtBoot, timer, node }) =>
   enabledAtBoot && {
     reason: 'job-at-boot',
     message: `${name} is enabled at boot on ${node}, but only ${timer.name} on the primary's node should start it.`,
@@ -57,7 +59,7 @@ export const timerFindings = ({ group }: Pick<ExaminedGroup, 'group'>): Finding[
     (host.state === 'answers' ? host.units : []).flatMap((timer) => {
       const { job } = timer;
       if (job === undefined) return [];
-      return [lastRunFailed, atBoot]
+      return [lastRunFailed, startsAtBoot]
         .flatMap((check) => check({ ...job, timer, node }) || [])
         .map((finding) => ({ ...finding, subject: `${node}/${job.name}` }));
     }),

@@ -14,7 +14,7 @@ import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
 interface RiskySetting {
   /** The name of the Redis setting, which is also the reason of its finding. */
   readonly setting: Reason;
-  readonly isTrap: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
+  readonly isRisky: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
   readonly why: string;
   readonly better: string | ((node: ExaminedNode, examined: ExaminedGroup) => string);
 }
@@ -32,61 +32,61 @@ function backlogFor({ group }: ExaminedGroup): number {
 const riskySettings: readonly RiskySetting[] = [
   {
     setting: 'appendfsync',
-    isTrap: (value, { settings }) => value === 'no' && settings.appendonly === 'yes',
+    isRisky: (value, { settings }) => value === 'no' && settings.appendonly === 'yes',
     why: 'leaves it to the kernel when its append-only file reaches the disk: a power cut costs up to 30 s of writes',
     better: 'everysec',
   },
   {
     setting: 'maxmemory',
-    isTrap: (value, { machine }) => Number(value) > (machine?.memoryBytes ?? Number.POSITIVE_INFINITY) * 0.9,
+    isRisky: (value, { machine }) => Number(value) > (machine?.memoryBytes ?? Number.POSITIVE_INFINITY) * 0.9,
     why: 'may use more memory than its machine has: the kernel kills it one day',
     better: ({ machine }) => String(Math.floor(((machine?.memoryBytes ?? 0) * 0.6) / mib) * mib),
   },
   {
     setting: 'repl-backlog-size',
-    isTrap: (value, _node, examined) => Number(value) < backlogFor(examined),
+    isRisky: (value, _node, examined) => Number(value) < backlogFor(examined),
     why: 'remembers less than a minute of writes for its replicas (repl-backlog-size): after a short cut of the network they copy everything again, and none can take over meanwhile',
     better: (_node, examined) => String(backlogFor(examined)),
   },
   {
     setting: 'client-output-buffer-limit',
-    isTrap: (value) => (replicaBuffer(value)?.hard || Number.POSITIVE_INFINITY) < 64 * mib,
+    isRisky: (value) => (replicaBuffer(value)?.hard || Number.POSITIVE_INFINITY) < 64 * mib,
     why: 'drops a replica that is a few megabytes behind (client-output-buffer-limit): it may never get in sync',
     better: 'replica 268435456 67108864 60',
   },
   {
     setting: 'repl-timeout',
-    isTrap: (value) => Number(value) < 20,
+    isRisky: (value) => Number(value) < 20,
     why: 'gives its replication link up after a short silence (repl-timeout): a busy moment costs a whole copy',
     better: '60',
   },
   {
     setting: 'stop-writes-on-bgsave-error',
-    isTrap: (value) => value === 'no',
+    isRisky: (value) => value === 'no',
     why: 'goes on when it cannot write to its disk (stop-writes-on-bgsave-error no): nobody notices that nothing is saved',
     better: 'yes',
   },
   {
     setting: 'replica-priority',
-    isTrap: (value) => value === '0',
+    isRisky: (value) => value === '0',
     why: 'is never to be promoted (replica-priority 0)',
     better: '100',
   },
   {
     setting: 'timeout',
-    isTrap: (value) => Number(value) > 0 && Number(value) < 300,
+    isRisky: (value) => Number(value) > 0 && Number(value) < 300,
     why: 'closes the connections of programs that say nothing for a while (timeout): some do not come back',
     better: '0',
   },
   {
     setting: 'maxclients',
-    isTrap: (value) => Number(value) < 100,
+    isRisky: (value) => Number(value) < 100,
     why: 'takes so few connections (maxclients) that the controller may find no place when it matters',
     better: '10000',
   },
   {
     setting: 'auto-aof-rewrite-percentage',
-    isTrap: (value, { settings }) => value === '0' && settings.appendonly === 'yes',
+    isRisky: (value, { settings }) => value === '0' && settings.appendonly === 'yes',
     why: 'lets its append-only file grow without end (auto-aof-rewrite-percentage 0)',
     better: '100',
   },
@@ -111,16 +111,16 @@ function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedG
   const { setting, why, better } = risk;
   const { facts, config, settings } = node;
   const value = settings[setting];
-  if (value === undefined || !risk.isTrap(value, node, examined)) return undefined;
+  if (value === undefined || !risk.isRisky(value, node, examined)) return undefined;
   const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
-  const set = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, examined)];
-  const { remedies = [] } = lastingRedisCommand(examined.group.spec, facts, set, isRewriteUnsafe);
-  const unsaved =
+  const configSet = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, examined)];
+  const { remedies = [] } = lastingRedisCommand(examined.group.spec, facts, configSet, isRewriteUnsafe);
+  const saveHint =
     remedies[0]?.andThen === undefined ? ` The command changes the setting. ${keepInConfig}` : '';
   return {
     reason: setting,
     subject: facts.name,
-    message: `Redis on ${facts.name} ${why}.${unsaved}`,
+    message: `Redis on ${facts.name} ${why}.${saveHint}`,
     remedies,
   };
 }

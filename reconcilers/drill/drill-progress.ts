@@ -19,9 +19,9 @@ const minKillWaitMs = 3_000;
 /** Updates `status.drills`: advances the drill (a failover test) that is in progress (`open`), or starts one that is due. */
 export function withDrill(group: GroupFacts): Status {
   const { status } = group;
-  const known = withClientResults(group, scheduleInForce(group.spec.drill, status.drills, group));
-  const open = known?.open;
-  const drills = open === undefined ? known : advanceDrill(group, { ...known, open });
+  const recorded = withClientResults(group, scheduleInForce(group.spec.drill, status.drills, group));
+  const open = recorded?.open;
+  const drills = open === undefined ? recorded : advanceDrill(group, { ...recorded, open });
   return withOutcome(status, 'drills', withDueDrill(group, drills));
 }
 
@@ -53,7 +53,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
     return endDrill(group, drills, 'Stopped', `${drained.name} was drained meanwhile.`);
   const failure = whyFailed(group, open);
   if (failure !== undefined) return endDrill(group, drills, 'Failed', failure);
-  if (!isDone[open.step](group, open)) return drills;
+  if (!isStepDone[open.step](group, open)) return drills;
   const seconds = secondsSince(group, open.stepTime);
   const steps = [...open.steps, { step: open.step, seconds }];
   const next = stepsOf[open.kind][steps.length];
@@ -64,7 +64,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
 }
 
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
-const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
+const isStepDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
   Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= baselineMs,
   // Only the pass that recorded this step injects the fault, so a restarted controller never injects it twice.
   Strike: () => true,
@@ -82,7 +82,7 @@ const isDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => bo
 const isSettled = (status: Status, wanted: readonly ConditionType[]): boolean =>
   status.transition === undefined && wanted.every((type) => isTrue(status, type));
 
-const goals: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
+const stepGoalTexts: Readonly<Record<DrillStep, (drill: Drill) => string>> = {
   Watch: () => 'anything was done',
   Strike: ({ from }) => `something was ended on ${from}`,
   TakeOver: ({ to }) => `${to} was primary and ran the programs`,
@@ -110,7 +110,7 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
     return `The fence of ${drill.from} did not power it on again. ${fence.powerOnFailure}`;
   if (observedMs(group, begunAt) <= drill.maxSeconds * 1000) return undefined;
   const why = isTrue(status, 'Ready') ? undefined : conditionOf(status, 'Ready')?.message;
-  return `It took longer than ${drill.maxSeconds} s until ${goals[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
+  return `It took longer than ${drill.maxSeconds} s until ${stepGoalTexts[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
 }
 
 /** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */
@@ -122,10 +122,10 @@ function endDrill(
 ): Drills {
   const { kind, request, from, startTime, steps } = open;
   const completionTime = stamp(wall, now);
-  const asked = request === undefined ? {} : { request };
+  const requestField = request === undefined ? {} : { request };
   return {
     ...drills,
-    last: { kind, ...asked, from, startTime, steps, completionTime, outcome, message },
+    last: { kind, ...requestField, from, startTime, steps, completionTime, outcome, message },
     ...(outcome === 'Passed' ? { lastPassTime: completionTime } : {}),
   };
 }

@@ -17,9 +17,9 @@ import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
 import { stepsOf } from '../transition/drill.ts';
 
 /** How late (ms) a scheduled drill may begin. After that it is skipped, so that it never runs at an unexpected time. */
-const lateMs = 600_000;
+const maxDelayMs = 600_000;
 
-type Wanted = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
+type DrillOptions = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
 
 /** Starts or refuses a requested drill (a failover test), or starts a scheduled one. Returns the new `status.drills`. */
 export function withDueDrill(group: GroupFacts, known: Drills | undefined): Drills | undefined {
@@ -34,29 +34,29 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
 }
 
 /** The record of a new drill, or the finding that refuses it. undefined: the group is not ready, so the drill waits. */
-function openDrill(group: GroupFacts, wanted: Wanted): Drill | Finding | undefined {
+function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
   if (isPrimaryRequested(group)) return undefined;
   const to = preferredStandby(group, nodeOf(group, from));
   const [step] = stepsOf[wanted.kind];
   if (to === undefined || step === undefined) return undefined;
-  const locked =
+  const lockout =
     wanted.kind === 'kill-programs' ? undefined : lockedOutClients(group, nodeOf(group, from), to);
-  if (locked !== undefined) return locked;
+  if (lockout !== undefined) return lockout;
   const startTime = stamp(group.wall, group.now);
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
 /** The scheduled drill that is due. A failure needs a diagnosis, so it stops the schedule until a manual drill passes. */
-function dueBySchedule(group: GroupFacts): Wanted | undefined {
+function dueBySchedule(group: GroupFacts): DrillOptions | undefined {
   const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;
   const { since, last } = status.drills ?? {};
   if (spec.drill === undefined || due === undefined || since === undefined) return undefined;
   const isNew =
     due.at > Math.max(latestRun(group, since, due), latestRun(group, last?.startTime ?? since, due));
-  if (!isNew || onWall(wall, now) - due.at > lateMs || last?.outcome === 'Failed') return undefined;
+  if (!isNew || onWall(wall, now) - due.at > maxDelayMs || last?.outcome === 'Failed') return undefined;
   if (cooldownEnd(group) !== undefined || !mayStart(group, 'scheduledDrill')) return undefined;
   // Only an operator knows whether a fence that hit the wrong node has been corrected.
   if (spec.drill.kind === 'power-off' && status.powerFences?.some(({ hit }) => hit !== undefined))
@@ -99,6 +99,6 @@ function whyNoPowerOff({ spec, status }: Pick<GroupFacts, 'spec' | 'status'>): F
     };
   const { state = 'Unchecked' } = status.powerFences?.find(({ node }) => node === primary.name) ?? {};
   const reason = state === 'Misdirected' ? undefined : fenceFaults[state];
-  const listed = status.findings?.find((one) => one.reason === reason && one.subject === primary.name);
-  return reason && { reason, message: listed?.message ?? `The fence of ${primary.name} does not work.` };
+  const finding = status.findings?.find((one) => one.reason === reason && one.subject === primary.name);
+  return reason && { reason, message: finding?.message ?? `The fence of ${primary.name} does not work.` };
 }

@@ -25,36 +25,36 @@ export const fenceValues = {
   closedAtStart: '1002',
 } as const;
 
-type Fence = keyof typeof fenceValues;
+type FenceName = keyof typeof fenceValues;
 
 /** Returns the key of `fenceValues` for a `min-replicas-to-write` value, or undefined for any other value. */
-export const fenceNamed = (value: string | number | undefined): Fence | undefined =>
-  (Object.keys(fenceValues) as Fence[]).find((name) => fenceValues[name] === String(value));
+export const fenceNamed = (value: string | number | undefined): FenceName | undefined =>
+  (Object.keys(fenceValues) as FenceName[]).find((name) => fenceValues[name] === String(value));
 
 export const fenceOff = { [fenceSetting]: fenceValues.off } as const;
 export const closedToWrites = { [fenceSetting]: fenceValues.closedByController, ...awakeFence } as const;
 // safeguard: closed-start
 export const closedAtStart = { [fenceSetting]: fenceValues.closedAtStart } as const;
 
-type Configured = Pick<ServerView, 'config'>;
+type WithConfig = Pick<ServerView, 'config'>;
 
-export const isDormant = ({ config }: Configured): boolean =>
+export const isDormant = ({ config }: WithConfig): boolean =>
   config['min-replicas-max-lag'] === dormantFence['min-replicas-max-lag'];
 
 /** How many replicas the write fence asks for, be it awake or dormant. */
-export const configuredReplicas = ({ config }: Configured): number => Number(config[fenceSetting] ?? 0);
+export const configuredReplicas = ({ config }: WithConfig): number => Number(config[fenceSetting] ?? 0);
 
-export const hasWriteFence = (view: Configured): boolean => configuredReplicas(view) > 0;
+export const hasWriteFence = (view: WithConfig): boolean => configuredReplicas(view) > 0;
 
 /** How many replicas must acknowledge right now for a primary to accept a write. */
-export const requiredReplicas = (view: Configured): number =>
+export const requiredReplicas = (view: WithConfig): number =>
   isDormant(view) ? 0 : configuredReplicas(view);
 
 /** Whether fewer replicas are attached than the write fence requires, however recently they have acknowledged. */
 export const hasTooFewReplicas = (view: PrimaryView): boolean =>
   view.replicas.length < requiredReplicas(view);
 
-const isAtLeast = (fence: Fence, view: Configured): boolean =>
+const isAtLeast = (fence: FenceName, view: WithConfig): boolean =>
   requiredReplicas(view) >= Number(fenceValues[fence]);
 
 export const isClosedSinceStart = (view: ServerView): boolean =>

@@ -4,13 +4,13 @@ import type { Condition, Status } from '../../crd/status.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
 import { fenceFaults } from './power-fence.ts';
 
-type Recorded = Pick<Status, 'conditions'>;
+type WithConditions = Pick<Status, 'conditions'>;
 type Report = Pick<Status, 'conditions' | 'findings'>;
 
-export const conditionOf = ({ conditions }: Recorded, wanted: ConditionType): Condition | undefined =>
+export const conditionOf = ({ conditions }: WithConditions, wanted: ConditionType): Condition | undefined =>
   conditions?.find(({ type }) => type === wanted);
 
-export const isTrue = (status: Recorded, wanted: ConditionType): boolean =>
+export const isTrue = (status: WithConditions, wanted: ConditionType): boolean =>
   conditionOf(status, wanted)?.status === 'True';
 
 type Policy = Pick<FailoverGroupSpec, 'units' | 'failover'>;

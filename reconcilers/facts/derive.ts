@@ -43,9 +43,9 @@ export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
   const probes = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
   const drained = drainedNodes(situation);
-  const seen = probes.map((probe, at) =>
+  const probedNodes = probes.map((probe, at) =>
     withPortOfUnit(
-      withoutIdleUnit(
+      withoutUnusedUnit(
         fromProbe(probe, spec.nodes[at], { probes, spec, drained, comparisons: observation.comparisons }),
         situation,
       ),
@@ -69,12 +69,12 @@ export function derive(situation: Situation): GroupFacts {
     problem: situation.problem,
     commandOptions: situation.commandOptions,
     whyIdle: whyIdle(situation),
-    nodes: seen
-      .map((node) => withIntegrity(node, seen, situation))
+    nodes: probedNodes
+      .map((node) => withIntegrity(node, probedNodes, situation))
       .map((node) =>
         node.primary === undefined
           ? node
-          : { ...node, hasOutsideReplica: hasMoreReplicas(node.primary, node, seen) },
+          : { ...node, hasOutsideReplica: hasUnknownReplica(node.primary, node, probedNodes) },
       ),
     progress: undefined,
   };
@@ -179,7 +179,7 @@ function fromProbe(
 }
 
 /** Drops the state of Redis's unit if Redis runs outside that unit, since it then says nothing about Redis. */
-function withoutIdleUnit(
+function withoutUnusedUnit(
   node: NodeFacts,
   { status, memory }: Pick<Situation, 'status' | 'memory'>,
 ): NodeFacts {
@@ -249,7 +249,7 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
   const { status } = group;
   const memory = group.memory.nodes[name] ?? {};
   const recorded = status.nodes?.find((known) => known.name === name);
-  const open = status.transition;
+  const transition = status.transition;
   const powerFence = node.spec?.fence && knownFence(name, group);
   const wasOutside = data === undefined && recorded?.outsideReplica === true;
   return {
@@ -259,7 +259,7 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
     recorded,
     powerFence,
     fence: status.fences?.find((fence) => fence.node === name),
-    lastSeen: memory.lastSeen ?? (open?.from === name ? open.lastSeen : undefined),
+    lastSeen: memory.lastSeen ?? (transition?.from === name ? transition.lastSeen : undefined),
     off: proofOfPowerOff(node, powerFence, group),
   };
 }
@@ -291,9 +291,9 @@ const maxAckAgeSeconds = 10;
  * may go on acknowledging writes when the primary is cut off from the whole group. Replicas are counted, not matched by
  * address: behind NAT, or with a second address, a node of the group appears under another address.
  */
-function hasMoreReplicas(view: PrimaryView, primary: NodeFacts, nodes: readonly NodeFacts[]): boolean {
-  const explained = othersThan(nodes, primary).filter((node) => mayBeAttached(node, primary));
-  return acknowledging(view, maxAckAgeSeconds) > explained.length;
+function hasUnknownReplica(view: PrimaryView, primary: NodeFacts, nodes: readonly NodeFacts[]): boolean {
+  const possibleReplicas = othersThan(nodes, primary).filter((node) => mayBeAttached(node, primary));
+  return acknowledging(view, maxAckAgeSeconds) > possibleReplicas.length;
 }
 
 /** A node may be attached even if it is unreachable, or replicates from the primary under another address. */

@@ -22,7 +22,7 @@ interface Subject {
 }
 
 /** Formats the entry of `status.expiredOverrides` for an expired hold or drain. `until`: ms of the wall clock. */
-export const endedCommand = (annotation: string, name: string, until: number): string =>
+export const expiredOverrideKey = (annotation: string, name: string, until: number): string =>
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
@@ -36,13 +36,13 @@ export function inForce(
 ): InForce[] {
   if (bySpec) return [{ name, bySpec }];
   if (commands.length === 0) return [];
-  const asked = Math.max(...commands.map((command) => command.until ?? Number.POSITIVE_INFINITY));
-  if (!Number.isFinite(asked)) return [{ name, bySpec }];
-  if (status.expiredOverrides?.includes(endedCommand(annotation, name, asked))) return [];
-  const untilTime = wholeSecond(asked);
+  const latestExpiry = Math.max(...commands.map((command) => command.until ?? Number.POSITIVE_INFINITY));
+  if (!Number.isFinite(latestExpiry)) return [{ name, bySpec }];
+  if (status.expiredOverrides?.includes(expiredOverrideKey(annotation, name, latestExpiry))) return [];
+  const untilTime = wholeSecond(latestExpiry);
   const isRecorded = recorded.some((one) => one.name === name && one.until === untilTime);
   const until = Math.min(
-    offWall(wall, asked),
+    offWall(wall, latestExpiry),
     isRecorded ? instantOf(wall, untilTime) : Number.POSITIVE_INFINITY,
   );
   return until <= now ? [] : [{ name, bySpec, until, untilTime }];

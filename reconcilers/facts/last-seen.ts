@@ -38,18 +38,20 @@ export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts)
 }
 
 /** True if the observation is newer than `status.primaryLastSeen`. A loss of its data is then not recorded either. */
-const isUnrecorded = ({ status: { primaryLastSeen: seen }, wall }: Recorded, { time }: LastSeen): boolean =>
-  seen === undefined || instantOf(wall, time) > instantOf(wall, seen.time);
+const isUnrecorded = (
+  { status: { primaryLastSeen: seen }, wall }: GroupRecords,
+  { time }: LastSeen,
+): boolean => seen === undefined || instantOf(wall, time) > instantOf(wall, seen.time);
 
-type Recorded = Pick<GroupFacts, 'status' | 'memory' | 'wall'>;
+type GroupRecords = Pick<GroupFacts, 'status' | 'memory' | 'wall'>;
 
 const latestFirst =
-  ({ wall }: Recorded) =>
+  ({ wall }: GroupRecords) =>
   (one: LastSeen, other: LastSeen): number =>
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
 /** Returns the last observation under each earlier replication ID of the node that status does not cover, latest first. */
-export function endedHistories(group: Recorded, name: string): LastSeen[] {
+export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
   const { status } = group;
   return ledgerOf(group)
     .flatMap(({ node, last }) => (node === name && last !== undefined ? [last] : []))
@@ -58,7 +60,7 @@ export function endedHistories(group: Recorded, name: string): LastSeen[] {
 }
 
 /** Like `endedHistories`, for data that replicas had while the node was down or lacked it. Skips older data from disk. */
-export function heldByReplicas(group: Recorded, name: string): LastSeen[] {
+export function heldByReplicas(group: GroupRecords, name: string): LastSeen[] {
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
     .flatMap(({ node, lastOnReplica: held }) => (node === name && held !== undefined ? [held] : []))
@@ -90,18 +92,18 @@ export function lastSeenNow(
     return { lastSeen: { ...before.lastSeen, refusesAlone: false } };
   if (primary === undefined)
     return replica?.link === 'up' && status.currentPrimary !== node.name ? { lastSeen: undefined } : {};
-  const pace = measured(before.pace, primary, now);
+  const pace = measurePace(before.pace, primary, now);
   const needsWaker = isDormant(primary) || mayBeDormant(node, access);
   // The waker is the watchdog's connection for activating a dormant write fence. It cannot reconnect if Redis rejects it.
   // safeguard: waker-has-room
-  const hasRoom = access.turnsAway !== true;
+  const canReconnect = access.turnsAway !== true;
   const lastSeen: LastSeen = {
     ...probeOf(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
     refusesAlone:
-      hasWriteFence(primary) && (!needsWaker || (hasRoom && wouldWake(node))) && !hasOutsideReplica,
+      hasWriteFence(primary) && (!needsWaker || (canReconnect && wouldWakeFence(node))) && !hasOutsideReplica,
   };
   return { lastSeen, pace, needsWaker };
 }
@@ -115,7 +117,7 @@ export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memo
 }
 
 /** True if the watchdog would activate a dormant fence. A partition may begin between the probes of Redis and host. */
-function wouldWake({ host, memory }: NodeFacts): boolean {
+function wouldWakeFence({ host, memory }: NodeFacts): boolean {
   if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
   // safeguard: fence-waker
   return host.lease?.wakesFence === true;
@@ -150,28 +152,28 @@ export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: C
 /** How long (ms) a peak write rate counts. The latest may be too low: clients pause and servers hang before a failure. */
 const peakWindowMs = 60_000;
 
-const shortestMeasureMs = 500;
+const minSampleGapMs = 500;
 
 /** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */
-export function fastestPace(memory: Memory, now: number): number | undefined {
+export function peakWriteRate(memory: Memory, now: number): number | undefined {
   const speeds = Object.values(memory.nodes).flatMap(({ pace }) => {
-    const isLate = pace?.measuredAt !== undefined && now - pace.measuredAt <= peakWindowMs;
-    return isLate ? (pace?.bytesPerSecond ?? []) : [];
+    const isRecent = pace?.measuredAt !== undefined && now - pace.measuredAt <= peakWindowMs;
+    return isRecent ? (pace?.bytesPerSecond ?? []) : [];
   });
   return speeds.length === 0 ? undefined : Math.max(...speeds);
 }
 
 /** Updates a primary's write rate from the growth of its offset. A higher rate of the last `peakWindowMs` is kept. */
-export function measured(
+export function measurePace(
   before: Pace | undefined,
   { replicationId, offset }: PrimaryView,
   now: number,
 ): Pace {
   if (before?.replicationId !== replicationId) return { replicationId, offset, at: now };
   const elapsedMs = now - before.at;
-  if (elapsedMs < shortestMeasureMs) return before;
-  const grown = Math.max(0, offset - before.offset);
-  const measure = { bytesPerSecond: Math.round((grown * 1000) / elapsedMs), measuredAt: now };
+  if (elapsedMs < minSampleGapMs) return before;
+  const grownBytes = Math.max(0, offset - before.offset);
+  const measure = { bytesPerSecond: Math.round((grownBytes * 1000) / elapsedMs), measuredAt: now };
   const { bytesPerSecond = 0, measuredAt = Number.NEGATIVE_INFINITY } = before;
   const keepsPeak = bytesPerSecond > measure.bytesPerSecond && now - measuredAt <= peakWindowMs;
   const earlier = { offset: before.offset, at: before.at };

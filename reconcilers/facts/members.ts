@@ -7,7 +7,7 @@ import { isSame } from './is-same.ts';
 /** A node of the effective spec: `spec.nodes`, plus the removed nodes that the group still needs. */
 type Member = NodeSpec & { readonly isRemoved?: true };
 
-interface Recorded {
+interface SpecAndStatus {
   readonly spec: FailoverGroupSpec;
   readonly status: Status;
 }
@@ -26,7 +26,7 @@ export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
  * `status.internal.members` lists it as needed. If a new entry has its address, it is renamed in status instead.
  * `previous` is the last effective spec. It supplies a power fence over SSH, which status does not store.
  */
-export function withMembers({ spec, status }: Recorded, previous?: FailoverGroupSpec): Recorded {
+export function withMembers({ spec, status }: SpecAndStatus, previous?: FailoverGroupSpec): SpecAndStatus {
   const removed: Member[] = [];
   let current = status;
   for (const { name, node: text } of status.internal?.members ?? []) {
@@ -38,8 +38,8 @@ export function withMembers({ spec, status }: Recorded, previous?: FailoverGroup
     );
     if (node === undefined) continue;
     const newEntry = spec.nodes.find((other) => isSameMachine(node, other));
-    if (newEntry === undefined) removed.push({ ...reachableWith(spec, node), isRemoved: true });
-    else if (!hasName(status.nodes, newEntry.name)) current = renamed(current, name, newEntry.name);
+    if (newEntry === undefined) removed.push({ ...withUsableSsh(spec, node), isRemoved: true });
+    else if (!hasName(status.nodes, newEntry.name)) current = withNodeRenamed(current, name, newEntry.name);
   }
   // Put removed nodes first: of two entries that lead to one server, only the first is used.
   return {
@@ -74,7 +74,7 @@ const hasName = (nodes: readonly { readonly name: string }[] | undefined, name: 
   nodes?.some((node) => node.name === name) === true;
 
 /** Drops the node's `ssh` if the SSH credentials have left the spec together with the last host. */
-function reachableWith(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {
+function withUsableSsh(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {
   const { ssh: _ssh, ...hostless } = node;
   return spec.ssh === undefined && spec.nodes.every(({ ssh }) => ssh === undefined) ? hostless : node;
 }
@@ -83,7 +83,7 @@ function reachableWith(spec: FailoverGroupSpec, node: NodeSpec): NodeSpec {
 const nodeFields =
   /^(currentPrimary|lastRequestedPrimary|demoting|stoppedRedis|configNotSaved|(nodes|internal\.members)\.name|(transition|failedAttempt)\.(from|to|back)|(?!history|lastTransition|events|notices).*\.node)$/;
 
-function renamed(status: Status, from: string, to: string): Status {
+function withNodeRenamed(status: Status, from: string, to: string): Status {
   const visit = (value: unknown, path: string): unknown => {
     if (Array.isArray(value)) return value.map((item) => visit(item, path));
     if (typeof value !== 'object' || value === null)

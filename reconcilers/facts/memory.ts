@@ -405,7 +405,7 @@ export function withNodeMemory(memory: Memory, name: string, change: Partial<Nod
 }
 
 /** The longest time (ms) between two probes of an idle loop: a second, plus the wait for an unreachable Redis. */
-export const longestUnseenMs = 1_500;
+export const maxProbeGapMs = 1_500;
 
 /** A role as memory keeps it. `of` is the name of a replica's primary, or its address if it is not in the group. */
 export const roleName = (of?: string): string => (of === undefined ? 'primary' : `replica of ${of}`);

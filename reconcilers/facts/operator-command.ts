@@ -36,19 +36,19 @@ export const confirmOff = (target: Target, node: string): Remedy => understudy(t
 export const isOperatorAnswer = ({ args }: Remedy): boolean =>
   args[1] === 'accept-data-of' || args[1] === 'confirm-off';
 
-type Installed = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
+type TargetWithSpec = Target & { readonly spec?: Pick<FailoverGroupSpec, 'nodes' | 'ssh'> | undefined };
 
 /** Returns `understudy setup` if it manages this group: no option but --group is needed, and the SSH key is in its place. */
-export function setupOf({ commandOptions = [], spec }: Installed): Remedy | undefined {
-  const isOfService =
+export function setupOf({ commandOptions = [], spec }: TargetWithSpec): Remedy | undefined {
+  const isManagedBySetup =
     commandOptions.filter(isOption).every((option) => option === '--group') &&
     spec?.ssh?.privateKeyFrom.file?.startsWith('/etc/understudy/') === true &&
     spec.nodes.every(({ ssh }) => ssh !== undefined);
-  return isOfService ? understudy({ commandOptions }, 'setup') : undefined;
+  return isManagedBySetup ? understudy({ commandOptions }, 'setup') : undefined;
 }
 
 /** Returns the command that sets a node up again, for new units, a new data folder or a newer node script. */
-export const installNode = (target: Installed, node: string): Remedy =>
+export const installNode = (target: TargetWithSpec, node: string): Remedy =>
   setupOf(target) ?? understudy(target, 'node', 'install', '--node', node);
 
 /**

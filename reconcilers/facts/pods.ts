@@ -66,17 +66,17 @@ function lastPositionOf(
 /** Records each absent pod's position in status. It changes only together with `reachable`, so it costs no extra write. */
 export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: Status): Status {
   const absentPods = nodes.flatMap((node) => {
-    const held = node.memory.podAbsence && lastPositionOf(node, before);
-    return held === undefined
+    const position = node.memory.podAbsence && lastPositionOf(node, before);
+    return position === undefined
       ? []
-      : [{ node: node.name, replicationId: held.replicationId, offset: held.offset }];
+      : [{ node: node.name, replicationId: position.replicationId, offset: position.offset }];
   });
   return withInternal(status, { absentPods });
 }
 
 /** Whether the primary provably holds the data of an absent pod. One that has restarted empty or was flushed does not. */
 export function isDataOnPrimary(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
-  const held = lastPositionOf(node, group.status);
-  if (held === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;
-  return hasPassed(ledgerOf(group), primary, held);
+  const position = lastPositionOf(node, group.status);
+  if (position === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;
+  return hasPassed(ledgerOf(group), primary, position);
 }

@@ -7,7 +7,7 @@ import type { FenceMemory } from './memory.ts';
 import { shortHash } from './short-hash.ts';
 import type { Situation } from './situation.ts';
 
-type Known = Pick<Situation, 'spec' | 'status' | 'memory'>;
+type GroupRecords = Pick<Situation, 'spec' | 'status' | 'memory'>;
 
 /** Maps each state in which a failover cannot rely on a power fence (STONITH) to the reason of its finding. */
 export const fenceFaults: Partial<Record<FenceState, Reason>> = {
@@ -18,18 +18,20 @@ export const fenceFaults: Partial<Record<FenceState, Reason>> = {
 };
 
 /** Returns the state of the node's power fence, checked against the other nodes' fences. undefined: it has none. */
-export function knownFence(name: string, group: Known): FenceMemory | undefined {
+export function knownFence(name: string, group: GroupRecords): FenceMemory | undefined {
   const node = group.spec.nodes.find((one) => one.name === name);
-  const own = node && ownRecord(node, group);
-  if (own === undefined) return undefined;
-  const isHitByMistake = group.spec.nodes.some((other) => ownRecord(other, group)?.hit?.node === name);
-  if (nodesSharingFence(name, group.spec).length > 0) return { ...own, state: 'Identical' };
+  const stored = node && storedFence(node, group);
+  if (stored === undefined) return undefined;
+  const isHitByMistake = group.spec.nodes.some((other) => storedFence(other, group)?.hit?.node === name);
+  if (nodesSharingFence(name, group.spec).length > 0) return { ...stored, state: 'Identical' };
   // `hit` names a node that a fence reached by mistake. The two fences may be swapped, so distrust both.
-  if (isHitByMistake || own.hit !== undefined) return { ...own, state: 'Misdirected' };
-  return own.state === 'Identical' || own.state === 'Misdirected' ? { ...own, state: 'Unchecked' } : own;
+  if (isHitByMistake || stored.hit !== undefined) return { ...stored, state: 'Misdirected' };
+  return stored.state === 'Identical' || stored.state === 'Misdirected'
+    ? { ...stored, state: 'Unchecked' }
+    : stored;
 }
 
-function ownRecord({ name, fence }: NodeSpec, { status, memory }: Known): FenceMemory | undefined {
+function storedFence({ name, fence }: NodeSpec, { status, memory }: GroupRecords): FenceMemory | undefined {
   if (fence === undefined) return undefined;
   const id = shortHash(targetsOf(fence));
   const remembered = memory.nodes[name]?.fence;
@@ -43,14 +45,16 @@ function ownRecord({ name, fence }: NodeSpec, { status, memory }: Known): FenceM
   return order === undefined ? known : { ...known, isInDoubt: true };
 }
 
-const sorted = (record: object = {}): readonly (readonly [string, unknown])[] =>
+const sortedEntries = (record: object = {}): readonly (readonly [string, unknown])[] =>
   Object.entries(record).sort(([one], [other]) => (one < other ? -1 : 1));
 
 /** Identifies the machine that a fence powers off and queries. Credentials and timeouts are left out. */
 function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string[] {
   if (agent !== undefined) {
-    const sources = sorted(agent.parametersFrom).filter(([name]) => !/pass|secret|token|key/.test(name));
-    return [JSON.stringify([agent.name, sorted(agent.parameters), sources])];
+    const sources = sortedEntries(agent.parametersFrom).filter(
+      ([name]) => !/pass|secret|token|key/.test(name),
+    );
+    return [JSON.stringify([agent.name, sortedEntries(agent.parameters), sources])];
   }
   const place = [ssh?.host, ssh?.port, ssh?.user];
   return [JSON.stringify([place, command]), JSON.stringify([place, confirm?.command, confirm?.stdout])];
@@ -58,18 +62,18 @@ function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string
 
 /** The other nodes whose fences switch or ask about the same machine as this one's. */
 export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpec, 'nodes'>): string[] {
-  const own = nodes.find((node) => node.name === name)?.fence;
-  const targets = own === undefined ? [] : targetsOf(own);
+  const nodeFence = nodes.find((node) => node.name === name)?.fence;
+  const targets = nodeFence === undefined ? [] : targetsOf(nodeFence);
   return nodes
     .filter((node) => node.name !== name && node.fence !== undefined)
     .filter(({ fence = {} }) => targetsOf(fence).some((target) => targets.includes(target)))
     .map((node) => node.name);
 }
 
-const dependable: readonly (FenceState | undefined)[] = ['Working', 'Unchecked'];
+const dependableStates: readonly (FenceState | undefined)[] = ['Working', 'Unchecked'];
 
 export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): boolean =>
-  dependable.includes(fence?.state);
+  dependableStates.includes(fence?.state);
 
 /** True if the controller uses and believes the fence. That includes a failing one, which may work again when needed. */
 export const isFenceInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>

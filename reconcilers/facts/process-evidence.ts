@@ -30,13 +30,13 @@ export function hasUnitEnded(host: HostView): boolean {
  */
 export function runsOutsideUnit(
   host: HostView,
-  run: string | undefined,
+  runId: string | undefined,
   known: { readonly runBesideEndedUnit?: string | undefined; readonly wasOutside: boolean },
 ): boolean {
   if (host.state !== 'answers') return known.wasOutside;
   if (!hasUnitEnded(host)) return false;
   // safeguard: outside-unit
-  return known.wasOutside || (run !== undefined && run === known.runBesideEndedUnit);
+  return known.wasOutside || (runId !== undefined && runId === known.runBesideEndedUnit);
 }
 
 /**
@@ -90,7 +90,7 @@ interface CpuMeasure {
 }
 
 /** CPU usage cannot be measured over a shorter time, because the kernel counts in steps of 10 ms. */
-const shortestMeasureMs = 300;
+const minSampleGapMs = 300;
 /** The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses none. */
 const minBusyShare = 0.1;
 /** A busy Redis that waits for its disk may be idle for less than this (ms) in the middle of a command. */
@@ -119,17 +119,17 @@ export function cpuNow(
   if (redis.state === 'answers') return { seconds, at: now, works: false, answered: true };
   if (before === undefined || seconds < before.seconds) return { seconds, at: now, works: false };
   const elapsedMs = now - before.at;
-  if (elapsedMs < shortestMeasureMs) return before;
+  if (elapsedMs < minSampleGapMs) return before;
   // safeguard: busy-not-hung
   const works = (seconds - before.seconds) * 1000 >= minBusyShare * elapsedMs;
   // At the first timeout, count idle time from now: Redis may have served its clients until this probe.
   const isFirstTimeout = before.answered === true && redis.state === 'silent';
   const { idleSince = isFirstTimeout ? now : before.at, worksSince } = before;
-  const measured = { seconds, at: now, works, worksSince };
-  if (!works) return { ...measured, idleSince: before.works ? now : idleSince };
-  if (before.works) return measured;
+  const sample = { seconds, at: now, works, worksSince };
+  if (!works) return { ...sample, idleSince: before.works ? now : idleSince };
+  if (before.works) return sample;
   // No probe saw the work begin, but it has lasted at least as long as the CPU time that it used.
   if (before.answered === true && elapsedMs >= longIdleMs)
-    return { ...measured, worksSince: now - (seconds - before.seconds) * 1000 };
-  return before.at - idleSince >= longIdleMs ? { ...measured, worksSince: before.at } : measured;
+    return { ...sample, worksSince: now - (seconds - before.seconds) * 1000 };
+  return before.at - idleSince >= longIdleMs ? { ...sample, worksSince: before.at } : sample;
 }

@@ -8,7 +8,7 @@ import { commandLine } from './shell-word.ts';
 /** Commands to run as the default user, because the group's ACL user may not be allowed to (docs/redis-acl.md). */
 const adminCommands: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
 
-type Place = Pick<NodeFacts, 'spec' | 'data'>;
+type TargetNode = Pick<NodeFacts, 'spec' | 'data'>;
 
 /**
  * Builds a redis-cli command for the operator to run on the node. It prompts for the password if Redis has one, and uses
@@ -16,7 +16,7 @@ type Place = Pick<NodeFacts, 'spec' | 'data'>;
  */
 export function redisCommand(
   { redis: { auth, tls } }: Pick<FailoverGroupSpec, 'redis'>,
-  { spec, data }: Place,
+  { spec, data }: TargetNode,
   args: readonly string[],
 ): Remedy {
   const port = spec?.redis.port ?? 6379;
@@ -40,7 +40,7 @@ export const keepInAcl =
 /** Advises a permanent change of a setting. Adds CONFIG REWRITE only where it is safe and the controller runs it anyway. */
 export function lastingRedisCommand(
   spec: Pick<FailoverGroupSpec, 'redis'>,
-  node: Place & Partial<Pick<NodeFacts, 'memory' | 'host'>>,
+  node: TargetNode & Partial<Pick<NodeFacts, 'memory' | 'host'>>,
   args: readonly string[],
   isRewriteUnsafe: boolean = node.memory?.unwritable?.isSkipped === true,
 ): Advice {
@@ -53,7 +53,7 @@ export function lastingRedisCommand(
 /** The end of a sentence that asks the operator to run these commands over one connection. */
 export function redisCommands(
   spec: Pick<FailoverGroupSpec, 'redis'>,
-  node: Place & Pick<NodeFacts, 'name'>,
+  node: TargetNode & Pick<NodeFacts, 'name'>,
   commands: readonly string[],
 ): Advice {
   // --askpass would read the password from the pipe.

@@ -17,9 +17,9 @@ export interface Repair {
 export const episodeMs = 600_000;
 
 type Known = Pick<GroupFacts, 'status' | 'now' | 'wall'>;
-type Subject = Pick<RepairRecord, 'kind' | 'node' | 'name'>;
+type RepairKey = Pick<RepairRecord, 'kind' | 'node' | 'name'>;
 
-const isSameRepair = (one: Subject, other: Subject): boolean =>
+const isSameRepair = (one: RepairKey, other: RepairKey): boolean =>
   one.kind === other.kind && one.node === other.node && one.name === other.name;
 
 export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: RepairKind): boolean =>
@@ -36,11 +36,11 @@ export const recentRepair = (known: Known, repair: Repair): RepairRecord | undef
 export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
   if (last === undefined) return 0;
-  const hasLed = known.status.history?.some(
+  const wasPromoted = known.status.history?.some(
     ({ to, startTime }) =>
       to === repair.node && pastInstantOf(known, startTime) > instantOf(known.wall, last.time),
   );
-  return hasLed === true ? 0 : last.attempts;
+  return wasPromoted === true ? 0 : last.attempts;
 }
 
 /**
@@ -51,13 +51,13 @@ export function failedRepairs(known: Known, repair: Repair): number {
 export function mayRepair(
   group: Known & Pick<GroupFacts, 'spec' | 'wall'>,
   repair: Repair,
-  heldAt = 0,
+  lastHealthyAt = 0,
 ): boolean {
   if (group.status.transition !== undefined && repair.kind !== 'pausedWrites') return false;
   if (!isRepairOn(group.spec, repair.kind)) return false;
   const [last, count] = [recentRepair(group, repair), failedRepairs(group, repair)];
   if (last === undefined || count === 0) return true;
-  return group.now >= backoffEnd({ at: Math.max(heldAt, instantOf(group.wall, last.time)), count });
+  return group.now >= backoffEnd({ at: Math.max(lastHealthyAt, instantOf(group.wall, last.time)), count });
 }
 
 /** Adds the planned repairs to status. Old records are dropped only then, so that an idle group writes nothing. */

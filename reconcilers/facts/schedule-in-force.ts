@@ -3,13 +3,13 @@ import type { Status } from '../../crd/status.ts';
 import { withFields } from '../fields.ts';
 import { type Clocks, instantOf, isDatedAhead, onWall, stamp } from './time/wall-clock.ts';
 
-interface Recorded {
+interface RecordedSchedule {
   readonly schedule?: string | undefined;
   readonly since?: string | undefined;
 }
 
 /** Records a drill or backup schedule, and when it took effect (`since`). Runs that were due earlier are not made up for. */
-export function scheduleInForce<T extends Recorded>(
+export function scheduleInForce<T extends RecordedSchedule>(
   spec: { readonly schedule?: string | undefined; readonly timeZone: string } | undefined,
   before: T | undefined,
   { now, wall }: Clocks,
@@ -34,7 +34,7 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
 export type LastDue = Pick<Due, 'at' | 'before'>;
 
 /** A run that is recorded at most this far (ms) ahead of the wall clock still counts as the run that is due. */
-const aheadMs = 600_000;
+const maxAheadMs = 600_000;
 
 /**
  * Parses the time of a recorded run into wall-clock ms, or returns undefined if it is far in the future. The near future is
@@ -45,7 +45,9 @@ export function recordedRun(
   time: string,
   { at, before }: LastDue,
 ): number | undefined {
-  return isDatedAhead(time, onWall(wall, now), Math.min(aheadMs, at - before)) ? undefined : Date.parse(time);
+  return isDatedAhead(time, onWall(wall, now), Math.min(maxAheadMs, at - before))
+    ? undefined
+    : Date.parse(time);
 }
 
 /** Returns a run's time as written or as corrected for clock steps, whichever is later, so that it never looks missed. */

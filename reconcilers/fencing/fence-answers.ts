@@ -11,7 +11,7 @@ import type { FenceAnswer } from '../facts/observation.ts';
 import { isFenceInUse, isResponsive } from '../facts/power-fence.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { claimOf, hasPowerOffActed, withoutPowerOff, withPowerSeen } from './fence-commands.ts';
-import { withSpeed } from './fence-speed.ts';
+import { withCheckDuration } from './fence-speed.ts';
 
 type Step = (fence: FenceMemory, node: NodeFacts, group: GroupFacts) => FenceMemory;
 
@@ -19,9 +19,9 @@ export function fenceNow(group: GroupFacts, node: NodeFacts): FenceMemory | unde
   const steps: readonly Step[] = [
     withLiveness,
     withAnswer,
-    withSpeed,
+    withCheckDuration,
     withPowerState,
-    withVictim,
+    withWrongTarget,
     withProof,
     withHitReviewed,
   ];
@@ -43,8 +43,8 @@ const replicasHearing = ({ nodes }: GroupFacts, node: NodeFacts): NodeFacts[] =>
 /** The latest time (ms) at which this probe shows the node alive. */
 function aliveAt(group: GroupFacts, node: NodeFacts): number {
   if (isResponsive(node)) return group.begunAt;
-  const heard = replicasHearing(group, node).map(({ replica }) => (replica?.lastIoSeconds ?? 0) * 1000);
-  return group.begunAt - Math.min(...heard) - lastIoSlackMs;
+  const idleMs = replicasHearing(group, node).map(({ replica }) => (replica?.lastIoSeconds ?? 0) * 1000);
+  return group.begunAt - Math.min(...idleMs) - lastIoSlackMs;
 }
 
 /** True if the boot ID has changed. Without host access a new `run_id` counts, unless the fence reported "on" throughout. */
@@ -60,10 +60,10 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
 /** Clears the state that a reply from the node disproves, and a power-off command that can no longer take effect. */
 const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
-  const isLost = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
-  const kept = isLost || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
+  const hasExpired = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
+  const current = hasExpired || hasBooted(fence, node, group) ? withoutPowerOff(fence) : fence;
   const isDisproved = offSince !== undefined && aliveAt(group, node) >= offSince;
-  const doubted = isDisproved ? { ...kept, beliedAt: fence.beliedAt ?? group.begunAt } : kept;
+  const doubted = isDisproved ? { ...current, beliedAt: fence.beliedAt ?? group.begunAt } : current;
   if (!isResponsive(node)) return { ...doubted, unreachableSince: fence.unreachableSince ?? group.begunAt };
   const powerOnFailure = fence.hit?.byOrder === true ? fence.powerOnFailure : undefined;
   const cleared = {
@@ -72,17 +72,17 @@ const withLiveness: Step = (fence, node, group) => {
     unreachableSince: undefined,
     isOnWhileUnreachable: undefined,
   };
-  return { ...doubted, ...cleared, failure: kept.order && kept.failure, powerOnFailure };
+  return { ...doubted, ...cleared, failure: current.order && current.failure, powerOnFailure };
 };
 
 /** Applies the result of a periodic power check. A single failed check does not mark the fence as failing. */
 const withAnswer: Step = (fence, node, group) => {
-  const given = group.reports.fences?.[node.name];
-  if (given === undefined) return fence;
-  const { outcome } = given;
+  const reply = group.reports.fences?.[node.name];
+  if (reply === undefined) return fence;
+  const { outcome } = reply;
   const answer = powerOf(outcome);
-  if (answer === 'off') return withOffAnswer({ ...fence, answer, onSince: undefined }, given, node, group);
-  const onSince = answer === 'on' ? (fence.onSince ?? given.answeredAt) : undefined;
+  if (answer === 'off') return withOffAnswer({ ...fence, answer, onSince: undefined }, reply, node, group);
+  const onSince = answer === 'on' ? (fence.onSince ?? reply.answeredAt) : undefined;
   const noted = { ...fence, answer, onSince, offSince: undefined, beliedAt: undefined };
   if (answer === 'on')
     return isFenceInUse(node) || (fence.state === 'Wrong' && isResponsive(node)) ? asWorking(noted) : noted;
@@ -94,13 +94,13 @@ const withAnswer: Step = (fence, node, group) => {
 
 /** Tracks the power state of an unreachable node's machine, before and after a power-off command. */
 const withPowerState: Step = (fence, node, { reports }) => {
-  const given = reports.fences?.[node.name];
+  const reply = reports.fences?.[node.name];
   const { answer, order, unreachableSince, endedAt = 0 } = fence;
-  if (given === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
-  const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && given.askedAt >= unreachableSince };
+  if (reply === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
+  const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && reply.askedAt >= unreachableSince };
   if (order !== undefined) return withPowerSeen(noted, node);
   // The machine has been powered on since our command. If it goes off again, the controller did not cause that.
-  if (answer === 'on' && given.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
+  if (answer === 'on' && reply.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
   const isOff = answer === 'off' && node.off !== undefined && isFenceInUse(node);
   return isOff ? { ...noted, offByOrder: fence.offByOrder ?? false } : noted;
 };
@@ -160,24 +160,24 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterPow
 }
 
 /** Detects a wrong target: another node became unreachable after our power-off, and this fence or its own says "off". */
-const withVictim: Step = (fence, node, { nodes, wall }) => {
+const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
   const { order, claim, isInDoubt, off } = fence;
   if (order === undefined || off !== undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
-  const isOffByItsOwn = (other: NodeFacts): boolean =>
+  const isOffByOwnFence = (other: NodeFacts): boolean =>
     other.powerFence?.answer === 'off' &&
     (lastReplyIfDown(other) ?? Number.POSITIVE_INFINITY) <= instantOf(wall, order.time) + timeoutMs;
   // Probes miss the downtime of a node that is back quickly, or that this controller runs on.
   const hasRestarted = ({ name, data }: NodeFacts): boolean =>
     data !== undefined && data.runId !== (order.runIds?.[name] ?? data.runId);
-  const isOpen = claim !== undefined || (isInDoubt === true && order.until === undefined);
+  const isUnsettled = claim !== undefined || (isInDoubt === true && order.until === undefined);
   // safeguard: wrong-node-restarted
-  const restarted = isOpen ? nodes.find(hasRestarted) : undefined;
+  const restarted = isUnsettled ? nodes.find(hasRestarted) : undefined;
   if (restarted !== undefined) return misdirected(fence, restarted, true);
   // safeguard: wrong-node-dark
   const victim = nodes
     .filter((other) => order.up.includes(other.name) && !isResponsive(other))
-    .find((other) => claim !== undefined || (isInDoubt === true && isOffByItsOwn(other)));
+    .find((other) => claim !== undefined || (isInDoubt === true && isOffByOwnFence(other)));
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 

@@ -12,7 +12,7 @@ import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** How long (ms) after its timeout an unconfirmed power-off may still take effect. */
-const lateMs = 300_000;
+const maxLateEffectMs = 300_000;
 
 type PowerOff = EffectOf<'cutPower'> | (EffectOf<'fence'> & { readonly method: 'outOfBand' });
 
@@ -43,20 +43,20 @@ export function fencesAfter(group: GroupFacts, planned: readonly Effect[], befor
     const fence = isPlanned
       ? whenPlanned(node.powerFence, node, group)
       : whenUnplanned(node.powerFence, node, group);
-    const next = withDrill(fence, before, group.status);
+    const next = withPassedDrill(fence, before, group.status);
     return next === node.powerFence ? memory : withNodeMemory(memory, node.name, { fence: next });
   }, group.memory);
 }
 
 /** Records the command with the other nodes that are up, so that a fence that switches the wrong one can be detected. */
 function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
-  const open = fence.order?.until === undefined ? fence.order : undefined;
+  const activeCommand = fence.order?.until === undefined ? fence.order : undefined;
   // A refused attempt has switched nothing off, so the next one records the nodes as they are now.
   const mayHaveActed = fence.isSending === true || fence.isInDoubt === true || fence.claim !== undefined;
-  if (open !== undefined && mayHaveActed) return fence;
+  if (activeCommand !== undefined && mayHaveActed) return fence;
   const up = othersThan(nodes, node).filter(isResponsive);
   const runIds = Object.fromEntries(up.flatMap(({ name, data }) => (data ? [[name, data.runId]] : [])));
-  const order = { time: open?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds };
+  const order = { time: activeCommand?.time ?? stamp(wall, now), up: up.map(({ name }) => name), runIds };
   return withPowerSeen({ ...fence, order }, node);
 }
 
@@ -67,14 +67,14 @@ function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: G
   if (isSending !== true && isInDoubt !== true) return withoutPowerOff(fence);
   if (order.until !== undefined) return fence;
   const timeoutMs = fenceLimitMs(spec?.fence ?? {});
-  return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + lateMs) } };
+  return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + maxLateEffectMs) } };
 }
 
 /** Records a power-off drill that has just passed, which clears the suspicion that the fence switches another node. */
-function withDrill(fence: FenceMemory, { drills: before }: Status, { drills }: Status): FenceMemory {
+function withPassedDrill(fence: FenceMemory, { drills: before }: Status, { drills }: Status): FenceMemory {
   const last = drills?.last;
-  const isFresh = last !== undefined && last.startTime === before?.open?.startTime;
-  return isFresh && last.kind === 'power-off' && last.outcome === 'Passed' && last.from === fence.node
+  const hasJustEnded = last !== undefined && last.startTime === before?.open?.startTime;
+  return hasJustEnded && last.kind === 'power-off' && last.outcome === 'Passed' && last.from === fence.node
     ? { ...fence, drillTime: last.completionTime, hit: undefined }
     : fence;
 }

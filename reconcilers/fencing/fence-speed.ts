@@ -1,6 +1,6 @@
 /** Detects a power fence that answers its power checks in time, but would time out on a power-off. */
 
-import { fenceLimitMs, longestFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
+import { fenceLimitMs, maxFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -10,13 +10,13 @@ const callsPerPowerOff = 3;
 /** The finding clears once the timeout covers this many checks. That is more than above, so the finding does not flap. */
 const callsToClear = 4;
 
-const limitOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
+const timeoutMsOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
 
 /** Records how long a successful power check took. Only two slow ones in a row count. */
-export function withSpeed(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
-  const given = group.reports.fences?.[node.name];
-  if (given === undefined || fence.answer === 'none') return fence;
-  const [tookMs, limitMs] = [given.answeredAt - given.askedAt, limitOf(node)];
+export function withCheckDuration(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
+  const check = group.reports.fences?.[node.name];
+  if (check === undefined || fence.answer === 'none') return fence;
+  const [tookMs, limitMs] = [check.answeredAt - check.askedAt, timeoutMsOf(node)];
   if (callsPerPowerOff * tookMs <= limitMs) {
     const slowSeconds = callsToClear * tookMs <= limitMs ? undefined : fence.slowSeconds;
     return { ...fence, wasSlow: undefined, slowSeconds };
@@ -31,9 +31,9 @@ export const isSlow = ({ slowSeconds = 0 }: Pick<FenceMemory, 'slowSeconds'>, li
 
 export function slowFence(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
-  const limitMs = limitOf(node);
+  const limitMs = timeoutMsOf(node);
   if (powerFence?.state !== 'Working' || !isSlow(powerFence, limitMs)) return undefined;
   const { slowSeconds = 0 } = powerFence;
-  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(callsToClear * slowSeconds, longestFenceTimeoutSeconds)}.`;
+  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(callsToClear * slowSeconds, maxFenceTimeoutSeconds)}.`;
   return { reason: Reason.FenceSlow, message };
 }

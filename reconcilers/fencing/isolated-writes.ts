@@ -25,7 +25,7 @@ export function isWriteFenceUseful(
 
 /** True if a useful write fence should be on now. If the standby stalls, this turns false before Redis refuses writes. */
 export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
-  if (!isAcknowledged(view)) return false;
+  if (!hasAckingReplica(view)) return false;
   // After a stall, the fence returns only once the standby has been steady for a while, which clears `quietAt`.
   return hasWriteFence(view) || node.memory.quietAt === undefined;
 }
@@ -35,10 +35,10 @@ export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Stat
   primaryLastSeen?.refusesAlone === true &&
   nodes.every((node) => (node.name === currentPrimary ? node.reachable : !(node.reachable && node.inSync)));
 
-function isAcknowledged(view: PrimaryView): boolean {
-  const allowedLag = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
+function hasAckingReplica(view: PrimaryView): boolean {
+  const maxAckAgeSeconds = hasWriteFence(view) ? maxLagSeconds - 1 : 1;
   return view.replicas.some(
-    ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= allowedLag,
+    ({ state, lagSeconds }) => state === 'online' && lagSeconds >= 0 && lagSeconds <= maxAckAgeSeconds,
   );
 }
 
@@ -48,6 +48,6 @@ export function lastUnackedAt({ data, primary, memory }: NodeFacts, now: number)
   if (data === undefined) return quietAt;
   if (primary === undefined) return undefined;
   // A new primary gets no `quietAt`, so its first replica turns the write fence on at once.
-  if (!isAcknowledged(primary)) return hasWriteFence(primary) || quietAt !== undefined ? now : undefined;
+  if (!hasAckingReplica(primary)) return hasWriteFence(primary) || quietAt !== undefined ? now : undefined;
   return quietAt === undefined || now - quietAt >= steadyMs ? undefined : quietAt;
 }

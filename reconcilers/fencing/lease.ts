@@ -9,7 +9,7 @@ import { closingOf } from '../facts/clients/turned-away.ts';
 import { areOthersDrained } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { LastRenewal, Memory, NodeMemory } from '../facts/memory.ts';
-import { longestUnseenMs, nodeMemory, roleName } from '../facts/memory.ts';
+import { maxProbeGapMs, nodeMemory, roleName } from '../facts/memory.ts';
 import type { LeaseView } from '../facts/observation.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { epochOf } from '../facts/situation.ts';
@@ -33,13 +33,13 @@ export function renewals(
   memory: Memory,
 ): ReadonlyMap<string, LeaseOptions> {
   const leaseSeconds = leaseSecondsOf(spec);
-  const due = new Map<string, LeaseOptions>();
+  const optionsByNode = new Map<string, LeaseOptions>();
   const usesLeases = leaseSeconds > 0;
-  const canArm = mayArm(spec, memory);
+  const canArm = mayArmWatchdog(spec, memory);
   for (const { name } of spec.nodes) {
     const isWanted = usesLeases && !areOthersDrained(spec.nodes, status.drainedNodes ?? [], name);
-    const known = status.nodes?.find((node) => node.name === name)?.lease;
-    const isArmed = known !== undefined && known.state !== 'absent';
+    const recordedLease = status.nodes?.find((node) => node.name === name)?.lease;
+    const isArmed = recordedLease !== undefined && recordedLease.state !== 'absent';
     const needsRenewal = isArmed || (isWanted && canArm);
     const remembered = nodeMemory(memory, name);
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
@@ -47,17 +47,17 @@ export function renewals(
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
     // If Redis rejects connections, no promotion relies on its dormant fence, and nobody could lift it once active.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
-    due.set(name, {
+    optionsByNode.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
       epoch: epochOf(status),
       ...(holdsFence && { holdsFence }),
     });
   }
-  return due;
+  return optionsByNode;
 }
 
 /** False in a paused group, or beside another failover agent. A watchdog that already runs is still renewed. */
-const mayArm = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
+const mayArmWatchdog = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
 const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string): boolean =>
@@ -67,7 +67,7 @@ const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string
 export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeFacts): LeaseView | undefined {
   const { name, host } = node;
   if (host.state !== 'answers') return undefined;
-  if (host.lease?.state !== 'absent' || leaseSecondsOf(spec) === 0 || !mayArm(spec, memory))
+  if (host.lease?.state !== 'absent' || leaseSecondsOf(spec) === 0 || !mayArmWatchdog(spec, memory))
     return host.lease;
   const isIdle =
     !isOrBecomesPrimary(status, name) && node.primary === undefined && node.activeUnits?.length === 0;
@@ -120,8 +120,8 @@ export function hasWatchdog({ recorded }: NodeFacts): boolean {
 export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
   // `lease.runId` is the `run_id` that Redis had when the watchdog was last seen.
-  const isAnotherRun = data !== undefined && data.runId !== recorded?.lease?.runId;
-  return isAnotherRun || memory.mayLackWatchdog;
+  const hasRestarted = data !== undefined && data.runId !== recorded?.lease?.runId;
+  return hasRestarted || memory.mayLackWatchdog;
 }
 
 /** Returns the last renewal that an unreachable host may have received: that of the first probe it missed. */
@@ -163,7 +163,7 @@ const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
 /** When (ms) the last renewal has certainly expired. undefined: no watchdog ran, or the host reports its lease itself. */
-function runsOutAt(node: NodeFacts): number | undefined {
+function renewalExpiresAt(node: NodeFacts): number | undefined {
   const { hostUnreachableSince, lastRenewal } = node.memory;
   if (hostUnreachableSince === undefined || !hasWatchdog(node) || node.host.state === 'answers')
     return undefined;
@@ -171,7 +171,7 @@ function runsOutAt(node: NodeFacts): number | undefined {
 }
 
 /** True if a replica outside the group may keep an isolated node accepting writes after its lease has expired. */
-export function isKeptWriting({ hasOutsideReplica, recorded }: NodeFacts): boolean {
+export function mayWriteAfterExpiry({ hasOutsideReplica, recorded }: NodeFacts): boolean {
   // The watchdog of an older node script, without `refusesAll`, closes Redis by requiring just one replica.
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
@@ -184,15 +184,15 @@ export function cannotBeClosed(node: NodeFacts): boolean {
 
 /** Whether a watchdog runs on the unreachable node, and no replica outside the group defeats it. */
 export const isFencedInIsolation = (node: NodeFacts): boolean =>
-  runsOutAt(node) !== undefined && !isKeptWriting(node) && node.memory.mayLackWatchdog !== true;
+  renewalExpiresAt(node) !== undefined && !mayWriteAfterExpiry(node) && node.memory.mayLackWatchdog !== true;
 
 /** When (ms) the watchdog has certainly closed Redis, after any extension by replicas. undefined: waiting does not help. */
 export function refusesWritesAt(node: NodeFacts, now: number): number | undefined {
-  const at = runsOutAt(node);
+  const at = renewalExpiresAt(node);
   if (at === undefined || !isFencedInIsolation(node) || cannotBeClosed(node)) return undefined;
   // While the controller reaches the node's Redis, the watchdog allows writes as if a replica were attached.
   const { redisDownSince = now } = node.memory;
-  const probedUntil = redisDownSince + longestUnseenMs + leaseTimes.heardMs;
+  const probedUntil = redisDownSince + maxProbeGapMs + leaseTimes.heardMs;
   // safeguard: writes-end
   return Math.max(at, probedUntil, extendedUntil(node, lastHeard(node, now))) + closingMs(watchdogOf(node));
 }
@@ -205,7 +205,7 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
 
 /** Time (ms) until the lease has expired and the watchdog has stopped the units. undefined: waiting does not help. */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
-  const at = runsOutAt(node);
+  const at = renewalExpiresAt(node);
   // While any node is still its replica, that replica may reconnect and extend the lease.
   const { aloneSince } = node.memory;
   // safeguard: alone-first

@@ -45,20 +45,20 @@ const latestOf = (byNode: ReplicaContact | Reception | undefined, now: number): 
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
   // An unreachable node may still be its replica: the same network failure may have cut off both.
   // safeguard: missing-replica
-  if (isMissing(other)) return now;
+  if (mayRunUnseen(other)) return now;
   const { replica, follows } = other;
   if (replica === undefined || replica.link === 'down' || follows !== name) return undefined;
   return now - (replica.lastIoSeconds ?? 0) * 1000;
 }
 
 /** Whether the node is unreachable and its Redis may still be running. */
-function isMissing(node: NodeFacts): boolean {
+function mayRunUnseen(node: NodeFacts): boolean {
   return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
 /** An unreachable node that may still be a replica, and so keep its primary accepting writes; undefined if there is none. */
 export function missingNode(others: readonly NodeFacts[]): string | undefined {
-  return others.find(isMissing)?.name;
+  return others.find(mayRunUnseen)?.name;
 }
 
 /** Like `missingNode`, for BestEffort: a closed port counts as a Redis that has exited. */
@@ -77,7 +77,7 @@ export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now:
 
 /** Until when `other` may have received the stream of `source`, with its position if it is a replica of `source`. */
 function receptionBy(other: NodeFacts, source: string, known: Known | undefined, now: number): Known {
-  if (isMissing(other)) return { until: now, position: 'unknown' };
+  if (mayRunUnseen(other)) return { until: now, position: 'unknown' };
   const { data, redisAt = now } = other;
   const position =
     data !== undefined && other.follows === source

@@ -8,23 +8,23 @@ import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-interface Unmanaged {
+interface UnmanagedUnit {
   readonly name: string;
   readonly mayRun: boolean;
 }
 
 /** The status of an unmanaged unit that may run. Lease expiry does not stop it, so an unreachable node may run it. */
-const unmanaged = 'unmanaged';
+const unmanagedState = 'unmanaged';
 
 /** Returns the state that status shows for a unit. A warm program that is not released yet is `loading` or `waiting`. */
 export function recordedState(unit: UnitView): string {
   if (isBehindGate(unit)) return unit.gate === 'waiting' ? 'waiting' : 'loading';
-  return unit.notSetUp === true && mayRun(unit) ? unmanaged : unit.state;
+  return unit.notSetUp === true && mayRun(unit) ? unmanagedState : unit.state;
 }
 
 /** The units that status keeps for an unreachable host. */
 export const unmanagedUnits = (before: NodeStatus | undefined): NodeStatus['units'] =>
-  before?.units?.filter(({ state }) => state === unmanaged);
+  before?.units?.filter(({ state }) => state === unmanagedState);
 
 export const mayRun = ({ state }: UnitView): boolean =>
   state !== 'stopped' && state !== 'failed' && state !== 'unknownUnit';
@@ -32,7 +32,7 @@ export const mayRun = ({ state }: UnitView): boolean =>
 function unmanagedOn(
   { host, off, recorded }: NodeFacts,
   { units: wanted }: FailoverGroupSpec,
-): readonly Unmanaged[] {
+): readonly UnmanagedUnit[] {
   const isWanted = ({ name }: { name: string }) => wanted.some((unit) => unit.name === name);
   if (host.state === 'answers')
     return host.units
@@ -58,12 +58,13 @@ export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undef
   const { spec, nodes } = group;
   const [outdated] = nodes.flatMap((one) => scriptTooOld(group, one) ?? []);
   if (outdated !== undefined) return outdated;
-  const here = unmanagedOn(node, spec);
-  if (here.length > 0) return finding(group, here, { what: `not set up on ${node.name}`, node: node.name });
+  const unitsHere = unmanagedOn(node, spec);
+  if (unitsHere.length > 0)
+    return notSetUpFinding(group, unitsHere, { what: `not set up on ${node.name}`, node: node.name });
   for (const other of othersThan(nodes, node)) {
     const running = unmanagedOn(other, spec).filter((unit) => unit.mayRun);
     if (running.length > 0)
-      return finding(group, running, {
+      return notSetUpFinding(group, running, {
         what: `running on ${other.name} and not set up there`,
         node: other.name,
       });
@@ -78,9 +79,9 @@ function scriptTooOld(group: GroupFacts, { name, host }: NodeFacts): Finding | u
   return { reason: Reason.UnitNotSetUp, ...advice };
 }
 
-function finding(
+function notSetUpFinding(
   target: Pick<GroupFacts, 'commandOptions' | 'spec'>,
-  units: readonly Unmanaged[],
+  units: readonly UnmanagedUnit[],
   { what, node }: Readonly<Record<'what' | 'node', string>>,
 ): Finding {
   const names = units.map(({ name }) => name).join(', ');

@@ -2,7 +2,7 @@
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOnRecord } from '../facts/last-seen.ts';
-import { longestUnseenMs } from '../facts/memory.ts';
+import { maxProbeGapMs } from '../facts/memory.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { addressOf } from '../facts/observation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
@@ -28,9 +28,9 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
   // Writes that a probe saw do not count here, because the offsets show whether `node` has them.
   // While the node was the primary itself, no other node accepted writes.
   const since = Math.max(
-    heardUntil(node, node.data, from, group),
-    seenUntil(from, group),
-    seenUntil(node, group),
+    receivedUntil(node, node.data, from, group),
+    lastSeenAt(from, group),
+    lastSeenAt(node, group),
   );
   return Math.max(0, Math.min(end, wroteUntil(from, group)) - since);
 }
@@ -39,7 +39,7 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
  * Returns when (ms) the old primary's writes had ended, by its replicas' `master_link_down_since_seconds`. That is right
  * however late they are probed, but depends on their wall clocks. So it may choose a node, but is no fencing proof.
  */
-export function endByLinks(group: GroupFacts, from: NodeFacts): number {
+export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   const { now } = group;
   const { replicaContact, exitedSince } = from.memory;
   if (replicaContact === undefined) return now;
@@ -57,7 +57,7 @@ export function endByLinks(group: GroupFacts, from: NodeFacts): number {
 /** Whether the node was linked to the old primary until that stopped. Then a clean stop has sent it everything. */
 export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   if (node.data === undefined) return false;
-  return heardUntil(node, node.data, from, group) >= wroteUntil(from, group) - roundingMs;
+  return receivedUntil(node, node.data, from, group) >= wroteUntil(from, group) - roundingMs;
 }
 
 /** Whether the replica was still linked when the old primary was last known to run. Its final save may have taken long. */
@@ -71,11 +71,11 @@ export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Gro
   const ranAt =
     (inMemory === undefined ? endedAt(from, group.now) : from.memory.redisHeardAt) ??
     pastInstantOf(group, probe.time);
-  return heardUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
+  return receivedUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
 }
 
 /** Until when (ms) the node has certainly received everything that its primary wrote. */
-function heardUntil(
+function receivedUntil(
   node: NodeFacts,
   view: ServerView,
   from: NodeFacts,
@@ -91,15 +91,15 @@ function heardUntil(
   const lostAt = now - view.linkDownSeconds * 1000;
   const { heard, redisUnreachableAt } = node.memory;
   const heardAt = heard?.of === addressOf(view) ? heard.at : undefined;
-  const missed = lastSeenAheadOf(status, from.name, view);
+  const missedProbe = lastSeenAheadOf(status, from.name, view);
   // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
   // coincidence that the process exited at this moment.
-  const stalledSince = heardAt ?? (missed && pastInstantOf({ now, wall }, missed.time));
+  const stalledSince = heardAt ?? (missedProbe && pastInstantOf({ now, wall }, missedProbe.time));
   const wasStalled = stalledSince !== undefined && stalledSince < lostAt - probeGapMs;
   if (!wasStalled && wasLostByExit(from, lostAt, now)) return lostAt;
   // The replica may have hung until just now, without checking its link.
-  const hung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
-  if (hung) return heardAt ?? Number.NEGATIVE_INFINITY;
+  const mayHaveHung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
+  if (mayHaveHung) return heardAt ?? Number.NEGATIVE_INFINITY;
   // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
   const timeoutMs = Number(view.config['repl-timeout'] ?? replTimeoutSeconds) * 1000;
   return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - timeoutMs);
@@ -107,12 +107,12 @@ function heardUntil(
 
 /** True if the replication link was probably lost at `lostAt` (ms) because the primary's process exited. */
 function wasLostByExit(from: NodeFacts, lostAt: number, now: number): boolean {
-  const ended = endedAt(from, now);
+  const exitTime = endedAt(from, now);
   // A replica that hung or was cut off at the time would have noticed the exit only much later.
-  if (ended !== undefined) return lostAt >= ended - roundingMs && lostAt <= ended + probeGapMs;
-  const restarted = restartedAt(from, now);
+  if (exitTime !== undefined) return lostAt >= exitTime - roundingMs && lostAt <= exitTime + probeGapMs;
+  const restartTime = restartedAt(from, now);
   // safeguard: ended-by-restart
-  if (restarted !== undefined) return lostAt <= restarted + probeGapMs;
+  if (restartTime !== undefined) return lostAt <= restartTime + probeGapMs;
   return hasExited(from);
 }
 
@@ -128,7 +128,7 @@ function wasFarBehind({ recorded }: NodeFacts, maxLagBytes: number): boolean {
 }
 
 /** When (ms) the node was last probed as a primary. */
-function seenUntil({ lastSeen }: NodeFacts, clocks: Clocks): number {
+function lastSeenAt({ lastSeen }: NodeFacts, clocks: Clocks): number {
   return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
 
@@ -172,7 +172,7 @@ function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): num
   return Math.max(
     aloneAt,
     (from.memory.redisDownSince ?? instantOf(clocks.wall, from.lastSeen.time)) +
-      longestUnseenMs +
+      maxProbeGapMs +
       leaseTimes.fenceHoldMs,
   );
 }

@@ -1,7 +1,7 @@
 /** Computes how long a node's watchdog may need to stop writes and programs, and the worst downtime that results. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { LeaseClosing, Status } from '../../crd/status.ts';
-import { longestUnseenMs } from '../facts/memory.ts';
+import { maxProbeGapMs } from '../facts/memory.ts';
 import { isDependable } from '../facts/power-fence.ts';
 
 /** The longest times (ms) that the steps of a node's watchdog (deploy/node/watchdog) can take. */
@@ -66,7 +66,7 @@ export const closingMs = (watchdog: Watchdog): number =>
 /** How long (ms) after a partition the lease proves that Redis refuses writes. */
 export function refusalByLeaseMs(watchdog: Watchdog): number {
   const renewalMs = probeMs + watchdog.seconds * 1000 + leaseTimes.slackMs;
-  return Math.max(renewalMs, longestUnseenMs + leaseTimes.heardMs) + closingMs(watchdog);
+  return Math.max(renewalMs, maxProbeGapMs + leaseTimes.heardMs) + closingMs(watchdog);
 }
 
 /** The worst-case downtime from a power loss of the primary's machine until the programs start on another node. */
@@ -93,9 +93,9 @@ export function worstDowntime(
   const detectionMs = Math.max(failover.unreachableAfterSeconds * 1000, missedProbeMs) + probeMs;
   const lease = recorded?.find(({ name }) => name === node)?.lease;
   const hasLease = lease !== undefined && lease.state !== 'absent';
-  const known = powerFences?.find((fence) => fence.node === node) ?? { state: 'Unchecked' };
+  const fenceStatus = powerFences?.find((fence) => fence.node === node) ?? { state: 'Unchecked' };
   const hasFence =
-    isDependable(known) && nodes.some(({ name, fence }) => name === node && fence !== undefined);
+    isDependable(fenceStatus) && nodes.some(({ name, fence }) => name === node && fence !== undefined);
   if (!hasLease && !hasFence) return undefined;
   return {
     node,

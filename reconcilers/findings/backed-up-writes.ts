@@ -37,7 +37,7 @@ const hasLostPartOf = ({ lastSeen, lostBytes = 0 }: TransitionRecord, upTo: Posi
 export function backedUpWrites(group: GroupFacts): Found[] {
   const { status, now, wall } = group;
   const reason = Reason.DataPreserved;
-  const found = knownBackups(status).flatMap(({ id, upTo, directory }): Found[] => {
+  const newFindings = knownBackups(status).flatMap(({ id, upTo, directory }): Found[] => {
     const loss = upTo && status.history?.find((record) => hasLostPartOf(record, upTo));
     if (id === undefined || loss === undefined) return [];
     const until = instantOf(wall, loss.completionTime) + listedMs;
@@ -55,10 +55,10 @@ export function backedUpWrites(group: GroupFacts): Found[] {
     ];
   });
   // Carry earlier findings over, because status names only the newest backups.
-  const earlier = recordedFindings(status, now, wall)
+  const recorded = recordedFindings(status, now, wall)
     .filter(({ backup }) => backup !== undefined)
     .map((one) => ({ ...one, reason }));
-  return [...earlier, ...found.filter((one) => !earlier.some((known) => isSameFinding(known, one)))];
+  return [...recorded, ...newFindings.filter((one) => !recorded.some((known) => isSameFinding(known, one)))];
 }
 
 /** Returns the IDs of the backups that status offers for recovery. Retention must not delete them. */

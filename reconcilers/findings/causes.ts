@@ -16,7 +16,7 @@ const onSameNode =
     cause.subject === subject && reasons.includes(cause.reason);
 
 /** Whether the finding leaves open which node is the primary. A failing disk does not. */
-const isUnsettled = ({ condition, reason }: Found): boolean =>
+const leavesPrimaryInDoubt = ({ condition, reason }: Found): boolean =>
   condition === 'PrimaryAvailable' && reason !== Reason.PrimaryDiskFailing;
 
 const settingOf = (subject = ''): string => subject.split('/')[1] ?? '';
@@ -24,7 +24,7 @@ const settingOf = (subject = ''): string => subject.split('/')[1] ?? '';
 const rules: readonly Rule[] = [
   {
     reasons: [Reason.PrimaryRefusesWrites, Reason.WritesPaused],
-    follows: (cause) => isUnsettled(cause) || cause.reason === Reason.SplitBrain,
+    follows: (cause) => leavesPrimaryInDoubt(cause) || cause.reason === Reason.SplitBrain,
     fact: (node) => `${node} accepts no writes meanwhile.`,
   },
   {
@@ -62,10 +62,10 @@ const rules: readonly Rule[] = [
   },
   {
     reasons: [Reason.SettingsDiffer],
-    follows: ({ reason, subject }, own) =>
+    follows: ({ reason, subject }, ownSubject) =>
       reason === Reason.SettingLeftOver
-        ? settingOf(subject) === settingOf(own)
-        : reason === Reason.CandidateTooSmall && own === `${subject}/maxmemory`,
+        ? settingOf(subject) === settingOf(ownSubject)
+        : reason === Reason.CandidateTooSmall && ownSubject === `${subject}/maxmemory`,
     fact: (subject) => `${settingOf(subject)} differs between the nodes.`,
   },
   {
@@ -76,12 +76,12 @@ const rules: readonly Rule[] = [
 ];
 
 /** Links each consequence to its cause and drops its advice. PrimaryAvailable findings keep their advice. */
-export const withCauses = (found: readonly Found[]): Found[] =>
-  found.map((one) => {
+export const withCauses = (findings: readonly Found[]): Found[] =>
+  findings.map((one) => {
     const { reason, subject, condition } = one;
     const rule = rules.find(({ reasons }) => reasons.includes(reason));
     if (rule === undefined || subject === undefined || condition === 'PrimaryAvailable') return one;
-    const cause = found.find((other) => rule.follows(other, subject));
+    const cause = findings.find((other) => rule.follows(other, subject));
     if (cause === undefined) return one.cause === undefined ? one : { ...one, cause: undefined };
     return { ...one, cause: findingId(cause), message: rule.fact(subject), remedies: undefined };
   });
@@ -98,5 +98,5 @@ const redundantWith: Partial<Record<Reason, Rule['follows']>> = {
 };
 
 /** Leaves out the obstacles to a failover that add nothing to their cause. */
-export const withoutEchoes = (all: readonly Finding[]): Finding[] =>
+export const withoutRedundant = (all: readonly Finding[]): Finding[] =>
   all.filter(({ reason, subject = '' }) => !all.some((cause) => redundantWith[reason]?.(cause, subject)));

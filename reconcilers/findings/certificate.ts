@@ -27,11 +27,11 @@ export function chainFindings(
   if (validity === undefined || !isExpiring(validity, now)) return [];
   const { to, authority } = validity;
   const hasExpired = to <= now;
-  const which =
+  const certificateText =
     authority === undefined
       ? `The TLS certificate of ${owner}`
       : `The certificate of the authority "${authority}", on which the TLS certificate of ${owner} depends,`;
   const severity = hasExpired ? 'critical' : 'warning';
-  const message = `${which} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`;
+  const message = `${certificateText} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`;
   return [{ reason: Reason.CertificateExpiring, severity, subject, message }];
 }

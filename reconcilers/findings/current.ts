@@ -3,7 +3,7 @@ import type { Condition, NodeStatus, Status } from '../../crd/status.ts';
 import { isSame } from '../facts/is-same.ts';
 import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
-import { inOrder, isSameFinding } from './reported.ts';
+import { isSameFinding, sortedFindings } from './reported.ts';
 
 /** Returns the findings in status that have not expired. An expiry is not worth a status write, so readers filter. */
 export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
@@ -15,19 +15,20 @@ export function currentStatus(recorded: Status, probed: Status, now: number): St
   const findings = recordedFindings(recorded, now, agreedWall);
   // One probe has no memory and may see the network differently. So it only adds new problems to a stale record.
   if (!isRecordStale(recorded, probed)) return { ...recorded, findings };
-  const isWorse = (seen: Condition): boolean =>
-    !isWell(seen) && (recorded.conditions ?? []).every((known) => known.type !== seen.type || isWell(known));
-  const worse = (probed.conditions ?? []).filter(isWorse);
-  const known = recorded.conditions.map((one) => worse.find(({ type }) => type === one.type) ?? one);
+  const isWorse = (observed: Condition): boolean =>
+    !isHealthy(observed) &&
+    (recorded.conditions ?? []).every((known) => known.type !== observed.type || isHealthy(known));
+  const worsened = (probed.conditions ?? []).filter(isWorse);
+  const known = recorded.conditions.map((one) => worsened.find(({ type }) => type === one.type) ?? one);
   return {
     ...recorded,
     ...(probed.currentPrimary === undefined ? {} : { currentPrimary: probed.currentPrimary }),
-    conditions: [...new Set([...known, ...worse])],
-    findings: inOrder([...findings, ...(probed.findings ?? [])]),
+    conditions: [...new Set([...known, ...worsened])],
+    findings: sortedFindings([...findings, ...(probed.findings ?? [])]),
   };
 }
 
-const isWell = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
+const isHealthy = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
 
 /** True if the controller has yet to record an edit, a hold, a drain, or a change that a single probe can see. */
 function isRecordStale(recorded: Status, probed: Status): boolean {
@@ -45,15 +46,15 @@ function isRecordStale(recorded: Status, probed: Status): boolean {
   );
 }
 
-const isNewConfigFault = ({ findings = [] }: Status, seen: ReportedFinding): boolean =>
-  traitsOf(seen.reason).configFault === true && !findings.some((known) => isSameFinding(known, seen));
+const isNewConfigFault = ({ findings = [] }: Status, observed: ReportedFinding): boolean =>
+  traitsOf(observed.reason).configFault === true && !findings.some((known) => isSameFinding(known, observed));
 
-function hasChanged({ nodes = [] }: Status, seen: NodeStatus): boolean {
-  const known = nodes.find(({ name }) => name === seen.name);
-  if (known?.role !== seen.role || known.linkStatus !== seen.linkStatus) return true;
+function hasChanged({ nodes = [] }: Status, observed: NodeStatus): boolean {
+  const known = nodes.find(({ name }) => name === observed.name);
+  if (known?.role !== observed.role || known.linkStatus !== observed.linkStatus) return true;
   // A single probe can catch a crash-looping unit in any state, so such units are not compared.
   return (known.units ?? []).some(
     ({ name, state }) =>
-      state !== 'crashLooping' && state !== seen.units?.find((unit) => unit.name === name)?.state,
+      state !== 'crashLooping' && state !== observed.units?.find((unit) => unit.name === name)?.state,
   );
 }

@@ -59,21 +59,21 @@ function damagedFiles(group: GroupFacts, files: PreservedSnapshot): Finding {
 function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const { node, path, comparison, onController } = snapshot;
   const id = keptId(snapshot);
-  const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-  const stays = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${found}`;
+  const comparisonNote = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
+  const whereText = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${comparisonNote}`;
   const dismiss = understudy(group, 'dismiss', id);
   if (hasNothingToRestore(snapshot))
-    return say`The newest snapshot of ${node} has nothing to restore, so you need not do anything. ${stays} If you want its disk space back, run: ${dismiss}`;
+    return say`The newest snapshot of ${node} has nothing to restore, so you need not do anything. ${whereText} If you want its disk space back, run: ${dismiss}`;
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (!isLargerDataSet(snapshot))
-    return say`${node} had data that the primary may lack. ${stays} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
+    return say`${node} had data that the primary may lack. ${whereText} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
   const [own, present] = [plural(comparison?.keys ?? 0, 'key'), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined
       ? understudy(group, 'restore', id, '--to', 'DIRECTORY')
       : understudy(group, 'restore', id);
   const lines = [
-    say`There are two data sets: ${node} had ${own}, and the primary ${present} when they were compared. ${stays} ${diff}`,
+    say`There are two data sets: ${node} had ${own}, and the primary ${present} when they were compared. ${whereText} ${diff}`,
     say`To keep both, with the primary's value where both have a key, run: ${understudy(group, 'restore', id, '--keys', '*')}`,
     say`To back up the primary's data and replace it with the ${own}, run: ${restore}`,
     say`After either restore, or to give up the ${own}, run: ${dismiss}`,
@@ -93,7 +93,7 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
     .map((one) => ({ ...one, reason }));
   const source = nodes.find(({ name }) => name === (verdict.change?.to ?? verdict.current));
   if (!discardsData(group) || source === undefined) return earlier;
-  const found = nodes
+  const newFindings = nodes
     .filter((node) => isOverwritten(group, node, source, plan.actions))
     .map(({ name, data }) => ({
       reason,
@@ -101,7 +101,7 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
       until: stampSecond(wall, now + listedMs),
       message: `${name} may have had writes that ${source.name} lacks. Its data (keys: ${data?.keys}) was overwritten at ${stampSecond(wall, now)}, because spec.divergedData.policy is Discard.`,
     }));
-  return [...found, ...earlier];
+  return [...newFindings, ...earlier];
 }
 
 function isOverwritten(

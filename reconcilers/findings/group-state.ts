@@ -27,7 +27,7 @@ const untilText = ({ wall }: GroupFacts, { until }: InForce): string =>
 const idleText = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
 
 /** Says where a unit still runs although `understudy hold` should stop it. An unreachable host may still run it. */
-function heldState(group: GroupFacts, unit: string): string {
+function heldStateText(group: GroupFacts, unit: string): string {
   const running = group.nodes.filter(({ host }) =>
     unitsOn(host).some((one) => one.name === unit && mayRun(one)),
   );
@@ -36,7 +36,7 @@ function heldState(group: GroupFacts, unit: string): string {
   return group.nodes.every(({ host }) => host.state === 'answers') ? ' and runs nowhere' : '';
 }
 
-function drainedState(group: GroupFacts, drain: InForce): string {
+function drainedStateText(group: GroupFacts, drain: InForce): string {
   const hasLeft = isRemoved(nodeOf(group, drain.name).spec);
   const fact = hasLeft ? 'has left spec.nodes' : `is drained${untilText(group, drain)}`;
   if (drain.name === group.status.currentPrimary)
@@ -52,23 +52,23 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
     const release = hold.bySpec
       ? 'remove "hold: true" from it in spec.units.'
       : say`run: ${understudy(group, 'release', hold.name)}`;
-    const advice = say`${hold.name} is held${untilText(group, hold)}${heldState(group, hold.name)}. To let it run again, ${release}`;
+    const advice = say`${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}. To let it run again, ${release}`;
     return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
   }),
   ...group.drained.map((drain) => ({
     reason: Reason.NodeDrained,
     subject: drain.name,
-    ...say`${drain.name} ${drainedState(group, drain)}. ${howToUndrain(group, drain.name)}`,
+    ...say`${drain.name} ${drainedStateText(group, drain)}. ${howToUndrain(group, drain.name)}`,
   })),
 ];
 
 export const failingSinks = (group: GroupFacts): Finding[] =>
   (group.status.notices?.failing ?? []).map(({ name, since, problem, dropped }) => {
-    const lost = dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`;
+    const droppedText = dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`;
     return {
       reason: Reason.SinkFailing,
       subject: name,
-      ...say`The sink ${name} (spec.notify) has taken nothing since ${stampSecond(group.wall, instantOf(group.wall, since))}: ${problem}${lost} To try it, run: ${understudy(group, 'notify', 'test')}`,
+      ...say`The sink ${name} (spec.notify) has taken nothing since ${stampSecond(group.wall, instantOf(group.wall, since))}: ${problem}${droppedText} To try it, run: ${understudy(group, 'notify', 'test')}`,
     };
   });
 
@@ -76,10 +76,11 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
   // An old primary normally refuses all writes after a restart ("closed"), which is no split brain.
-  const isOfRestore = (name: string): boolean =>
+  const isPartOfRestore = (name: string): boolean =>
     isSidelined(status, name) || activeRestore(status) !== undefined;
   const extra = extraPrimaries(nodes, primary.name).filter(
-    ({ name, data }) => data && !isClosedSinceStart(data) && !(isClosedToWrites(data) && isOfRestore(name)),
+    ({ name, data }) =>
+      data && !isClosedSinceStart(data) && !(isClosedToWrites(data) && isPartOfRestore(name)),
   );
   return extra.map(({ name, primary: view }) => {
     const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));

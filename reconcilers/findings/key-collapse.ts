@@ -25,11 +25,11 @@ export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): Key
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
-  const seen = lastSeenOf(status, node);
-  const keys = seen && keysBeforeCollapse(seen, memory.keyCounts, primary);
-  const found =
+  const lastProbe = lastSeenOf(status, node);
+  const keys = lastProbe && keysBeforeCollapse(lastProbe, memory.keyCounts, primary);
+  const detected =
     keys === undefined ? undefined : { time: stampSecond(wall, now), keys, ...newestCopy(status) };
-  return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? found };
+  return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? detected };
 }
 
 /** The newest backup or snapshot. It is chosen when the collapse is found, because a later one lacks the keys. */
@@ -44,7 +44,7 @@ export function withKeyCollapse(group: GroupFacts): Status {
   const { status } = group;
   const collapse =
     status.keyCollapse ?? group.nodes.find(({ memory }) => memory.keyCollapse)?.memory.keyCollapse;
-  const keyCollapse = collapse === undefined || isOver(group, collapse) ? undefined : collapse;
+  const keyCollapse = collapse === undefined || hasFindingEnded(group, collapse) ? undefined : collapse;
   return keyCollapse === status.keyCollapse ? status : withFields(status, { keyCollapse });
 }
 
@@ -53,7 +53,7 @@ function areKeysBack({ status, nodes }: GroupFacts, collapse: KeyCollapse): bool
   return primary !== undefined && hasRegained(collapse, primary);
 }
 
-function isOver(group: GroupFacts, collapse: KeyCollapse): boolean {
+function hasFindingEnded(group: GroupFacts, collapse: KeyCollapse): boolean {
   const { spec, status, now, wall } = group;
   const at = instantOf(wall, collapse.time);
   const restore = status.restores?.last;

@@ -71,16 +71,17 @@ function adviceIfUndone(
   { kind, name }: ManualChange,
   actions: readonly Effect[],
 ): Advice | undefined {
-  const here = actions.filter((action) => 'node' in action && action.node === node);
+  const nodeActions = actions.filter((action) => 'node' in action && action.node === node);
   const at = stampSecond(group.wall, group.now);
   const switchover = understudy(group, 'switchover', node);
-  if (kind === 'stop' && here.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
+  if (kind === 'stop' && nodeActions.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
     return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
-  if (kind === 'start' && here.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
+  if (kind === 'start' && nodeActions.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
     return say`${name} was started on the standby ${node}, and the controller stopped it at ${at}. To move the programs there, run: ${switchover}`;
   // The watchdog changes a transient setting too.
-  const resets = (one: Effect) => one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
-  if (kind === 'set' && here.some(resets)) {
+  const resetsSetting = (one: Effect) =>
+    one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
+  if (kind === 'set' && nodeActions.some(resetsSetting)) {
     const fact = `${name} was changed manually on ${node}, and the controller reset it at ${at}.`;
     return Object.hasOwn(group.spec.redis.config, name)
       ? say`${fact} To change it, edit spec.redis.config.${name}.`
@@ -96,22 +97,22 @@ function adviceIfUndone(
 export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Found[] {
   const { nodes, status, now, wall } = group;
   const reason = Reason.ManualChangeUndone;
-  const found: Found[] = [];
+  const findings: Found[] = [];
   for (const { name, memory } of nodes)
     for (const change of memory.manualChanges ?? []) {
-      const instead = adviceIfUndone(group, name, change, actions);
-      if (instead !== undefined)
-        found.push({
+      const undoAdvice = adviceIfUndone(group, name, change, actions);
+      if (undoAdvice !== undefined)
+        findings.push({
           reason,
           subject: subjectOf(name, change.name),
           until: stampSecond(wall, now + listedMs),
-          ...instead,
+          ...undoAdvice,
         });
     }
   for (const earlier of status.findings ?? [])
     if (earlier.reason === reason && instantOf(wall, earlier.until ?? '') > now)
-      found.push({ ...earlier, reason });
-  return found.filter((one) => !isAdviceObsolete(group, one));
+      findings.push({ ...earlier, reason });
+  return findings.filter((one) => !isAdviceObsolete(group, one));
 }
 
 const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;

@@ -9,10 +9,10 @@ const announcementMs = 20_000;
 export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[] {
   // The "mark" is the group's ID, which each Redis carries in `masterauth`.
   const haveMoved = markOfMovedNodes({ status, nodes }) !== undefined;
-  const found: Finding[] = [];
+  const findings: Finding[] = [];
   for (const { name, spec, redis } of nodes)
     if (redis.state === 'silent' && redis.isForeign === true)
-      found.push({
+      findings.push({
         reason: Reason.ForeignServer,
         subject: name,
         message: haveMoved
@@ -24,12 +24,12 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
       ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,
     ) && nodes.some(({ replica }) => replica !== undefined);
   if (nodes.some(({ data }) => data?.hasUnlistedPod === true) && isSettled)
-    found.push({
+    findings.push({
       reason: Reason.PodNotListed,
       message:
         'A pod of the StatefulSet is not in spec.nodes. It cannot take over, and a rollout waits for it. Add it to spec.nodes, or scale the StatefulSet down; with the chart, set the value replicas.',
     });
-  return found;
+  return findings;
 }
 
 export function unreachableDns({ nodes }: GroupFacts): Finding | undefined {

@@ -16,11 +16,11 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   const reason = Reason.ProgramsOverlapped;
   const earlier = recordedFindings(status, now, wall).filter((one) => one.reason === reason);
   const primary = nodeOf(group, status.currentPrimary ?? '');
-  const active = (primary.activeUnits ?? []).filter((unit) => !isAddressUnit(unit));
+  const primaryUnits = (primary.activeUnits ?? []).filter((unit) => !isAddressUnit(unit));
   const movedAt = status.lastTransition === undefined ? 0 : instantOf(wall, status.lastTransition.startTime);
-  const found = othersThan(nodes, primary).flatMap((node): Found[] => {
+  const newFindings = othersThan(nodes, primary).flatMap((node): Found[] => {
     const stoppedAt = lateStopAt(group, node);
-    const units = active.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
+    const units = primaryUnits.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
     // Report a node only once per change of primary. `until` is in whole seconds, hence the extra second.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>
@@ -32,15 +32,15 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
       { reason, severity: 'warning', subject: node.name, until: stampSecond(wall, now + listedMs), message },
     ];
   });
-  return [...found, ...earlier.map((one) => ({ ...one, reason }))];
+  return [...newFindings, ...earlier.map((one) => ({ ...one, reason }))];
 }
 
 /** When (ms) the watchdog of a replaced primary stopped its programs, if they had started elsewhere by then. */
 function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
   const { status, wall } = group;
-  const started = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;
+  const unitsStartTime = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;
   const stop = freshWatchdogStops(status, withWatchdogStops(group)).find(({ to }) => to === name);
-  if (started === undefined || stop === undefined) return undefined;
+  if (unitsStartTime === undefined || stop === undefined) return undefined;
   const at = instantOf(wall, stop.startTime);
-  return at > instantOf(wall, started) ? at : undefined;
+  return at > instantOf(wall, unitsStartTime) ? at : undefined;
 }

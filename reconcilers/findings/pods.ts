@@ -14,7 +14,7 @@ const unreachableMs = 60_000;
 const absentMs = 300_000;
 
 export const podFindings = (pass: Pass): Finding[] =>
-  [...pass.group.nodes.map((node) => lostPod(pass, node)), sharedMachines(pass.group)].filter(
+  [...pass.group.nodes.map((node) => lostPodFinding(pass, node)), sharedMachines(pass.group)].filter(
     (one) => one !== undefined,
   );
 
@@ -33,7 +33,7 @@ export function unresolvedNames(group: GroupFacts): Found | undefined {
   const advice =
     reports.pods === undefined
       ? recorded
-      : (otherDomain(group, unresolved) ?? doubtfulDomain(group, recorded !== undefined));
+      : (wrongDomainAdvice(group, unresolved) ?? unknownDomainAdvice(group, recorded !== undefined));
   if (advice === undefined) return undefined;
   // A node may still be reached at its last known address.
   const isOutage = nodes.every(({ data }) => data === undefined);
@@ -42,7 +42,7 @@ export function unresolvedNames(group: GroupFacts): Found | undefined {
 
 const whereToSet = "the chart's value clusterDomain, or the end of each host in spec.nodes";
 
-function otherDomain({ reports }: GroupFacts, unresolved: readonly NodeFacts[]): string | undefined {
+function wrongDomainAdvice({ reports }: GroupFacts, unresolved: readonly NodeFacts[]): string | undefined {
   for (const { name, spec } of unresolved) {
     const [named, actual] = [domainIn(spec?.redis.host ?? ''), reports.pods?.[name]?.clusterDomain];
     if (named !== undefined && actual !== undefined && named !== actual)
@@ -52,13 +52,13 @@ function otherDomain({ reports }: GroupFacts, unresolved: readonly NodeFacts[]):
 }
 
 /** Advice for when the cluster's domain is unknown. It waits until DNS must have learnt of a pod with an address. */
-function doubtfulDomain({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
-  const listed = nodes.find(({ name, memory }) => {
+function unknownDomainAdvice({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
+  const placedNode = nodes.find(({ name, memory }) => {
     const place = reports.pods?.[name];
     const isDue = isOnRecord || now - (memory.podAbsence?.unreachableSince ?? now) >= unreachableMs;
     return place?.state === 'placed' && place.clusterDomain === undefined && isDue;
   });
-  const host = listed?.spec?.redis.host ?? '';
+  const host = placedNode?.spec?.redis.host ?? '';
   const pod = podNamedBy(host);
   if (pod === undefined || !nodes.every((node) => node.data === undefined && isUnresolved(node)))
     return undefined;
@@ -80,20 +80,20 @@ export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machin
   return recorded?.machine === machine || group.now - since >= unreachableMs ? { machine } : undefined;
 }
 
-function lostPod({ group, verdict, primary }: Pass, node: NodeFacts): Finding | undefined {
+function lostPodFinding({ group, verdict, primary }: Pass, node: NodeFacts): Finding | undefined {
   const loss = podLoss(group, node);
   const pod = loss && chartPodOf(node);
   if (loss === undefined || pod === undefined) return undefined;
   const isSteady = verdict.settled && group.status.transition === undefined;
   const isRedundant = isSteady && primary !== undefined && isDataOnPrimary(group, node, primary);
-  const volume = isRedundant
+  const volumeAdvice = isRedundant
     ? say`Only if its volume was on a lost machine's own disk, give that volume up, with any unreplicated writes and preserved snapshots on it: ${kubectl('-n', pod.namespace, 'delete', 'pvc', pod.claim)}\nThen delete the pending pod, so that it gets a new volume and resyncs: ${kubectl('-n', pod.namespace, 'delete', 'pod', pod.name)}`
     : say`Keep the claim ${pod.claim}: it may hold the only or the newest copy of the data.`;
   const fact =
     loss.machine === undefined
       ? `The pod ${pod.name} has no address: it is pending, or does not exist. Its events give the reason.`
       : lostNodeAdvice(pod.name, loss.machine);
-  return { reason: Reason.PodLost, subject: node.name, ...joined([fact, volume], '\n') };
+  return { reason: Reason.PodLost, subject: node.name, ...joined([fact, volumeAdvice], '\n') };
 }
 
 const outOfService = (machine: string): Remedy =>

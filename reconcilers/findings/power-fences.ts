@@ -57,10 +57,10 @@ function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const fenceOwner = switchedOffBy(group, node);
   const fence = fenceOwner?.spec?.fence;
   if (hit === undefined || fenceOwner === undefined || fence === undefined) return undefined;
-  const how = canPowerOn(fence)
+  const powerOnNote = canPowerOn(fence)
     ? (powerOnText(fenceOwner) ?? 'The controller switches it on again.')
     : powerOnAdvice(fence);
-  const advice = say`${hit.node} went off when the controller ordered the fence of ${node.name} to power ${node.name} off. ${node.name} may still be running. ${how}`;
+  const advice = say`${hit.node} went off when the controller ordered the fence of ${node.name} to power ${node.name} off. ${node.name} may still be running. ${powerOnNote}`;
   return { reason: Reason.WrongNodeSwitchedOff, subject: hit.node, ...advice };
 }
 
@@ -68,7 +68,7 @@ function failedPowerOff(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
   const isBack = isResponsive(node) && powerFence?.isInDoubt === true;
   if (powerFence?.failure === undefined || !isFenceInUse(node) || isBack) return undefined;
-  const late = powerFence.isInDoubt === true ? ' The order may still act.' : '';
-  const message = `The fence has failed to power ${name} off.${late} If that machine is only frozen, power it off before it resumes. The reason: ${powerFence.failure}`;
+  const lateEffectNote = powerFence.isInDoubt === true ? ' The order may still act.' : '';
+  const message = `The fence has failed to power ${name} off.${lateEffectNote} If that machine is only frozen, power it off before it resumes. The reason: ${powerFence.failure}`;
   return { reason: Reason.FenceFailed, message };
 }

@@ -148,16 +148,16 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
       : mayFollow || primary !== undefined;
   });
   if (unknown.length <= maybeAliased.length) return undefined;
-  const which = `${maybeAliased.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
+  const addressList = `${maybeAliased.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
   return {
     reason,
     subject: name,
-    ...say`${name} has a replica that is not in spec.nodes (${which}). It receives all data, and is neither repointed nor promoted in a failover. Add it to spec.nodes, detach it, or add ${reason} to spec.acknowledge. To see its connection, run on ${name}: ${redisCommand(group.spec, node, ['CLIENT', 'LIST', 'TYPE', 'replica'])}`,
+    ...say`${name} has a replica that is not in spec.nodes (${addressList}). It receives all data, and is neither repointed nor promoted in a failover. Add it to spec.nodes, detach it, or add ${reason} to spec.acknowledge. To see its connection, run on ${name}: ${redisCommand(group.spec, node, ['CLIENT', 'LIST', 'TYPE', 'replica'])}`,
   };
 }
 
 /** The controller's own pauses and write fences are usually over within this time (s). */
-export const briefSeconds = 2;
+export const briefBlockSeconds = 2;
 
 const pauses = {
   pause: { by: 'CLIENT PAUSE', end: ['CLIENT', 'UNPAUSE'] },
@@ -167,7 +167,7 @@ const pauses = {
 /** Reports a primary that answers but accepts no writes. A failing disk and a lack of memory have their own findings. */
 export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
   if (node === undefined || activeRestore(group.status) !== undefined) return undefined;
-  const block = lastingBlock(node, group, briefSeconds);
+  const block = lastingBlock(node, group, briefBlockSeconds);
   const about = { severity: 'critical', subject: node.name } as const;
   if (block === 'replicas') {
     const message = `${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires. The controller lifts that once it is safe, so leave the setting alone. If this lasts, allow the controller's Redis user CONFIG SET on ${node.name}.`;

@@ -58,7 +58,7 @@ export const isAcknowledged = (
       (entry.subject === undefined || `${subject}/`.startsWith(`${entry.subject}/`)),
   );
 
-export function reported(spec: Acknowledging, found: Found): ReportedFinding {
+export function toReportedFinding(spec: Acknowledging, found: Found): ReportedFinding {
   const { reason, subject = wholeGroup, cause, condition, until, backup } = found;
   const { message, remedies } = found.summary ?? found;
   const severity = severityOf(found);
@@ -99,7 +99,7 @@ const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
   acknowledged === true ? 3 : ranks[severity];
 
 /** Drops later duplicates, and sorts by severity, with acknowledged findings last. */
-export const inOrder = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
+export const sortedFindings = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
   findings
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)
     .sort((one, other) => rankOf(one) - rankOf(other));
@@ -117,11 +117,11 @@ export const underCauses = (findings: readonly ReportedFinding[]): ReportedFindi
   ]);
 
 /** Builds `status.findings`: each fault once, under the first condition that it affects. */
-export const listed = (spec: Acknowledging, found: readonly Found[]): ReportedFinding[] =>
-  inOrder(
+export const findingsForStatus = (spec: Acknowledging, found: readonly Found[]): ReportedFinding[] =>
+  sortedFindings(
     found.map((one) => {
       const condition =
         one.condition ?? found.find((twin) => twin.condition && isSameFinding(one, twin))?.condition;
-      return reported(spec, { ...one, condition });
+      return toReportedFinding(spec, { ...one, condition });
     }),
   );

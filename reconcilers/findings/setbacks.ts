@@ -31,17 +31,17 @@ function failingResync(
   const resyncs = memory.setbacks?.resyncs;
   const source = nodes.find((node) => node.name === follows);
   if (!isRepeated(resyncs) || source?.primary === undefined) return [];
-  const found = { reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs, wall) };
+  const finding = { reason: Reason.ResyncFailing, subject: name, ...expiryOf(resyncs, wall) };
   if (hasDualChannelBug(data, source.primary)) {
-    const bug = say`The full resync of ${name} has failed repeatedly. ${source.name} has hashes with a TTL on a field, which a bug keeps Valkey up to 9.1.0 from sending over its dual channel. If the log of ${source.name} says "Can't store key", set ${dualChannel} to "no" in spec.redis.config. ${redisLog(spec, source)}`;
-    return [{ ...found, ...bug }];
+    const bugAdvice = say`The full resync of ${name} has failed repeatedly. ${source.name} has hashes with a TTL on a field, which a bug keeps Valkey up to 9.1.0 from sending over its dual channel. If the log of ${source.name} says "Can't store key", set ${dualChannel} to "no" in spec.redis.config. ${redisLog(spec, source)}`;
+    return [{ ...finding, ...bugAdvice }];
   }
-  const raised =
+  const raisedLimitNote =
     status.raisedBuffer === undefined
       ? ''
       : ' The controller has raised it as far as is safe, until the resync is over.';
-  const advice = say`The full resync of ${name} has failed repeatedly. Most often, the writes during it exceed ${bufferLimit} on ${source.name}.${raised} If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory. Otherwise read the log of ${name}: check its disk, its version and repl-timeout. ${redisLog(spec, source)}`;
-  return [{ ...found, ...advice }];
+  const advice = say`The full resync of ${name} has failed repeatedly. Most often, the writes during it exceed ${bufferLimit} on ${source.name}.${raisedLimitNote} If the log of ${source.name} names that limit, raise it in spec.redis.config, as far as the machine has memory. Otherwise read the log of ${name}: check its disk, its version and repl-timeout. ${redisLog(spec, source)}`;
+  return [{ ...finding, ...advice }];
 }
 
 export const setbackFindings = (group: GroupFacts): Found[] =>

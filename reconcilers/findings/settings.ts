@@ -5,7 +5,7 @@ import { conditionOf } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Unwritable } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
-import { withheldOn } from '../plan/settings/costly-settings.ts';
+import { withheldChanges } from '../plan/settings/costly-settings.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { carriedOver, type Pass } from './reported.ts';
 
@@ -13,36 +13,36 @@ import { carriedOver, type Pass } from './reported.ts';
 export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
   const { unwritable, saved } = node.memory;
   if (unwritable !== undefined)
-    return { reason: Reason.ConfigFileNotWritten, ...say`${notWritten(node, unwritable)}` };
+    return { reason: Reason.ConfigFileNotWritten, ...say`${notWrittenAdvice(node, unwritable)}` };
   // A controller that has just started has not tried yet, so the previous controller's finding still counts.
   if (saved === true || status.configNotSaved?.[0] !== node.name) return undefined;
   const reason = Reason.ConfigFileNotWritten;
-  const found = carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);
+  const recorded = carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);
   // Releases without findings have only the condition.
   const ready = conditionOf(status, 'FailoverReady');
-  return found ?? (ready?.reason === reason ? { reason, message: ready.message } : undefined);
+  return recorded ?? (ready?.reason === reason ? { reason, message: ready.message } : undefined);
 }
 
-const triesAgain = 'The controller tries again by itself, at least every 5 minutes.';
+const retryNote = 'The controller tries again by itself, at least every 5 minutes.';
 
-function notWritten(
+function notWrittenAdvice(
   { name: node, data, spec, host }: NodeFacts,
   { message, errno, includedFile, isSkipped, isHostBack }: Unwritable,
 ): Advice | string {
   if (isSkipped === true && isHostBack === true && host.state === 'answers')
     return `${node}'s role and settings are not saved yet, so after a restart Redis would have its old ones. Its host answers again, and the controller saves them as soon as its Redis has its role.`;
   if (isSkipped === true)
-    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${triesAgain}`;
+    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${retryNote}`;
   const file = data?.configFile;
   if (includedFile !== undefined)
-    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${triesAgain}`;
+    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${retryNote}`;
   const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
   // Only a packaged Redis is known to run as the user redis.
   const ifDenied =
     file === undefined || spec?.local !== undefined
       ? 'Let Redis write that file and its folder.'
       : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
-  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${triesAgain} ${writeRemedy(errno, ifDenied)}`;
+  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${retryNote} ${writeRemedy(errno, ifDenied)}`;
 }
 
 /** Reports the values of `spec.redis.config` that the controller does not apply, because of what Redis would then do. */
@@ -55,7 +55,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
       return (status.findings ?? [])
         .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))
         .map((one) => ({ ...one, reason }));
-    return withheldOn(group, node).map(({ name, shown, wanted, cost }) => ({
+    return withheldChanges(group, node).map(({ name, shown, wanted, cost }) => ({
       reason,
       subject: `${node.name}/${name}`,
       ...say`${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. To accept the cost instead, run on ${node.name}: ${redisCommand(spec, node, ['CONFIG', 'SET', name, wanted])}`,

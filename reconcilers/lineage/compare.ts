@@ -29,16 +29,16 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
 export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
 /** True if `dataSet` is at the position, or later under the same replication ID. */
-export const hasReached = (holder: Position, position: Position): boolean =>
-  holder.replicationId === position.replicationId && holder.offset >= position.offset;
+export const hasReached = (dataSet: Position, position: Position): boolean =>
+  dataSet.replicationId === position.replicationId && dataSet.offset >= position.offset;
 
 /** True if `dataSet` is before the position, under the same replication ID. */
-export const isShortOf = (holder: Position, position: Position): boolean =>
-  holder.replicationId === position.replicationId && holder.offset < position.offset;
+export const isShortOf = (dataSet: Position, position: Position): boolean =>
+  dataSet.replicationId === position.replicationId && dataSet.offset < position.offset;
 
 /** True if `dataSet` has every write up to that position, under any later ID. A shared ancestor is not enough. */
-export const hasPassed = (ledger: Ledger, holder: History, { replicationId, offset }: Prefix): boolean =>
-  (offsetsById(ledger, holder).get(replicationId) ?? -1) >= offset;
+export const hasPassed = (ledger: Ledger, dataSet: History, { replicationId, offset }: Prefix): boolean =>
+  (offsetsById(ledger, dataSet).get(replicationId) ?? -1) >= offset;
 
 export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
@@ -46,8 +46,9 @@ export const extraBytesOf = (relation: Relation): number =>
 /** Returns how many bytes of the replication stream `node` has and `reference` lacks; undefined if they share no ID. */
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
   // A node without writes since its start is compared by the files it loaded. If their end is unknown, only 0 is usable.
-  const inFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
-  if (inFiles === 0 || (inFiles !== undefined && node.loaded?.offset !== endOfHistory)) return inFiles;
+  const extraInFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
+  if (extraInFiles === 0 || (extraInFiles !== undefined && node.loaded?.offset !== endOfHistory))
+    return extraInFiles;
   const offsets = offsetsById(ledger, reference);
   for (const { replicationId, offset } of ancestry(ledger, node)) {
     const end = offsets.get(replicationId);
@@ -60,9 +61,9 @@ function bytesBeyond(ledger: Ledger, node: History, reference: History): number 
 function ancestry(ledger: Ledger, history: History): Prefix[] {
   const chain: Prefix[] = [history];
   let { offset } = history;
-  for (let parent = firstParent(ledger, history); parent !== undefined; ) {
+  for (let parent = parentOf(ledger, history); parent !== undefined; ) {
     const { replicationId } = parent;
-    if (chain.some((known) => known.replicationId === replicationId)) break;
+    if (chain.some((ancestor) => ancestor.replicationId === replicationId)) break;
     offset = Math.min(offset, parent.offset);
     chain.push({ replicationId, offset });
     parent = entryOf(ledger, replicationId)?.parent;
@@ -71,12 +72,12 @@ function ancestry(ledger: Ledger, history: History): Prefix[] {
 }
 
 /** Returns the previous replication ID and the last offset shared with it: from INFO, or from the ledger if higher. */
-function firstParent(ledger: Ledger, history: History): Prefix | undefined {
+function parentOf(ledger: Ledger, history: History): Prefix | undefined {
   const { previousReplicationId: replicationId, previousEndOffset: end } = history;
-  const known = entryOf(ledger, history.replicationId)?.parent;
-  if (replicationId === undefined || end === undefined) return known;
-  const isKnown = known?.replicationId === replicationId && known.offset >= end;
-  return isKnown ? known : { replicationId, offset: end - 1 };
+  const recorded = entryOf(ledger, history.replicationId)?.parent;
+  if (replicationId === undefined || end === undefined) return recorded;
+  const isRecordedLater = recorded?.replicationId === replicationId && recorded.offset >= end;
+  return isRecordedLater ? recorded : { replicationId, offset: end - 1 };
 }
 
 /** Maps each replication ID to the offset up to which the data set has its writes: as an ancestor, or by `includes`. */

@@ -31,10 +31,10 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));
   const estimates = restartsBehind(ledger, holder).flatMap((restart) => {
-    const earlier = ledger.map((entry) =>
+    const otherRestarts = ledger.map((entry) =>
       entry.restart === restart ? { ...entry, restart: undefined } : entry,
     );
-    const before = missingByHistory(earlier, probe, restart);
+    const before = missingByHistory(otherRestarts, probe, restart);
     if (before === undefined) return [];
     const hadAll = areEmpty(probe, restart) || isOnlyProtocol(before, 1);
     return [(hadAll ? 0 : before) + restart.lostBytes];
@@ -44,19 +44,19 @@ function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number 
 
 /** Returns the restarts that began the position's replication ID, or any ID whose writes it has. */
 export function restartsBehind(ledger: Ledger, history: History): Restart[] {
-  const held = offsetsById(ledger, history);
+  const offsets = offsetsById(ledger, history);
   return ledger.flatMap(({ replicationId, restart }) =>
-    restart !== undefined && held.has(replicationId) ? [restart] : [],
+    restart !== undefined && offsets.has(replicationId) ? [restart] : [],
   );
 }
 
 /** Whether that replication ID had ended before that of `history` began, by a promotion or by any number of restarts. */
 export function isEarlier(ledger: Ledger, replicationId: string, history: History): boolean {
-  const behind = new Set<History>([history]);
-  for (const one of behind) for (const restart of restartsBehind(ledger, one)) behind.add(restart);
+  const ancestors = new Set<History>([history]);
+  for (const one of ancestors) for (const restart of restartsBehind(ledger, one)) ancestors.add(restart);
   return (
     replicationId !== history.replicationId &&
-    [...behind].some((one) => offsetsById(ledger, one).has(replicationId))
+    [...ancestors].some((one) => offsetsById(ledger, one).has(replicationId))
   );
 }
 
@@ -116,13 +116,13 @@ function offsetUnder(
 
 /** Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica received. */
 function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: number): number | undefined {
-  const held = offsetUnder(replica, before.replicationId);
-  if (before.aofBytes === undefined || held === undefined) return undefined;
-  const grown = loadedBytes - before.aofBytes;
-  if (grown < 0) return grown;
+  const replicaOffset = offsetUnder(replica, before.replicationId);
+  if (before.aofBytes === undefined || replicaOffset === undefined) return undefined;
+  const growthBytes = loadedBytes - before.aofBytes;
+  if (growthBytes < 0) return growthBytes;
   const written = writtenSince(before, replica);
-  if (written !== undefined) return grown - written;
-  const notInFile = held - before.offset - grown;
+  if (written !== undefined) return growthBytes - written;
+  const notInFile = replicaOffset - before.offset - growthBytes;
   // safeguard: aof-tail
   return isOnlyProtocol(notInFile, linkedSeconds(replica, ageMs)) ? 0 : -notInFile;
 }
@@ -139,6 +139,6 @@ function writtenSince(before: LastSeen, replica: Server): number | undefined {
 
 /** For how long since a probe of this age the replica can have received PINGs. A dead primary sends none. */
 function linkedSeconds(replica: Server, ageMs: number): number {
-  const down = replica.role === 'replica' ? (replica.linkDownSeconds ?? 0) : 0;
-  return Math.max(0, ageMs / 1000 - down);
+  const downSeconds = replica.role === 'replica' ? (replica.linkDownSeconds ?? 0) : 0;
+  return Math.max(0, ageMs / 1000 - downSeconds);
 }

@@ -13,37 +13,37 @@ export interface Counts {
 /** Key counts, with the process's role and expiry counters. */
 export type Counted = Counts & Partial<Pick<Server, 'role' | 'expiredKeys' | 'expiredFields'>>;
 
-type Loaded = Counted & { readonly offset: number; readonly aofBytes?: number | undefined };
+type LoadedCounts = Counted & { readonly offset: number; readonly aofBytes?: number | undefined };
 
-const withoutTtl = ({ keys = 0, persistentKeys = keys }: Counts): number => persistentKeys;
-const withTtl = (counts: Counts): number => (counts.keys ?? 0) - withoutTtl(counts);
+const keysWithoutTtl = ({ keys = 0, persistentKeys = keys }: Counts): number => persistentKeys;
+const keysWithTtl = (counts: Counts): number => (counts.keys ?? 0) - keysWithoutTtl(counts);
 
 /** Counts the hashes that field expiry may have deleted: a hash goes with its last field, although its key has no TTL. */
-const fewerHashes = (before: Counts, after: Counts): number =>
+const vanishedHashes = (before: Counts, after: Counts): number =>
   Math.max(0, (before.expiringHashes ?? 0) - (after.expiringHashes ?? 0));
 
 /** True if Redis started empty. Had it loaded fields that then expired, its AOF, offset or counter would show that. */
-const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: Loaded): boolean =>
+const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: LoadedCounts): boolean =>
   keys === 0 && aofBytes === 0 && expiredFields === 0 && offset <= noOffset;
 
 /** Counts the keys without a TTL after a restart (`left`), and the nearest count that expiry explains (`expected`). */
-export function nonTtlKeys(before: Counts, after: Loaded): { expected: number; left: number } {
-  const most = withoutTtl(before);
+export function nonTtlKeys(before: Counts, after: LoadedCounts): { expected: number; left: number } {
+  const maxKeys = keysWithoutTtl(before);
   // A probe recorded by an earlier release has no `persistentKeys`, so compare all keys.
-  const left = before.persistentKeys === undefined ? (after.keys ?? most) : withoutTtl(after);
+  const left = before.persistentKeys === undefined ? (after.keys ?? maxKeys) : keysWithoutTtl(after);
   if (before.keys === undefined || after.keys === undefined) return { expected: left, left };
   // The new process's expiry counters are no limit here: the old one may have deleted keys after its last probe.
-  const least = most - (hasLoadedNothing(after) ? 0 : fewerHashes(before, after));
-  return { expected: Math.min(most, Math.max(least, left)), left };
+  const minKeys = maxKeys - (hasLoadedNothing(after) ? 0 : vanishedHashes(before, after));
+  return { expected: Math.min(maxKeys, Math.max(minKeys, left)), left };
 }
 
 /** How many hashes of `other` the server may have deleted by expiry, by its own count. A replica deletes none. */
 export const expiredHashes = (other: Counts, server: Counted): number =>
-  server.role === 'primary' ? Math.min(server.expiredFields ?? 0, fewerHashes(other, server)) : 0;
+  server.role === 'primary' ? Math.min(server.expiredFields ?? 0, vanishedHashes(other, server)) : 0;
 
 /** The keys of `other`, less those that the server may have deleted by expiry, by its own count. */
 export function unexpiredKeys(other: Counts, server: Counted): number {
-  const fewerTtls = Math.max(0, withTtl(other) - withTtl(server));
+  const fewerTtls = Math.max(0, keysWithTtl(other) - keysWithTtl(server));
   const expired = server.role === 'primary' ? Math.min(server.expiredKeys ?? 0, fewerTtls) : 0;
   return (other.keys ?? 0) - expired - expiredHashes(other, server);
 }
@@ -52,12 +52,12 @@ export function unexpiredKeys(other: Counts, server: Counted): number {
 export function lacksNonTtlKeys(server: Counted, other: Counts, content: ContentResult): boolean {
   // The server counts fields, so one expired hash may seem to explain several.
   const isRefuted = content.state === 'different' && content.lacksKey === true;
-  return withoutTtl(other) - (isRefuted ? 0 : expiredHashes(other, server)) > withoutTtl(server);
+  return keysWithoutTtl(other) - (isRefuted ? 0 : expiredHashes(other, server)) > keysWithoutTtl(server);
 }
 
 /** Whether deletions by expiry may have made the server's AOF grow since that probe. */
 export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean =>
-  withTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
+  keysWithTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
 
 /** Whether no write shows since the start. Only `loaded` is proof: FLUSHALL and DEBUG RELOAD reset the count unnoticed. */
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
@@ -77,13 +77,13 @@ const mayHaveExpired = ({ expiredKeys = 0, expiredFields = 0, version = '', aofB
 /** The bytes that clients are known to have written to a server under its present replication ID. */
 export function writtenSinceStart(server: Server, run: Run | undefined): number {
   if (seemsUnwritten(server) || hasNoPosition(server)) return 0;
-  const bytes = movedSinceStart(server, run);
+  const bytes = offsetGrowth(server, run);
   // After a save, the count of changes no longer shows whether there were any.
   const isExplained = mayHaveExpired(server) || isOnlyProtocol(bytes, Number.POSITIVE_INFINITY);
   return server.unsavedChanges === 0 && isExplained ? 0 : bytes;
 }
 
-function movedSinceStart({ role, offset, previousEndOffset }: Server, run: Run | undefined): number {
+function offsetGrowth({ role, offset, previousEndOffset }: Server, run: Run | undefined): number {
   if (previousEndOffset !== undefined) return Math.max(0, offset + 1 - previousEndOffset);
   // The commands of an AOF count as changes, so only the probes since the load can show a write.
   if (role === 'replica' || (run?.startOffset !== undefined && run.hasChanged === false)) return 0;

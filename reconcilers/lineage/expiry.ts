@@ -9,13 +9,13 @@ export type Changes = Pick<Server, 'unsavedChanges' | 'lastSave'>;
 
 export const changesOf = ({ unsavedChanges, lastSave }: Changes): Changes => ({ unsavedChanges, lastSave });
 
-interface Witness extends Changes, Pick<Server, 'role'> {
+interface ProbedServer extends Changes, Pick<Server, 'role'> {
   /** True if the server has refused all writes since its start. */
   readonly isClosed?: boolean;
 }
 
 /** Whether nothing but expiry can have changed a primary's data since an earlier probe of the same process. */
-export function hasOnlyExpired(server: Witness, since: Changes | undefined): boolean {
+export function hasOnlyExpired(server: ProbedServer, since: Changes | undefined): boolean {
   const { role, isClosed, unsavedChanges, lastSave } = server;
   if (role !== 'primary') return false;
   if (isClosed === true) return true;

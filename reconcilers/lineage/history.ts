@@ -75,8 +75,8 @@ export const pingBytes = 14;
 
 /** True if PINGs alone explain that an offset grew from `from` to `to`. A primary sends at most one a second. */
 export function isMovedByPings(from: number, to: number, withinMs: number): boolean {
-  const grown = to - from;
-  return grown <= 0 || (grown % pingBytes === 0 && grown / pingBytes <= Math.ceil(withinMs / 1000) + 1);
+  const growth = to - from;
+  return growth <= 0 || (growth % pingBytes === 0 && growth / pingBytes <= Math.ceil(withinMs / 1000) + 1);
 }
 
 /** The size of `REPLCONF GETACK *`, which a primary sends to its replicas at a clean stop. */

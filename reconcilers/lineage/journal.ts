@@ -32,19 +32,19 @@ interface Promotion extends Position {
 export type Journal = readonly (Start | Stop | Promotion)[];
 
 /** The files that Redis loaded have every write up to `min`, and none beyond `max`. */
-interface Files {
-  readonly least: Position | undefined;
-  readonly most: Position;
+interface LoadedRange {
+  readonly min: Position | undefined;
+  readonly max: Position;
 }
 
-export function filesAt(journal: Journal, start: Start): Files | undefined {
+export function loadedRangeAt(journal: Journal, start: Start): LoadedRange | undefined {
   const { header, isClean } = start;
   const stop = journal[journal.indexOf(start) - 1];
-  if (!isClean || stop?.event !== 'stop') return header && { least: header, most: header };
+  if (!isClean || stop?.event !== 'stop') return header && { min: header, max: header };
   const { replicationId, role } = stop;
-  const all = { replicationId, offset: endOfHistory };
+  const wholeStream = { replicationId, offset: endOfHistory };
   // Only its primary adds writes under a replication ID. A replica may have been flushed while it kept the ID.
-  return { least: role === 'primary' ? all : header, most: header ?? all };
+  return { min: role === 'primary' ? wholeStream : header, max: header ?? wholeStream };
 }
 
 export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
@@ -62,9 +62,9 @@ export function loadedBy(
     return { ...branchOf(server), replicationId: previousReplicationId };
   const start = startOf(journal, server);
   if (start?.role !== role || start.replicationId !== replicationId) return undefined;
-  const most = filesAt(journal, start)?.most;
+  const maxPosition = loadedRangeAt(journal, start)?.max;
   // A replica that continues the replication ID of its RDB shows its position itself.
-  return most?.replicationId === replicationId ? undefined : most;
+  return maxPosition?.replicationId === replicationId ? undefined : maxPosition;
 }
 
 /** Returns the replication ID that the node had before its last promotion without a controller. */

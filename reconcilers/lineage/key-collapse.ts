@@ -8,7 +8,7 @@ const minKeys = 100;
 /** Deleting or expiring a key puts at least its name into the replication stream: `$1\r\nk\r\n`. */
 const bytesPerDeletion = 7;
 const sampleMs = 60_000;
-const samples = 10;
+const maxSamples = 10;
 
 /** Samples of how many keys without a TTL a primary has: one a minute, newest first. */
 export interface KeyCounts {
@@ -21,9 +21,9 @@ export interface KeyCounts {
 
 export function keyCountsAfter(before: KeyCounts | undefined, primary: Server, now: number): KeyCounts {
   const { replicationId, keys, persistentKeys = keys, expiringHashes = 0, expiredFields = 0 } = primary;
-  const same = before?.replicationId === replicationId ? before : undefined;
-  if (same !== undefined && now - same.at < sampleMs) return same;
-  const counts = [persistentKeys, ...(same?.counts ?? [])].slice(0, samples);
+  const sameIdCounts = before?.replicationId === replicationId ? before : undefined;
+  if (sameIdCounts !== undefined && now - sameIdCounts.at < sampleMs) return sameIdCounts;
+  const counts = [persistentKeys, ...(sameIdCounts?.counts ?? [])].slice(0, maxSamples);
   return { replicationId, at: now, counts, newest: { expiringHashes, expiredFields } };
 }
 
@@ -48,10 +48,11 @@ function wasFlushed(seen: LastSeen, primary: Server): boolean {
 
 /** The earlier key count, if it was steady and has just halved. A queue also loses its keys, but is not steady before. */
 function steadyCountLost({ counts, newest }: KeyCounts, seen: LastSeen, primary: Server): number | undefined {
-  const least = Math.min(...counts);
+  const minCount = Math.min(...counts);
   const expiredFields = Math.max(0, (primary.expiredFields ?? 0) - newest.expiredFields);
-  const expected = least - expiredHashes(newest, { ...primary, expiredFields });
-  const wasSteady = counts.length === samples && expected >= minKeys && Math.max(...counts) <= 2 * least;
+  const expected = minCount - expiredHashes(newest, { ...primary, expiredFields });
+  const wasSteady =
+    counts.length === maxSamples && expected >= minKeys && Math.max(...counts) <= 2 * minCount;
   const hasJustHalved = 2 * primary.keys < expected && 2 * (seen.keys ?? 0) >= expected;
   return wasSteady && hasJustHalved ? counts[0] : undefined;
 }

@@ -75,14 +75,14 @@ export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boole
   hasMoreKeys(other, one, 2) && !holdsDeletions(ledger, one, other);
 
 /** The server without the offset that expiry added: a standby that restarted as a primary deletes expired keys. */
-const asWritten = ({ recordedId }: Past, server: Server): Server =>
+const atLastWrite = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 
 /** Whether `one` has better data than `other`, as a candidate for promotion. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
-  if (kind === 'diverged') return asWritten(past, one).offset > asWritten(past, other).offset;
+  if (kind === 'diverged') return atLastWrite(past, one).offset > atLastWrite(past, other).offset;
   if (kind !== 'unknown') return kind === 'contains';
   const leadBytes = hasOnlyItsDisk(one) && hasOnlyItsDisk(other) ? leadInBytes(past, one, other) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
@@ -93,7 +93,7 @@ export function holdsMore(past: Past, one: Server, other: Server): boolean {
 
 /** Whether the standby has data that the primary had before its restart. */
 export function holdsLostData(past: Past, standby: Standby, primary: Server): boolean {
-  const data = standby.data && asWritten(past, standby.data);
+  const data = standby.data && atLastWrite(past, standby.data);
   if (past.recordedId === undefined || data === undefined) return false;
   if ([past.recordedId, data.replicationId].includes(primary.replicationId)) return false;
   // safeguard: continued-history
@@ -103,7 +103,7 @@ export function holdsLostData(past: Past, standby: Standby, primary: Server): bo
   if (!hasRecordedId(past, data)) return false;
   // Deletions are writes too.
   if (data.keys === 0) return kind === 'contains' && primary.keys > 0 && !mayBeFlushed(data);
-  return mayLoseData(ledger, data, primary) && !hasLeftEarlier(past, data, primary);
+  return mayLoseData(ledger, data, primary) && !hasBranchedEarlier(past, data, primary);
 }
 
 /** Whether a promotion of the standby would save anything that a stale primary lacks. */
@@ -118,7 +118,7 @@ export function outranksSource(past: Past, replica: Server, source: Server): boo
 }
 
 /** True if `server` left the recorded ID before the primary did. The primary never had its later writes, so lost none. */
-function hasLeftEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
+function hasBranchedEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
   const [left, kept] = [branchOf(server), branchOf(primary)];
   if (left.replicationId !== recordedId || kept.replicationId !== recordedId) return false;
   // A node that was promoted by hand may lack up to maxLagBytes and still stay primary. A replica may lack nothing.
@@ -131,19 +131,19 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const wasInSync = recorded?.inSync === true;
   const differsSinceStart =
     wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
-  const isFuller =
+  const hasExtraKeys =
     wasInSync &&
     (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksNonTtlKeys(primary, data, content)));
   const isUnrelated = !hasRecordedId(past, data);
   // If the standby has restarted too, either node may have lost the last writes.
   const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
-  if (isUnrelated) return isFuller;
+  if (isUnrelated) return hasExtraKeys;
   // The primary has restarted more than once from an RDB, and offsets continue through those.
   // safeguard: further-offset
   if (branchOf(primary).offset >= data.offset) return false;
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
-  if (isFuller) return true;
+  if (hasExtraKeys) return true;
   const surplus = appendOnlySurplus(past, primary, data) ?? -1;
   // A larger AOF has writes that never reached the standby. An AOF of the expected size counts unless the keys differ.
   // safeguard: whole-aof

@@ -12,15 +12,15 @@ export interface BeforeRestart extends History, Counts {
   readonly hadBacklog: boolean;
 }
 
-type Sized = Counts & Pick<BeforeRestart, 'offset' | 'aofBytes'>;
+type DataSize = Counts & Pick<BeforeRestart, 'offset' | 'aofBytes'>;
 
-export function hasLostMostKeys(before: Counts, after: Sized): boolean {
+export function hasLostMostKeys(before: Counts, after: DataSize): boolean {
   const { expected, left } = nonTtlKeys(before, after);
   return 2 * left < expected;
 }
 
 /** Estimates the size of all data. The offset alone may be too small: it begins at 0 after a start from an AOF. */
-export const allBytesOf = ({ offset, aofBytes = 0 }: Sized): number => Math.max(offset, aofBytes, 1);
+export const allBytesOf = ({ offset, aofBytes = 0 }: DataSize): number => Math.max(offset, aofBytes, 1);
 
 /** Builds the record of a restart, with the estimated loss, for a server whose replication IDs do not lead to `before`. */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {

@@ -35,7 +35,7 @@ export function processAfter(
   const differs = sameRun !== undefined && (sameRun.keys !== keys || sameRun.position?.offset !== offset);
   const hasChanged = sameRun?.hasChanged === true || (differs && !hasOnlyExpired(server, sameRun));
   const position = mayBeFlushed(server) ? undefined : { replicationId, offset };
-  const written = unwrittenSince(sameRun, server, now) ?? { offset, at: now };
+  const written = lastWriteIfIdle(sameRun, server, now) ?? { offset, at: now };
   const startOffset = sameRun === undefined && hasNoBacklog === true ? offset : sameRun?.startOffset;
   return {
     runId,
@@ -56,7 +56,7 @@ export function processAfter(
 }
 
 /** Returns the remembered last write if the server has had none since the previous probe; otherwise undefined. */
-function unwrittenSince(run: Run | undefined, server: Server, now: number): Run['written'] {
+function lastWriteIfIdle(run: Run | undefined, server: Server, now: number): Run['written'] {
   const { written, position } = run ?? {};
   if (written === undefined || position === undefined || run?.keys !== server.keys) return undefined;
   // Without a backlog it sends no PINGs, and may not count its writes.
@@ -73,8 +73,8 @@ function unwrittenSince(run: Run | undefined, server: Server, now: number): Run[
 }
 
 /** The shortest time (ms) without a write that counts as idle. Probes may follow each other within a millisecond. */
-const shortestIdleMs = 200;
+const minIdleMs = 200;
 
 /** If the server has had no write for a while, the offset at which its writes ended. */
 export const idleFrom = (run: Run | undefined, now: number): number | undefined =>
-  run?.written !== undefined && now - run.written.at >= shortestIdleMs ? run.written.offset : undefined;
+  run?.written !== undefined && now - run.written.at >= minIdleMs ? run.written.offset : undefined;

@@ -4,7 +4,7 @@ import type { LastSeen } from '../../crd/status.ts';
 import { compare } from './compare.ts';
 import type { ContentComparison } from './content.ts';
 import { entryOf, type History, type Ledger, type Server } from './history.ts';
-import { filesAt, type Journal } from './journal.ts';
+import { type Journal, loadedRangeAt } from './journal.ts';
 import { type BeforeRestart, restartOf } from './restart.ts';
 import type { Run } from './run.ts';
 
@@ -31,12 +31,12 @@ function withEntry(
   node: string,
   change: (entry: LineageEntry) => LineageEntry,
 ): Ledger {
-  const known = entryOf(ledger, id);
-  const current = known ?? { replicationId: id, node };
+  const existing = entryOf(ledger, id);
+  const current = existing ?? { replicationId: id, node };
   const entry = change(current);
   return entry === current
     ? ledger
-    : [entry, ...ledger.filter((other) => other !== known)].slice(0, maxEntries);
+    : [entry, ...ledger.filter((other) => other !== existing)].slice(0, maxEntries);
 }
 
 /** Records a promotion at once: the new primary may exit before a probe sees it, and its files name only its own ID. */
@@ -47,17 +47,17 @@ export const withPromotion = (ledger: Ledger, node: string, history: History): L
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
   let ledger = before;
   let id: string | undefined = replicationId;
-  for (const noted of journal.toReversed()) {
-    if (noted.replicationId !== id || noted.event === 'stop') continue;
-    if (noted.event === 'promotion') {
-      ledger = withPromotion(ledger, name, { ...noted, previousEndOffset: noted.offset + 1 });
-      id = noted.previousReplicationId;
+  for (const record of journal.toReversed()) {
+    if (record.replicationId !== id || record.event === 'stop') continue;
+    if (record.event === 'promotion') {
+      ledger = withPromotion(ledger, name, { ...record, previousEndOffset: record.offset + 1 });
+      id = record.previousReplicationId;
       continue;
     }
-    const least = filesAt(journal, noted)?.least;
-    if (least !== undefined && least.replicationId !== id)
-      ledger = withEntry(ledger, id, name, (entry) => withIncluded(entry, least, 0));
-    id = least?.replicationId;
+    const minLoaded = loadedRangeAt(journal, record)?.min;
+    if (minLoaded !== undefined && minLoaded.replicationId !== id)
+      ledger = withEntry(ledger, id, name, (entry) => withIncluded(entry, minLoaded, 0));
+    id = minLoaded?.replicationId;
   }
   return ledger;
 }
@@ -87,12 +87,12 @@ export function ledgerAfter(
     if (data === undefined) continue;
     ledger = withJournal(ledger, node, data.replicationId);
     if (lastSeen !== undefined) update(lastSeen.replicationId, name, (entry) => withEnd(entry, node, data));
-    const equal = comparisons
+    const equalReplicas = comparisons
       .filter(({ state, primary }) => state === 'equal' && primary === name)
       .flatMap(({ replica }) => nodes.find((other) => other.name === replica)?.data ?? []);
     update(data.replicationId, name, (entry) =>
-      [...renamed(run, data), ...equal].reduce(
-        (grown, included) => withIncluded(grown, included, data.offset),
+      [...positionBeforeNewId(run, data), ...equalReplicas].reduce(
+        (updated, included) => withIncluded(updated, included, data.offset),
         withRestart(withParent(entry, data), ledger, node, data),
       ),
     );
@@ -104,7 +104,8 @@ export function ledgerAfter(
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
   const continues = server.role === 'primary' && server.replicationId === entry.replicationId;
   if (continues || entry.endedBy !== undefined) return entry;
-  if (renamed(run, server).some(({ replicationId }) => replicationId === entry.replicationId)) return entry;
+  if (positionBeforeNewId(run, server).some(({ replicationId }) => replicationId === entry.replicationId))
+    return entry;
   const endedBy = run?.runId === server.runId ? 'Demotion' : 'Restart';
   return { ...entry, node: name, endedBy, last: lastSeen };
 }
@@ -152,7 +153,8 @@ function withParent(entry: LineageEntry, server: History): LineageEntry {
 
 function withIncluded(entry: LineageEntry, { replicationId, offset }: History, since: number): LineageEntry {
   const { includes = [] } = entry;
-  if (includes.some((known) => known.replicationId === replicationId && known.offset >= offset)) return entry;
+  if (includes.some((existing) => existing.replicationId === replicationId && existing.offset >= offset))
+    return entry;
   return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, maxIncluded) };
 }
 
@@ -160,7 +162,7 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
  * Returns the previous position of a primary that has merely changed its ID. Without a backlog, Redis does that when its
  * first replica connects. The data is intact: only a resync could replace it, and a promotion after one shows a previous ID.
  */
-function renamed(run: Run | undefined, server: Server): History[] {
+function positionBeforeNewId(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;
   const position = run?.runId === runId ? run.position : undefined;
   if (position === undefined || role !== 'primary' || previousReplicationId !== undefined) return [];

@@ -51,29 +51,29 @@ export interface OldPrimary {
 
 /** Counts what `successor` lacks of the old primary's last probe and, if that node is back, of its files and new writes. */
 export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
-  const lacks = (data: DataSet): number =>
+  const bytesLacking = (data: DataSet): number =>
     mayHaveCaughtUp(ledger, successor, data) ? 0 : (missingBytes(ledger, data, successor) ?? 0);
-  if (returned === undefined) return { bytes: lacks(lastSeen), isExact: false };
+  if (returned === undefined) return { bytes: bytesLacking(lastSeen), isExact: false };
   if (returned.replicationId === lastSeen.replicationId) {
     // A Redis that restarts as a replica keeps the ID of its RDB, as if it had never died.
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
-    return { bytes: Math.max(lacks(lastSeen), lacks(returned)), isExact };
+    return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
   }
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
   // A replica continues the replication ID of its RDB, which the ledger may know although no probe saw it.
-  const asReplica =
+  const lostAsReplica =
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
       ? extraBytesOf(compare(ledger, returned, successor))
       : 0;
   // What the successor lacks of an earlier replication ID was lost in an earlier event.
-  const inRdb =
+  const lostInRdb =
     returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
-      ? asReplica
-      : lacks({ replicationId, offset, keys: returned.keys });
-  const ofBothProcesses = Math.max(lacks(lastSeen), inRdb) + writtenSinceStart(returned, run);
-  return { bytes: Math.max(ofBothProcesses, lacks(inAof(lastSeen, returned))), isExact: false };
+      ? lostAsReplica
+      : bytesLacking({ replicationId, offset, keys: returned.keys });
+  const ofBothProcesses = Math.max(bytesLacking(lastSeen), lostInRdb) + writtenSinceStart(returned, run);
+  return { bytes: Math.max(ofBothProcesses, bytesLacking(inAof(lastSeen, returned))), isExact: false };
 }
 
 /** Advances the last probe's offset by the AOF's growth since, unless deletions of expired keys may explain the growth. */

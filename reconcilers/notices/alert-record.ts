@@ -16,7 +16,7 @@ import {
   isAlarming,
   isDisruption,
   provesOutage,
-  standbyIsOut,
+  standbyDownReasons,
   topicOf,
   topicsWith,
 } from './alerts.ts';
@@ -30,7 +30,7 @@ export const calmMs = 30_000;
 /** An alert that was never sent is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
 /** An unsent alert that lasted less than this (ms) is forgotten at once. */
-const shortestMs = 3_000;
+const minRememberedMs = 3_000;
 /** An incident holds a notification back for at most this long (ms). What lasts longer needs a person. */
 const maxDelayMs = 180_000;
 
@@ -56,11 +56,11 @@ interface Step {
 /** Returns the alert records after this pass, and the notifications that are due. */
 export function alertsAfter(
   context: Context,
-  grouped: (findings: readonly ReportedFinding[]) => ActiveAlerts = alertsIn,
+  groupByAlert: (findings: readonly ReportedFinding[]) => ActiveAlerts = alertsIn,
 ): { troubles: AlertRecord[]; drafts: Draft[] } {
   const { findings = [], notices: { troubles: before = [] } = {} } = context.status;
   if (findings.length === 0 && before.length === 0) return { troubles: [], drafts: [] };
-  const active = grouped(findings);
+  const active = groupByAlert(findings);
   const steps = [...new Set([...before.map(({ subject }) => subject), ...active.keys()])].map((subject) => {
     const known = before.find((entry) => entry.subject === subject);
     const [cause, ...others] = active.get(subject) ?? [];
@@ -79,8 +79,8 @@ export function alertsAfter(
 function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
-  const lasted = instantOf(wall, wellSince) - instantOf(wall, known.since);
-  return lasted < shortestMs || now - instantOf(wall, wellSince) >= rememberedMs
+  const durationMs = instantOf(wall, wellSince) - instantOf(wall, known.since);
+  return durationMs < minRememberedMs || now - instantOf(wall, wellSince) >= rememberedMs
     ? {}
     : { alert: { ...known, wellSince } };
 }
@@ -97,9 +97,9 @@ function activeRecord(
   if (known.as !== undefined)
     return { ...entry, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
   const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
-  const later = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
-  const since = gap < calmMs ? known.since : later(known.since);
-  return { ...entry, reason, since, reasonSince: later(known.reasonSince) };
+  const afterGap = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
+  const since = gap < calmMs ? known.since : afterGap(known.since);
+  return { ...entry, reason, since, reasonSince: afterGap(known.reasonSince) };
 }
 
 /** Notes when a sent alert began to differ from its notification. Until then, reasonSince equals since. */
@@ -133,7 +133,7 @@ function firingStep(
   const entry = sent === undefined ? known : isChanged ? withChangeTime(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
   // A sink is due after the grace period if it subscribes and has not been notified, or if the alert has changed since.
-  const due = recipients.filter(({ name, kinds, afterMs }) => {
+  const dueSinks = recipients.filter(({ name, kinds, afterMs }) => {
     const isNotified = told.includes(name);
     const since = isNotified || sent === undefined ? entry.reasonSince : entry.since;
     const usualMs = graceMs ?? (severity === 'critical' ? criticalGraceMs : afterMs);
@@ -145,29 +145,30 @@ function firingStep(
     );
     return isWanted && now - from >= waitMs;
   });
-  if (due.length === 0) return { alert: entry };
-  const all = recipients.filter((one) => due.includes(one) || told.includes(one.name));
+  if (dueSinks.length === 0) return { alert: entry };
+  const allSinks = recipients.filter((one) => dueSinks.includes(one) || told.includes(one.name));
   // A long text is truncated, so new findings come before those already sent.
   others.sort((one, other) => Number(wasNotified(known, one)) - Number(wasNotified(known, other)));
   const lines = [...new Set(underCauses([cause, ...others]).map(({ message }) => message))];
   if (cause.reason === Reason.SpecInvalid && severity !== 'critical')
     lines.push('Until then, the controller works with the last valid settings.');
   // The summary waits for the lost node, and people must know before then that the rest works.
-  const ended = context.incident?.outages.find(
+  const endedOutage = context.incident?.outages.find(
     ({ startTime }) => startTime === context.status.outage?.startTime,
   );
-  if (ended !== undefined && subject === 'protection') lines.push(`The outage is over. ${ended.downtime}`);
+  if (endedOutage !== undefined && subject === 'protection')
+    lines.push(`The outage is over. ${endedOutage.downtime}`);
   const text = lines.join('\n');
   const revision = sent === undefined ? 0 : (sent.alert?.revision ?? 0) + 1;
   const alert = isChanged ? { time: stamp(wall, now), revision } : sent?.alert;
   const as = { kind, severity, title: titleOf(cause, others), text, ...(alert && { alert }) } as const;
   const { title: _title, text: _text, ...replaces } = sent ?? as;
-  const to = (isChanged ? all : due).map(({ name }) => name);
+  const to = (isChanged ? allSinks : dueSinks).map(({ name }) => name);
   return {
     alert: {
       ...unchanged,
       toldReason: findings.map(findingId).join(' '),
-      told: all.map(({ name }) => name),
+      told: allSinks.map(({ name }) => name),
       as,
       ...(findings.some(isDisruption) ? { ofIncident: true } : {}),
     },
@@ -197,10 +198,10 @@ function isDeferred(
   const alerts = (status.notices?.troubles ?? []).filter(
     ({ ofIncident, told }) => ofIncident && told?.includes(name),
   );
-  const fresh = findings.filter((one) => !alerts.some((alert) => wasNotified(alert, one)));
+  const unsent = findings.filter((one) => !alerts.some((alert) => wasNotified(alert, one)));
   const isStage = (one: ReportedFinding): boolean =>
     (isDisruption(one) || one.cause !== undefined) && !needsPerson(one);
-  if (!findings.some(isDisruption) || !fresh.every(isStage)) return false;
+  if (!findings.some(isDisruption) || !unsent.every(isStage)) return false;
   // An outage is never held back, unless the sink has an alert about this very one.
   const isOutage = findings.some(
     (one) => one.severity === 'critical' && one.reason !== Reason.PeerControllerMissing,
@@ -223,8 +224,8 @@ export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding
 type ActiveAlerts = ReturnType<typeof alertsIn>;
 
 /** A node with one of these is not fully checked, so its other findings disappear without being fixed. */
-const hidesOthers: readonly string[] = [
-  ...standbyIsOut,
+const maskingReasons: readonly string[] = [
+  ...standbyDownReasons,
   Reason.NodeDrained,
   Reason.NodeStopping,
   Reason.HostUnusable,
@@ -233,7 +234,7 @@ const hidesOthers: readonly string[] = [
 ];
 
 /** True if `finding` keeps open an alert whose own findings are gone: it hides them, replaces them, or is worse. */
-function continues(
+function keepsAlertOpen(
   finding: ReportedFinding,
   entry: AlertRecord,
   active: ActiveAlerts,
@@ -254,7 +255,7 @@ function continues(
   if (isCritical) return isRelated || (topic.kind === 'ProgramTrouble' && entry.as?.kind === topic.kind);
   if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
-  if (hidesOthers.includes(reason)) return isRelated || about.includes(wholeGroup);
+  if (maskingReasons.includes(reason)) return isRelated || about.includes(wholeGroup);
   // Otherwise only a related finding counts whose own alert began at about the time when this one cleared, or later.
   const [subject] = [...active].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
@@ -276,18 +277,21 @@ function resolvingStep(
   const [topic] = topicsWith(subject);
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
-  if (isSuspended || findings.some((one) => continues(one, entry, active, context))) return { alert: entry };
-  const isOver = (one: AlertRecord): boolean =>
+  if (isSuspended || findings.some((one) => keepsAlertOpen(one, entry, active, context)))
+    return { alert: entry };
+  const isResolved = (one: AlertRecord): boolean =>
     one.wellSince !== undefined &&
     now - instantOf(wall, one.wellSince) >=
       (incident !== undefined && one.ofIncident === true ? maxDelayMs : calmMs);
-  if (!isOver({ ...entry, wellSince })) return { alert: { ...entry, wellSince } };
-  const accepted = findings.filter(({ acknowledged }) => acknowledged === true);
-  const isPartly = accepted.some((one) => topicOf(one).subject === subject);
-  const title = accepted.some((one) => wasNotified(entry, one))
+  if (!isResolved({ ...entry, wellSince })) return { alert: { ...entry, wellSince } };
+  const acknowledgedFindings = findings.filter(({ acknowledged }) => acknowledged === true);
+  const isPartlyAcknowledged = acknowledgedFindings.some((one) => topicOf(one).subject === subject);
+  const title = acknowledgedFindings.some((one) => wasNotified(entry, one))
     ? 'A warning was acknowledged'
-    : ((isPartly ? undefined : topic?.resolved) ?? `Resolved: ${sent.title}`);
-  const others = (status.notices?.troubles ?? []).filter((one) => one.subject !== subject && !isOver(one));
+    : ((isPartlyAcknowledged ? undefined : topic?.resolvedTitle) ?? `Resolved: ${sent.title}`);
+  const others = (status.notices?.troubles ?? []).filter(
+    (one) => one.subject !== subject && !isResolved(one),
+  );
   const next = otherProblems(findings, context) ?? allClear(status, others) ?? '';
   const text =
     `The trouble lasted ${formatSeconds((instantOf(wall, wellSince) - instantOf(wall, since)) / 1000)}. ${next}`.trimEnd();

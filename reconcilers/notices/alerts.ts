@@ -19,11 +19,11 @@ export interface Topic {
   readonly title: string;
   /** The reasons that prove an outage rather than a risk, one that disproves it, and the title that says so. */
   readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
-  readonly resolved?: string;
+  readonly resolvedTitle?: string;
 }
 
 /** A standby with one of these is down, or does not replicate. */
-export const standbyIsOut: readonly string[] = [
+export const standbyDownReasons: readonly string[] = [
   Reason.CandidateUnreachable,
   Reason.CandidateNotReplica,
   Reason.CandidateLinkDown,
@@ -37,7 +37,7 @@ export const standbyIsOut: readonly string[] = [
   Reason.NodeFoundOff,
 ];
 
-const units = { subject: 'units', partOf: ['primary'], resolved: 'Every program runs again' } as const;
+const units = { subject: 'units', partOf: ['primary'], resolvedTitle: 'Every program runs again' } as const;
 
 /** A finding belongs to the first topic that covers it. */
 const topics: readonly Topic[] = [
@@ -47,7 +47,7 @@ const topics: readonly Topic[] = [
     kind: 'ActionNeeded',
     graceMs: 30_000,
     title: 'Understudy cannot use the present settings',
-    resolved: 'Understudy uses the present settings again',
+    resolvedTitle: 'Understudy uses the present settings again',
   },
   {
     reasons: [Reason.WrongNodeSwitchedOff],
@@ -73,7 +73,7 @@ const topics: readonly Topic[] = [
       ],
       unless: Reason.PrimaryIsolated,
     },
-    resolved: 'The primary takes writes again',
+    resolvedTitle: 'The primary takes writes again',
   },
   {
     reasons: [Reason.SplitBrain],
@@ -81,7 +81,7 @@ const topics: readonly Topic[] = [
     partOf: ['primary'],
     kind: 'ActionNeeded',
     title: 'Two nodes are primaries',
-    resolved: 'Only one node takes writes again',
+    resolvedTitle: 'Only one node takes writes again',
   },
   {
     ...units,
@@ -96,7 +96,7 @@ const topics: readonly Topic[] = [
     kind: 'ProgramTrouble',
     graceMs: 5_000,
     title: 'A second copy of a program runs',
-    resolved: 'Every program runs once again',
+    resolvedTitle: 'Every program runs once again',
   },
   { reasons: [Reason.HeartbeatUnreadable], kind: 'ProgramTrouble', title: 'A program needs attention' },
   {
@@ -105,7 +105,7 @@ const topics: readonly Topic[] = [
     partOf: ['primary', 'units'],
     kind: 'ProgramTrouble',
     title: 'A program hangs',
-    resolved: 'Every program gives signs of life again',
+    resolvedTitle: 'Every program gives signs of life again',
   },
   {
     reasons: [Reason.Paused, Reason.RedisCrashLooping, Reason.ResyncFailing],
@@ -116,9 +116,9 @@ const topics: readonly Topic[] = [
     title: 'A failover is at risk',
     outage: {
       title: 'No failover is possible',
-      reasons: [...standbyIsOut, Reason.CandidatePriorityZero, Reason.FailoverIsManual, Reason.Paused],
+      reasons: [...standbyDownReasons, Reason.CandidatePriorityZero, Reason.FailoverIsManual, Reason.Paused],
     },
-    resolved: 'Protected again: a failover would succeed now',
+    resolvedTitle: 'Protected again: a failover would succeed now',
   },
   {
     // A hypervisor is often lost with its node.
@@ -140,28 +140,28 @@ const topics: readonly Topic[] = [
     kind: 'ActionNeeded',
     graceMs: 60_000,
     title: 'The requested primary cannot take over',
-    resolved: 'No request waits any more',
+    resolvedTitle: 'No request waits any more',
   },
   {
     reasons: [Reason.SourceInvalid, Reason.SourceRewritten, Reason.SourceMissing, Reason.SourceStale],
     subject: 'git',
     kind: 'ActionNeeded',
     title: 'The newest commit is not in force',
-    resolved: 'No commit waits any more',
+    resolvedTitle: 'No commit waits any more',
   },
   {
     condition: 'DrillsPass',
     subject: 'drills',
     kind: 'ActionNeeded',
     title: 'No drill has passed lately',
-    resolved: 'Drills pass again',
+    resolvedTitle: 'Drills pass again',
   },
   {
     condition: 'BackupsGood',
     subject: 'backups',
     kind: 'ActionNeeded',
     title: 'There is no good backup',
-    resolved: 'There is a good backup again',
+    resolvedTitle: 'There is a good backup again',
   },
   {
     condition: 'NotificationsDelivered',
@@ -170,7 +170,7 @@ const topics: readonly Topic[] = [
     // Most services are back by then.
     graceMs: 600_000,
     title: 'Some messages do not arrive',
-    resolved: 'Messages arrive everywhere again',
+    resolvedTitle: 'Messages arrive everywhere again',
   },
 ];
 
@@ -185,19 +185,21 @@ export const topicsWith = (subject: string): readonly Topic[] =>
   topics.filter((topic) => topic.subject === subject);
 
 /** These raise no alert, because `report/occurrences.ts` sends them as one-time events. */
-const sentAsNews: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
+const sentAsEvents: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
 
 /** Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group unprotected. */
 export const isAlarming = ({ reason, severity, acknowledged }: ReportedFinding): boolean =>
-  acknowledged !== true && (severity !== 'info' || reason === Reason.Paused) && !sentAsNews.includes(reason);
+  acknowledged !== true &&
+  (severity !== 'info' || reason === Reason.Paused) &&
+  !sentAsEvents.includes(reason);
 
 export const provesOutage = (finding: ReportedFinding): boolean =>
   topicOf(finding).outage?.reasons.includes(finding.reason) === true;
 
 const outageTopics: readonly (string | undefined)[] = ['primary', 'second-primary', 'units', 'programs'];
 
-const disrupting: readonly string[] = [
-  ...standbyIsOut,
+const disruptionReasons: readonly string[] = [
+  ...standbyDownReasons,
   Reason.CandidateHostSilent,
   Reason.OldPrimaryHostSilent,
   Reason.PeerControllerMissing,
@@ -215,7 +217,7 @@ const disrupting: readonly string[] = [
 export const isDisruption = (finding: ReportedFinding): boolean =>
   finding.acknowledged !== true &&
   finding.reason !== Reason.NodeDrained &&
-  (disrupting.includes(finding.reason) ||
+  (disruptionReasons.includes(finding.reason) ||
     finding.condition === 'ReplicaInSync' ||
     outageTopics.includes(topicOf(finding).subject));
 
@@ -227,13 +229,13 @@ type AlertFindings = Map<string, ReportedFinding[]>;
 
 /** Groups the findings by the subject of their alert. The cause comes first, and its consequences last. */
 export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
-  grouped(findings, alertOfCause);
+  groupByAlert(findings, alertOfCause);
 
 /** Like `alertsIn`, but a finding that is listed under its cause also gets the alert that it would have alone. */
 export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
-  new Map([...grouped(findings), ...alertsIn(findings)]);
+  new Map([...groupByAlert(findings), ...alertsIn(findings)]);
 
-function grouped(findings: readonly ReportedFinding[], placeOf?: typeof alertOfCause): AlertFindings {
+function groupByAlert(findings: readonly ReportedFinding[], placeOf?: typeof alertOfCause): AlertFindings {
   const alerts: AlertFindings = new Map();
   // A restore stops programs and replication on purpose. Its finding turns critical if it fails or is stuck.
   const restore = findings.find(

@@ -11,19 +11,19 @@ export interface Alerts {
 /** Narrows the sinks and alert records to one audience. A record of an earlier release may belong to both. */
 function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
-  const isOwn = (name: string): boolean =>
+  const isInAudience = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
   const alerts = (status.notices?.troubles ?? []).flatMap((alert) => {
     // `told` lists the notified sinks. Before the first notification it is absent for people, and empty for webhooks.
     if (alert.told === undefined) return isWebhook ? [] : [alert];
     if (alert.told.length === 0) return isWebhook ? [alert] : [];
-    const notified = alert.told.filter(isOwn);
+    const notified = alert.told.filter(isInAudience);
     return notified.length === 0 ? [] : [{ ...alert, told: notified }];
   });
   return {
     ...context,
     status: { ...status, notices: { last: 0, ...status.notices, troubles: alerts } },
-    recipients: recipients.filter(({ name }) => isOwn(name)),
+    recipients: recipients.filter(({ name }) => isInAudience(name)),
   };
 }
 
@@ -37,7 +37,7 @@ export function webhookAlerts(context: Context): Alerts {
 }
 
 /** Merges the alerts of both audiences. In a group with only webhooks, people's entries are dropped. */
-export function joined(people: Alerts, webhooks: Alerts, { recipients }: Context): Alerts {
+export function mergeAudiences(people: Alerts, webhooks: Alerts, { recipients }: Context): Alerts {
   const hasOnlyWebhooks = recipients.length > 0 && recipients.every(({ isWebhook }) => isWebhook);
   return {
     troubles: [...(hasOnlyWebhooks ? [] : people.troubles), ...webhooks.troubles],

@@ -20,14 +20,14 @@ export function summaryOf(
   const { findings = [], history = [], preserved = [] } = status;
   const isDuring = (time: string): boolean => instantOf(wall, time) >= instantOf(wall, incident.since);
   const changes = history.filter((one) => !isWatchdogStop(one) && isDuring(one.completionTime)).reverse();
-  const isLost = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
+  const hasLostWrites = changes.some(({ lostBytes = 0 }) => lostBytes > 0);
   const hasNewSnapshot = (name: string): boolean =>
     preserved.some(
       (one) =>
         one.node === name && !hasNothingToRestore(one) && isDuring(one.comparison?.time ?? incident.since),
     );
   const followUps = findings
-    .filter((one) => one.acknowledged !== true || (isLost && isAftermath(one)))
+    .filter((one) => one.acknowledged !== true || (hasLostWrites && isAftermath(one)))
     .filter((one) =>
       isAftermath(one) ? isAlarming(one) || hasNewSnapshot(one.subject) : one.reason === Reason.FailedOver,
     );
@@ -36,7 +36,7 @@ export function summaryOf(
     context,
   );
   const steps = [
-    ...(isLost && !followUps.some((one) => isAftermath(one) && !isOverlap(one))
+    ...(hasLostWrites && !followUps.some((one) => isAftermath(one) && !isOverlap(one))
       ? ['No snapshot has the lost writes. Check whether your programs must repeat them.']
       : []),
     // These come early, because a long text is truncated.
@@ -44,7 +44,7 @@ export function summaryOf(
     ...followUps.map(({ message }) => message),
   ];
   const harms = [
-    ...(isLost ? ['writes were lost'] : []),
+    ...(hasLostWrites ? ['writes were lost'] : []),
     ...(followUps.some(isOverlap) ? ['a program may have run twice'] : []),
   ];
   const harm = harms.join(' and ') || (followUps.some(isAlarming) && 'some data needs your attention');
@@ -57,7 +57,7 @@ export function summaryOf(
   // A long text is truncated, so a list comes last.
   const lines =
     events.length > 1
-      ? [`${lengthOf(incident, context)}.`, ...next, ...listOf(events, incident, context)]
+      ? [`${durationText(incident, context)}.`, ...next, ...listOf(events, incident, context)]
       : [
           overviewOf(incident, context, changes),
           only?.downtime || 'No downtime was seen.',
@@ -73,7 +73,7 @@ export function summaryOf(
 
 const isOverlap = ({ reason }: { readonly reason: string }): boolean => reason === Reason.ProgramsOverlapped;
 
-function lengthOf({ since, wellSince = since, atLeast }: Incident, { wall }: Context): string {
+function durationText({ since, wellSince = since, atLeast }: Incident, { wall }: Context): string {
   const length = downtimeFigure(
     { atLeast },
     Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000,
@@ -85,10 +85,10 @@ function overviewOf(incident: Incident, context: Context, changes: readonly Tran
   const { since, happened } = incident;
   const { outage } = context.status;
   // The title of a change names its cause.
-  const isNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
+  const isCauseNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
   const why =
-    outage?.startTime === since && !isNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
-  return `${[`${lengthOf(incident, context)}${why}`, ...happened].join('. ')}.`;
+    outage?.startTime === since && !isCauseNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
+  return `${[`${durationText(incident, context)}${why}`, ...happened].join('. ')}.`;
 }
 
 /** A change of primary, or an outage without one, as text. */
@@ -107,24 +107,24 @@ function eventsOf(
 ): IncidentEvent[] {
   const changesIn = (startTime: string | undefined): TransitionRecord[] =>
     changes.filter(({ outage }) => outage !== undefined && outage.startTime === startTime);
-  const moves = changes.map((change) => {
+  const changeEvents = changes.map((change) => {
     const { title, downtime } = describeChange(change);
-    const ended = outages.find(({ startTime }) => startTime === change.outage?.startTime);
-    const own = ended?.downtime ?? sentences(downtime);
+    const endedOutage = outages.find(({ startTime }) => startTime === change.outage?.startTime);
+    const ownDowntime = endedOutage?.downtime ?? sentences(downtime);
     // Changes within one outage share its downtime, which follows the last of them.
     const [first = change, ...later] = changesIn(change.outage?.startTime);
-    const shared =
-      later.at(-1) === change && own !== ''
-        ? `Downtime since ${clockTime(wall, first.startTime)}: ${own}`
+    const sharedDowntime =
+      later.at(-1) === change && ownDowntime !== ''
+        ? `Downtime since ${clockTime(wall, first.startTime)}: ${ownDowntime}`
         : '';
     return {
       time: change.startTime,
       title,
-      downtime: later.length === 0 ? own : shared,
-      loss: lossOf(change),
+      downtime: later.length === 0 ? ownDowntime : sharedDowntime,
+      loss: lossText(change),
     };
   });
-  const stops = outages
+  const outageEvents = outages
     .filter(({ startTime, downtime }) => downtime !== '' && changesIn(startTime).length === 0)
     .map(({ startTime: time, cause, downtime }) => ({
       time,
@@ -132,7 +132,9 @@ function eventsOf(
       downtime,
       loss: '',
     }));
-  return [...moves, ...stops].sort((one, other) => orderOf(wall, one.time) - orderOf(wall, other.time));
+  return [...changeEvents, ...outageEvents].sort(
+    (one, other) => orderOf(wall, one.time) - orderOf(wall, other.time),
+  );
 }
 
 const clockTime = (wall: Wall, time: string): string => formatTime(restamp(wall, time)).replace(/^\S+ /, '');
@@ -147,7 +149,7 @@ function listOf(events: readonly IncidentEvent[], { faults = [] }: Incident, { w
   ];
 }
 
-const lossOf = ({ preserved: _listed, ...change }: TransitionRecord): string =>
+const lossText = ({ preserved: _listed, ...change }: TransitionRecord): string =>
   change.cause === Reason.Restored
     ? 'A restore replaced the data, including the writes since its backup.'
     : sentences(lossTexts(change));

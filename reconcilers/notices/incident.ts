@@ -8,10 +8,10 @@ import { causeText, outageDowntime, sentences } from '../report/change-lines.ts'
 import type { News } from '../report/occurrences.ts';
 import { alertsAfter, type Context, calmMs, type Draft, hasOutage, orderOf } from './alert-record.ts';
 import { alertsIn, isAftermath, isDisruption } from './alerts.ts';
-import { type Alerts, forPeople, joined, webhookAlerts } from './audiences.ts';
+import { type Alerts, forPeople, mergeAudiences, webhookAlerts } from './audiences.ts';
 import { summaryOf } from './incident-summary.ts';
 
-interface Notified extends Alerts {
+interface PassNotifications extends Alerts {
   readonly incident: Incident | undefined;
 }
 
@@ -25,7 +25,7 @@ interface IncidentEvent {
 const maxListed = 5;
 
 /** Returns this pass's notifications, alert records (`troubles`) and incident. `news` are its one-time events. */
-export function notificationsOf(news: readonly News[], context: Context): Notified {
+export function notificationsOf(news: readonly News[], context: Context): PassNotifications {
   const { status, recipients } = context;
   // An outage that no controller saw is over before its incident begins.
   const since = news.some(({ part }) => part === 'recovery') ? status.outage?.startTime : undefined;
@@ -62,8 +62,8 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
     drafts.push({ ...draft, to });
   }
   incident &&= withOutages(incident, context);
-  if (incident !== undefined && isOver(incident, context)) return closeIncident(incident, drafts, context);
-  const { troubles, drafts: alerts } = joined(
+  if (incident !== undefined && canClose(incident, context)) return closeIncident(incident, drafts, context);
+  const { troubles, drafts: alerts } = mergeAudiences(
     alertsAfter({ ...people, incident }),
     webhookAlerts(context),
     context,
@@ -89,7 +89,7 @@ export function notificationsOf(news: readonly News[], context: Context): Notifi
 }
 
 /** True while the disruption lasts. A finding that only awaits its expiry (`until`) does not delay an outage's summary. */
-const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
+const isStillDisrupted = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
   status.transition !== undefined ||
   hasOutage(status) ||
   (status.preserved ?? []).some(isPending) ||
@@ -98,13 +98,13 @@ const isUnderWay = (status: Status, { outages }: Pick<Incident, 'outages'>): boo
   );
 
 /** Whether the group has been healthy for long enough. Open alerts triple the wait, as when programs still load. */
-function isOver({ wellSince }: Incident, { status, now, wall }: Context): boolean {
-  const hasBeenWell = (since: string | undefined, ms: number): boolean =>
+function canClose({ wellSince }: Incident, { status, now, wall }: Context): boolean {
+  const isHealthyFor = (since: string | undefined, ms: number): boolean =>
     since !== undefined && now - instantOf(wall, since) >= ms;
   const alerts = (status.notices?.troubles ?? []).filter(({ ofIncident }) => ofIncident);
-  return hasBeenWell(
+  return isHealthyFor(
     wellSince,
-    alerts.every((one) => hasBeenWell(one.wellSince, calmMs)) ? calmMs : 3 * calmMs,
+    alerts.every((one) => isHealthyFor(one.wellSince, calmMs)) ? calmMs : 3 * calmMs,
   );
 }
 
@@ -141,7 +141,7 @@ function isSentNow(
   if (part !== 'recovery') return sent === 0;
   // A node may stay away for days, and an outage meanwhile must not wait for its return.
   return (
-    isUnderWay(status, incident) &&
+    isStillDisrupted(status, incident) &&
     (sent === 0 || orderOf(wall, status.outage?.startTime) > orderOf(wall, incident.lastTime))
   );
 }
@@ -154,8 +154,8 @@ function withDraft(
   event: IncidentEvent | undefined,
   { now, wall }: Clocks,
 ): Incident {
-  const added = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
-  const sinks = [...incident.sinks, ...added.map((name) => ({ name, kind, sent: 0 }))].map((sink) => ({
+  const newSinks = to.filter((name) => !incident.sinks.some((sink) => sink.name === name));
+  const sinks = [...incident.sinks, ...newSinks.map((name) => ({ name, kind, sent: 0 }))].map((sink) => ({
     ...sink,
     sent: sink.sent + Number(sentTo.includes(sink.name)),
   }));
@@ -179,25 +179,25 @@ function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }
   const earlier = incident.outages.filter(
     (one) => startTime === '' || orderOf(wall, one.startTime) < orderOf(wall, startTime),
   );
-  const ended =
+  const endedOutages =
     orderOf(wall, endTime) >= orderOf(wall, incident.since)
       ? [{ startTime, cause: causeText(cause, node), downtime: sentences(outageDowntime(status)) }]
       : [];
-  const outages = [...earlier, ...ended].slice(-maxListed);
+  const outages = [...earlier, ...endedOutages].slice(-maxListed);
   return {
     ...incident,
     ...(atLeast &&
-      ended.length > 0 && {
+      endedOutages.length > 0 && {
         atLeast,
         since: orderOf(wall, startTime) < orderOf(wall, incident.since) ? startTime : incident.since,
       }),
     outages,
-    ...(isUnderWay(status, { outages }) ? {} : { wellSince: wellSince ?? stamp(wall, now) }),
+    ...(isStillDisrupted(status, { outages }) ? {} : { wellSince: wellSince ?? stamp(wall, now) }),
   };
 }
 
 /** Ends the incident with its summary. That resolves a person's open alert; other sinks get it as a one-time event. */
-function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): Notified {
+function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): PassNotifications {
   const people = forPeople(context);
   const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
   const webhooks = webhookAlerts(context);
@@ -208,11 +208,11 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
   const sinks = incident.sinks.flatMap(({ name, kind }) =>
     context.recipients.filter((one) => one.name === name).map((one) => ({ ...one, kind })),
   );
-  const unalerted = sinks.filter(
+  const unalertedSinks = sinks.filter(
     ({ name }) => !drafts.some((draft) => isClosing(draft) && draft.to.includes(name)),
   );
   const subject = `outage-${incident.outages.at(-1)?.startTime ?? incident.since}`;
-  const news = [...Map.groupBy(unalerted, ({ kind }) => kind)].map(
+  const news = [...Map.groupBy(unalertedSinks, ({ kind }) => kind)].map(
     ([kind, all]): Draft => ({
       kind,
       state: 'news',
@@ -224,13 +224,13 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
     }),
   );
   // One summary ends all of a sink's problems, unless it keeps an alert open for each.
-  const needs = (name: string, at: number): boolean =>
+  const needsDraft = (name: string, at: number): boolean =>
     people.recipients.some((one) => one.name === name && one.keepsAlerts) ||
     drafts.findIndex((draft) => isClosing(draft) && draft.to.includes(name)) === at;
   const summarised = drafts.map((draft, at) =>
-    isClosing(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needs(name, at)) } : draft,
+    isClosing(draft) ? { ...draft, title, text, to: draft.to.filter((name) => needsDraft(name, at)) } : draft,
   );
-  const alerts = joined({ troubles, drafts: summarised }, webhooks, context);
+  const alerts = mergeAudiences({ troubles, drafts: summarised }, webhooks, context);
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }
 

@@ -32,14 +32,14 @@ export function withProgramOutage(context: Context): Context {
   const { status, statusCommand } = context;
   const { findings = [], currentPrimary = '', outage } = status;
   if (outage === undefined || outage.endTime !== undefined || lacksWrites(outage)) return context;
-  const isHeldUp = findings.some(({ reason }) => reason === Reason.UnitsStopping);
-  if (!isHeldUp && isAnnounced(outage, context)) return context;
-  const dated = { ...context, programsDownSince: outage.startTime };
-  const own = findings.filter((one) => ['units', 'programs'].includes(topicOf(one).subject ?? ''));
+  const isWaitingForStop = findings.some(({ reason }) => reason === Reason.UnitsStopping);
+  if (!isWaitingForStop && isAnnounced(outage, context)) return context;
+  const withDownSince = { ...context, programsDownSince: outage.startTime };
+  const unitFindings = findings.filter((one) => ['units', 'programs'].includes(topicOf(one).subject ?? ''));
   // A program that has kept running may only be between two heartbeats.
   const isStarting =
-    outage.unitsStartTime !== undefined || own.some(({ reason }) => reason === Reason.UnitsStarting);
-  if (!isStarting || own.some(isAlarming)) return dated;
+    outage.unitsStartTime !== undefined || unitFindings.some(({ reason }) => reason === Reason.UnitsStarting);
+  if (!isStarting || unitFindings.some(isAlarming)) return withDownSince;
   const finding: ReportedFinding = {
     reason: Reason.UnitsNotRunning,
     subject: currentPrimary,
@@ -47,5 +47,5 @@ export function withProgramOutage(context: Context): Context {
     condition: 'UnitsPlaced',
     message: `A program on ${currentPrimary} is still starting or loading. The outage began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, outage.node)}. To see which, run: ${statusCommand}`,
   };
-  return { ...dated, status: { ...status, findings: [...findings, finding] } };
+  return { ...withDownSince, status: { ...status, findings: [...findings, finding] } };
 }

@@ -32,29 +32,31 @@ interface Problem {
   readonly alert?: AlertRecord;
 }
 
-interface Reminded {
+interface DueReminders {
   readonly reminders: Reminders | undefined;
   readonly drafts: readonly Draft[];
 }
 
 /** The reminders that are due, and their new record. `entries`: the recorded alerts after this pass. */
-export function remindersOf(entries: readonly AlertRecord[], context: Context): Reminded {
+export function remindersOf(entries: readonly AlertRecord[], context: Context): DueReminders {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
   const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
-  const quiet = quietProblems(context);
+  const unalerted = unalertedProblems(context);
   // Keep the recorded findings while the controller cannot connect to the group: they are unchecked, not resolved.
-  const findings = isFromPass(status) || quiet.length > 0 ? quiet.map(onRecord) : noted;
+  const findings = isFromPass(status) || unalerted.length > 0 ? unalerted.map(toRecord) : noted;
   const steps = recipients.flatMap((recipient) => {
     const { name, kinds } = recipient;
-    const known = entries.filter(
+    const sentAlerts = entries.filter(
       ({ told, summarised }) => told?.includes(name) || summarised?.includes(name),
     );
-    if (known.length === 0 && findings.length === 0) return [];
+    if (sentAlerts.length === 0 && findings.length === 0) return [];
     // Without a record the period begins now, so a store that drops the record causes no flood.
     const time = before.find((sink) => sink.name === name)?.time ?? stamp(wall, now);
-    const problems = [...alertedProblems(known, status), ...quiet].filter(({ kind }) => kinds.includes(kind));
+    const problems = [...alertedProblems(sentAlerts, status), ...unalerted].filter(({ kind }) =>
+      kinds.includes(kind),
+    );
     return problems.some((problem) => isDue(problem, time, context))
       ? [{ sink: { name, time: stamp(wall, now) }, drafts: draftsFor(recipient, problems, context) }]
       : [{ sink: { name, time }, drafts: [] }];
@@ -66,7 +68,7 @@ export function remindersOf(entries: readonly AlertRecord[], context: Context): 
   };
 }
 
-const onRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
+const toRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
 
 /** True a full period after both the last reminder and the alert's last update. A time in the future postpones nothing. */
 function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks: Clocks): boolean {
@@ -90,7 +92,7 @@ function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Sta
 }
 
 /** Returns what raises no alert but needs reminders: an indefinite hold or drain, and a warning sent only as an event. */
-function quietProblems({ status, now, wall }: Context): Problem[] {
+function unalertedProblems({ status, now, wall }: Context): Problem[] {
   const { findings = [], internal } = status;
   return findings.flatMap((finding): Problem[] => {
     const topic =
@@ -103,11 +105,11 @@ function quietProblems({ status, now, wall }: Context): Problem[] {
 
 function quietTopic(finding: ReportedFinding, status: Status): Pick<Problem, 'kind' | 'title'> | undefined {
   const { reason, subject, severity } = finding;
-  const isEndless = (requests: Status['heldUnits']): boolean =>
+  const isIndefinite = (requests: Status['heldUnits']): boolean =>
     requests?.some(({ name, until }) => name === subject && until === undefined) === true;
-  if (reason === Reason.UnitHeld && isEndless(status.heldUnits))
+  if (reason === Reason.UnitHeld && isIndefinite(status.heldUnits))
     return { kind: 'ProgramTrouble', title: `${subject} is still held` };
-  if (reason === Reason.NodeDrained && isEndless(status.drainedNodes))
+  if (reason === Reason.NodeDrained && isIndefinite(status.drainedNodes))
     return { kind: 'ProtectionLost', title: `${subject} is still drained` };
   return severity === 'info' ? undefined : { kind: topicOf(finding).kind, title: titleOf(finding, []) };
 }

@@ -16,8 +16,8 @@ import { recipientsOf } from './recipients.ts';
 import { remindersOf } from './reminders.ts';
 
 /** Upper limit for queued notifications, because status has to stay small. The oldest are dropped first. */
-export const longestOutbox = 100;
-const longestText = 2_000;
+export const maxOutboxLength = 100;
+const maxTextLength = 2_000;
 
 /**
  * Queues the notifications for the new status `after` in its `notices.outbox`. They are stored in the same write as what
@@ -40,12 +40,12 @@ export function withNotices(
   const context = withProgramOutage({ status: after, recipients, now, wall, statusCommand });
   const { incident, troubles, drafts } = notificationsOf(news, context);
   const { reminders, drafts: repeated } = remindersOf(troubles, context);
-  const fresh = [...drafts, ...repeated].filter(({ to }) => to.length > 0);
-  const waiting = [...(known.outbox ?? []), ...numbered(fresh, known.last, stamp(wall, now), after)];
+  const newDrafts = [...drafts, ...repeated].filter(({ to }) => to.length > 0);
+  const queue = [...(known.outbox ?? []), ...toNotices(newDrafts, known.last, stamp(wall, now), after)];
   const notices = withFields(known, {
-    last: known.last + fresh.length,
-    outbox: waiting.slice(-longestOutbox),
-    failing: withDropped(known.failing ?? [], waiting.slice(0, -longestOutbox)),
+    last: known.last + newDrafts.length,
+    outbox: queue.slice(-maxOutboxLength),
+    failing: withDropped(known.failing ?? [], queue.slice(0, -maxOutboxLength)),
     troubles: [...troubles],
     incident: incident && withFields(incident, { atLeast: undefined, faults: undefined }),
   });
@@ -71,9 +71,9 @@ const withDropped = (failing: readonly FailingSink[], dropped: readonly Notice[]
     return count === 0 ? sink : { ...sink, dropped: (sink.dropped ?? 0) + count };
   });
 
-function numbered(drafts: readonly Draft[], last: number, time: string, { source }: Status): Notice[] {
+function toNotices(drafts: readonly Draft[], last: number, time: string, { source }: Status): Notice[] {
   const footer = source?.commit === undefined ? '' : `\nCommit in force: ${commitText(source)}`;
-  const room = longestText - footer.length;
+  const room = maxTextLength - footer.length;
   return drafts.map((draft, at) => ({
     ...draft,
     id: last + at + 1,
@@ -83,7 +83,7 @@ function numbered(drafts: readonly Draft[], last: number, time: string, { source
 }
 
 /** A message that a sink still refuses after this long (ms) is given up. */
-export const longestTryMs = 86_400_000;
+export const maxRetryMs = 86_400_000;
 
 /** Records which notifications were delivered, and which sinks are failing. */
 export function afterDeliveries(
@@ -96,9 +96,9 @@ export function afterDeliveries(
   const names = sinkNames(notify);
   // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
-    sinks[name]?.failing !== undefined && now - instantOf(wall, time) > longestTryMs;
+    sinks[name]?.failing !== undefined && now - instantOf(wall, time) > maxRetryMs;
   const { outbox: queued = [], failing: failed = [] } = record;
-  const due = queued.map((notice) => ({ ...notice, to: presentNames(notice.to, notify) }));
+  const due = queued.map((notice) => ({ ...notice, to: currentSinkNames(notice.to, notify) }));
   const outbox = due.flatMap((notice) => {
     const to = notice.to.filter(
       (name) => sinks[name]?.delivered?.includes(notice.id) !== true && !isGivenUp(name, notice),
@@ -107,8 +107,8 @@ export function afterDeliveries(
   });
   const failing = names.flatMap((name): FailingSink[] => {
     const known = failed.find((sink) => sink.name === name);
-    const lost = due.filter((notice) => notice.to.includes(name) && isGivenUp(name, notice)).length;
-    const dropped = (known?.dropped ?? 0) + lost;
+    const givenUpCount = due.filter((notice) => notice.to.includes(name) && isGivenUp(name, notice)).length;
+    const dropped = (known?.dropped ?? 0) + givenUpCount;
     const dropCount = dropped === 0 ? {} : { dropped };
     const report = sinks[name];
     // Without a report, this process has not tried the sink yet, so the recorded failure still holds.
@@ -121,7 +121,7 @@ export function afterDeliveries(
 }
 
 /** Redirects queued notifications when an unnamed sink has been given a name. Those for a removed sink are dropped. */
-function presentNames(to: readonly string[], sinks: readonly SinkSpec[]): string[] {
+function currentSinkNames(to: readonly string[], sinks: readonly SinkSpec[]): string[] {
   const names = sinkNames(sinks);
   const present = to.flatMap((name) => {
     if (names.includes(name)) return [name];

@@ -18,13 +18,13 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preserva
   const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
   if (isAdmitted) return undefined;
   if (node.replica !== undefined && node.content?.state === 'running')
-    return { finding: comparing(node, source) };
+    return { finding: comparingFinding(node, source) };
   if (!mayLoseData(ledgerOf(group), data, source.data)) return undefined;
   // safeguard: preserve-before-resync
   return preserveStep(group, node, source.name);
 }
 
-export const comparing = (node: NodeFacts, source: NodeFacts): Finding => ({
+export const comparingFinding = (node: NodeFacts, source: NodeFacts): Finding => ({
   reason: Reason.ComparingData,
   message: `The controller compares the keys of ${node.name} with those of ${source.name}, since their histories do not show whether ${node.name} has data of its own.`,
 });
@@ -58,8 +58,8 @@ export function admitOnly(source: NodeFacts, replicas: readonly NodeFacts[]): Ef
 /** Revokes the admissions at `source` of all nodes but `allowed`, and adds none. */
 function revokeOthers(source: NodeFacts, allowed: readonly NodeFacts[]): EffectOf<'admitReplicas'>[] {
   const admitted = admittedBy(source);
-  const kept = allowed.filter(({ name }) => admitted.includes(name));
-  return kept.length < admitted.length ? admitOnly(source, kept) : [];
+  const stillAdmitted = allowed.filter(({ name }) => admitted.includes(name));
+  return stillAdmitted.length < admitted.length ? admitOnly(source, stillAdmitted) : [];
 }
 
 /** Revokes unsafe admissions between rival primaries: each may restart from a file that makes it a replica of another. */
@@ -90,7 +90,7 @@ function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolea
 }
 
 /** The primary, and the nodes that may replicate from it. */
-export function admissible(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
+export function admissibleNodes(group: GroupFacts, primary: NodeFacts): NodeFacts[] {
   return group.nodes.filter((node) => {
     if (node.name === primary.name) return true;
     // safeguard: unseen-replica
@@ -110,7 +110,7 @@ export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
     return nodes
       .filter((node) => isGuarded(node) && heldBack(group, node, primary) === undefined)
       .map(({ name }) => ({ kind: 'setGuard', node: name, on: false }));
-  const replicas = admissible(group, primary);
+  const replicas = admissibleNodes(group, primary);
   const isSource = ({ name, inSyncWith }: NodeFacts): boolean => [name, inSyncWith].includes(primary.name);
   // setGuard rewrites the config file, which must not record the role of a second primary.
   const members = nodes.filter(({ name, follows }) => [name, follows].includes(primary.name));
@@ -124,7 +124,7 @@ export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
 
 /** Gives `to` the primary's admissions before a switchover, in case it has only just come into sync. */
 export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Effect[] {
-  return group.nodes.some(isGuarded) ? admitOnly(to, admissible(group, from)) : [];
+  return group.nodes.some(isGuarded) ? admitOnly(to, admissibleNodes(group, from)) : [];
 }
 
 /** Returns the nodes that stay admitted in a failover: `to`, and the reachable replicas that have nothing to lose. */

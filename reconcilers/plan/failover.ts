@@ -15,7 +15,7 @@ import type { Plan } from './plan.ts';
 import type { UnitStart } from './programs/unit-placement.ts';
 import {
   addressAndPrograms,
-  startBeside,
+  startUnitsOn,
   stopDuplicates,
   stopElsewhere,
   withoutActive,
@@ -38,9 +38,10 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   const [address, programs] = addressAndPrograms(group);
   const start = moveUnits(programs, to);
   const ipMove = address === undefined ? undefined : addressMove(address, { from, to });
-  const found = start.blocked ?? ipMove?.blocked;
+  const obstacle = start.blocked ?? ipMove?.blocked;
   // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
-  const blocked = found?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : found;
+  const blocked =
+    obstacle?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : obstacle;
   const repoints = moveFollowers(group, { from, to, how: 'promote' });
   // If the old primary only refuses writes because it has no replica, it accepts them as soon as one connects. So its
   // replicas are repointed before the promotion.
@@ -48,7 +49,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   return {
     actions: [
       ...fence.power,
-      ...(ipMove?.first ?? []),
+      ...(ipMove?.earlyStops ?? []),
       ...fence.actions,
       ...admitForFailover(group, to),
       ...(repointsFirst ? repoints.map((action) => ({ ...action, beforePromotion: true })) : []),
@@ -73,25 +74,25 @@ function awaitFence(
 ): Plan | Finding {
   if (power.length === 0) return finding;
   const { blocked, ...retry } = blockedBy(finding);
-  const isTrying = power.some(isPowerOff) && from.powerFence?.failure === undefined;
+  const isPoweringOff = power.some(isPowerOff) && from.powerFence?.failure === undefined;
   const actions = [...power, ...stopDuplicates(group.nodes, from.name)];
-  return { actions, ...retry, ...(isTrying ? {} : { blocked }) };
+  return { actions, ...retry, ...(isPoweringOff ? {} : { blocked }) };
 }
 
 /** The move of the virtual IP. `earlyStops` run before the promotion. */
 interface AddressMove extends UnitStart {
-  readonly first: readonly Effect[];
+  readonly earlyStops: readonly Effect[];
 }
 
 function addressMove(address: GroupFacts, { from, to }: Pick<FailoverOptions, 'from' | 'to'>): AddressMove {
-  const units = expectingAddress(address, { from, to });
-  if (units.length === 0) return { first: [], ...moveUnits(address, to) };
+  const units = addressUnitsToStop(address, { from, to });
+  if (units.length === 0) return { earlyStops: [], ...moveUnits(address, to) };
   const stop: Effect = { kind: 'stopUnits', node: to.name, units };
-  return { first: [stop], ...moveUnits(withoutActive(address, to.name), to) };
+  return { earlyStops: [stop], ...moveUnits(withoutActive(address, to.name), to) };
 }
 
 /** Returns the virtual IP units that a switchover has started on `to`, if they must stop before the promotion. */
-function expectingAddress(
+function addressUnitsToStop(
   address: GroupFacts,
   { from, to }: Pick<FailoverOptions, 'from' | 'to'>,
 ): readonly string[] {
@@ -106,7 +107,7 @@ function expectingAddress(
 function moveUnits(group: GroupFacts, { name }: NodeFacts): UnitStart {
   const to = nodeOf(group, name);
   const stops = stopElsewhere(group, to);
-  const { actions, ...blocked } = startBeside(group, to, stops);
+  const { actions, ...blocked } = startUnitsOn(group, to, stops);
   return { actions: [...stops, ...actions], ...blocked };
 }
 

@@ -11,7 +11,7 @@ import {
   cannotBeClosed,
   hasWatchdog,
   isFencedInIsolation,
-  isKeptWriting,
+  mayWriteAfterExpiry,
   refusesWritesInMs,
 } from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
@@ -35,20 +35,20 @@ export interface Fencing {
 /** Plans how to fence the failed primary `from`, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
   // The resync guard keeps replicas off a Redis that was restarted outside its unit, so only its host would notice one.
-  const mayBeBack =
+  const mayHaveRestarted =
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
     group.nodes.some(isGuarded);
   // safeguard: fence
-  const need = mayBeBack ? 'stopRedis' : (analysis?.fence ?? 'none');
+  const need = mayHaveRestarted ? 'stopRedis' : (analysis?.fence ?? 'none');
   // `everything`: both Redis and the programs may still run. `units`: only the programs. `off`: proved powered off.
   const byRefusal = need === 'everything' && from.off === undefined;
   const noActions = { actions: [], power: [], byRefusal };
   if (need === 'none') return noActions;
-  const byLease = refusalByLease(group, from);
-  const power = powerSteps(group, from, byLease !== undefined);
+  const refusalInMs = msUntilRefusal(group, from);
+  const power = powerSteps(group, from, refusalInMs !== undefined);
   if (need === 'stopRedis') {
-    const isStuck = (group.progress?.failedFences ?? 0) >= toleratedFailures;
+    const isStuck = (group.progress?.failedFences ?? 0) >= maxFailedStops;
     const stop: Effect = { kind: 'fence', node: from.name, method: 'stopRedis' };
     return { actions: [stop], power: isStuck ? power : [], byRefusal };
   }
@@ -56,20 +56,21 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
   // An expired lease proves that the units have stopped. It covers writes only if the watchdog can block them at once.
-  const isClosedInTime = !isKeptWriting(from) && closingOf(from) === undefined;
+  const isClosedInTime = !mayWriteAfterExpiry(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.
-  const isTrusted =
+  const isAssumedFenced =
     group.spec.failover.fencing === 'BestEffort' &&
     (need === 'units' || unreachedNode(othersThan(group.nodes, from)) === undefined);
-  const mayPromote = isTrusted || isOnlyUnits || hasExpired || byLease === 0;
+  const mayPromote = isAssumedFenced || isOnlyUnits || hasExpired || refusalInMs === 0;
   if (mayPromote) return { ...noActions, power };
-  const waitsFor = byLease === undefined ? noProof(group, from) : waitsForLease(group, from, byLease);
+  const waitsFor =
+    refusalInMs === undefined ? noProofFinding(group, from) : waitsForLease(group, from, refusalInMs);
   return { ...noActions, power, waitsFor };
 }
 
 /** If this many commands to stop Redis have failed, its machine is switched off, if there is a fence. */
-const toleratedFailures = 2;
+const maxFailedStops = 2;
 
 /** True if no fence is needed any more: the machine is proved off, or only units matter and those can be stopped. */
 function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everything'): boolean {
@@ -78,7 +79,7 @@ function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everyt
   return from.off !== undefined;
 }
 
-function noProof(group: GroupFacts, from: NodeFacts): Finding {
+function noProofFinding(group: GroupFacts, from: NodeFacts): Finding {
   const why = whyUnproved(group, from);
   const advice = say`${from.name} may still be running, and ${why}. Power it off, then run: ${confirmOff(group, from.name)}`;
   return { reason: Reason.FencingMissing, ...advice };
@@ -93,7 +94,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
     return `its watchdog may not have stopped it: ${missing} does not answer either, and as its replica may keep its lease alive`;
   if (cannotBeClosed(from))
     return 'it may still accept writes: its Redis turned new connections away, and its watchdog cannot stop that Redis';
-  return isKeptWriting(from)
+  return mayWriteAfterExpiry(from)
     ? 'it may still take writes: it had a replica that is not in spec.nodes, and the understudy-node installed there is too old to refuse writes in that case'
     : 'nothing proves that it is off';
 }
@@ -102,7 +103,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
 const refusalMs = (maxLagSeconds + 2) * 1000;
 
 /** Time (ms) until `min-replicas-to-write` or the watchdog stops an unreachable primary's writes. Units may run longer. */
-function refusalByLease(
+function msUntilRefusal(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   from: NodeFacts,
 ): number | undefined {

@@ -10,7 +10,7 @@ import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { canRestoreGuard, comparing, heldBack } from './admission.ts';
+import { canRestoreGuard, comparingFinding, heldBack } from './admission.ts';
 import { mayBePaused, type Preservation, preserveStep } from './preserve.ts';
 
 interface Takeover {
@@ -66,12 +66,12 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     if (follows === primary.name) {
       if (isHalfDemoted(status, node, primary.name))
         actions.push({ kind: 'repoint', node: name, to: primary.name, wasPrimary: true });
-      const held = heldBack(group, node, primary);
-      if (held !== undefined) preserveFirst(name, held);
+      const preservation = heldBack(group, node, primary);
+      if (preservation !== undefined) preserveFirst(name, preservation);
       continue;
     }
     if (follows === name && node.content?.state === 'running') {
-      notFollowing[name] = comparing(node, primary);
+      notFollowing[name] = comparingFinding(node, primary);
       continue;
     }
     const source = extra.find((other) => isCopyOf(node, other));
@@ -89,8 +89,8 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
       preserveFirst(name, pending);
       continue;
     }
-    const refused = refusedRole(node);
-    if (refused !== undefined) notFollowing[name] = refused;
+    const refusal = refusedRole(node);
+    if (refusal !== undefined) notFollowing[name] = refusal;
     const isGivenUp = hasOwnData && copyHolding(group, data) === undefined;
     actions.push(demotion(group, node, { to: primary.name, isGivenUp }));
   }

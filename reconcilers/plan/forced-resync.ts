@@ -6,7 +6,7 @@ import { needsEveryReplica } from '../facts/replication/replication-link.ts';
 import { isStale, whyUnverified } from '../primary/stale-primary.ts';
 import { couldReconnect } from './stalled-links.ts';
 
-const none: RepairPlan = { actions: [], repairs: [] };
+const emptyPlan: RepairPlan = { actions: [], repairs: [] };
 
 const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', node: name });
 
@@ -16,10 +16,11 @@ export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   const node = awaitingResync(group, source).find(
     (one) => couldReconnect(one, source) && mayRepair(group, repairOf(one)),
   );
-  if (primary === undefined || node === undefined) return none;
-  if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined) return none;
+  if (primary === undefined || node === undefined) return emptyPlan;
+  if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined)
+    return emptyPlan;
   // Wait until `min-replicas-to-write` is lifted, or clients would see NOREPLICAS.
-  if (needsEveryReplica(primary) || group.nodes.some((other) => isResyncing(other, source))) return none;
+  if (needsEveryReplica(primary) || group.nodes.some((other) => isResyncing(other, source))) return emptyPlan;
   const { replicationId } = primary;
   return {
     actions: [{ kind: 'resyncReplica', node: node.name, to: source.name, replicationId }],

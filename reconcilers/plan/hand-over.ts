@@ -132,16 +132,17 @@ export function beginHandOver(
   return { state, next: { run: 'pauseWrites', node: 'from', milliseconds: budgetMs } };
 }
 
-const go = (state: HandOverState, stage: Stage): HandOverStep => ({
+const goTo = (state: HandOverState, stage: Stage): HandOverStep => ({
   state: { ...state, stage },
   next: commands[stage],
 });
 const finish = (state: HandOverState, end: HandOverEnd): HandOverStep => ({ state, next: end });
 
 /** Nothing irreversible has happened: resumes writes and ends with the reason. */
-const rollBack = (state: HandOverState, end: HandOverEnd): HandOverStep => go({ ...state, end }, 'rollBack');
+const rollBack = (state: HandOverState, end: HandOverEnd): HandOverStep =>
+  goTo({ ...state, end }, 'rollBack');
 
-const incomplete = refused(
+const incompleteDataEnd = refused(
   Reason.CandidateDataIncomplete,
   'The replica rejected writes, evicted keys or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
 );
@@ -181,11 +182,11 @@ const afterPoll: Advance = (state, reply, now) => {
     return rollBack(state, refused(Reason.RoleChanged, 'The old primary is no longer a primary.'));
   const isQuiet = hasNoWritesSince(state.target, source.offset);
   // safeguard: caught-up
-  const reached = isQuiet && hasReached(position, state.target);
-  if (hasDroppedWrites(state, position) || (reached && lacksKeys(position, state.target)))
-    return rollBack(state, incomplete);
-  const target = reached && !hasReached(position, source) ? state.target : source;
-  return withinPause({ ...state, target, polls: state.polls + 1 }, reached ? 'demote' : 'poll', now);
+  const hasCaughtUp = isQuiet && hasReached(position, state.target);
+  if (hasDroppedWrites(state, position) || (hasCaughtUp && lacksKeys(position, state.target)))
+    return rollBack(state, incompleteDataEnd);
+  const target = hasCaughtUp && !hasReached(position, source) ? state.target : source;
+  return withinPause({ ...state, target, polls: state.polls + 1 }, hasCaughtUp ? 'demote' : 'poll', now);
 };
 
 function hasDroppedWrites(state: HandOverState, position: Position): boolean {
@@ -196,8 +197,8 @@ function hasDroppedWrites(state: HandOverState, position: Position): boolean {
 
 /** Takes the next step only if the pause certainly lasts until its end. Otherwise new writes could slip in. */
 function withinPause(state: HandOverState, stage: Stage, now: number): HandOverStep {
-  const leftMs = state.pausedAt + state.budgetMs - now;
-  if (leftMs > state.reserveMs) return go(state, stage);
+  const pauseLeftMs = state.pausedAt + state.budgetMs - now;
+  if (pauseLeftMs > state.reserveMs) return goTo(state, stage);
   return rollBack(
     state,
     refused(
@@ -214,7 +215,7 @@ const afterDemote: Advance = (state, reply, now) => {
   if (reply.kind === 'done') return afterDrain({ ...state, demoted: { offset, at: now } }, reply, now);
   return reply.kind === 'refused'
     ? rollBack(state, refused(reply.reason, reply.message))
-    : go(state, 'lookDemoted');
+    : goTo(state, 'lookDemoted');
 };
 
 /** Waits for the demoted primary's last byte, even of a PING. Without it, that node would need a full resync. */
@@ -222,18 +223,18 @@ const afterDrain: Advance = (state, reply, now) => {
   const { target, demoted } = state;
   const position = positionOf(reply);
   if (target === undefined || demoted === undefined || position?.role === 'primary')
-    return go(state, 'promote');
+    return goTo(state, 'promote');
   if (position !== undefined && hasDroppedWrites(state, position))
-    return go({ ...state, end: incomplete }, 'promoteAgain');
+    return goTo({ ...state, end: incompleteDataEnd }, 'promoteAgain');
   const isIntact = position === undefined || hasReached(position, target);
   if (position !== undefined && isIntact) {
-    if (hasReached(position, { ...target, offset: demoted.offset })) return go(state, 'promote');
-    if (now - demoted.at < drainMs) return go({ ...state, polls: state.polls + 1 }, 'drain');
+    if (hasReached(position, { ...target, offset: demoted.offset })) return goTo(state, 'promote');
+    if (now - demoted.at < drainMs) return goTo({ ...state, polls: state.polls + 1 }, 'drain');
   }
   // safeguard: has-last-write
-  if (isIntact && hasNoWritesSince(target, demoted.offset)) return go(state, 'promote');
+  if (isIntact && hasNoWritesSince(target, demoted.offset)) return goTo(state, 'promote');
   const end = refused(Reason.RoleChanged, "The new primary lacks the old one's last writes.");
-  return go({ ...state, end }, 'promoteAgain');
+  return goTo({ ...state, end }, 'promoteAgain');
 };
 
 /** The demotion's outcome was unknown: go on only if it happened, and before any further write. */
@@ -242,31 +243,31 @@ const afterProbeDemoted: Advance = (state, reply) => {
   if (position === undefined)
     return finish(state, unknown('It is not known whether the old primary was demoted.'));
   if (position.role === 'primary') return rollBack(state, unknown('The old primary was not demoted.'));
-  const complete = position.offset === state.target?.offset;
-  return complete
-    ? go(state, 'promote')
+  const isAtTarget = position.offset === state.target?.offset;
+  return isAtTarget
+    ? goTo(state, 'promote')
     : finish(state, unknown('The old primary took writes before it was demoted.'));
 };
 
 const afterPromote: Advance = (state, reply, now) => {
-  if (reply.kind === 'done') return go({ ...state, promotedAt: now }, 'drop');
+  if (reply.kind === 'done') return goTo({ ...state, promotedAt: now }, 'drop');
   if (reply.kind === 'refused')
-    return go({ ...state, end: refused(reply.reason, reply.message) }, 'promoteAgain');
-  return go({ ...state, promotions: state.promotions + 1 }, 'lookPromoted');
+    return goTo({ ...state, end: refused(reply.reason, reply.message) }, 'promoteAgain');
+  return goTo({ ...state, promotions: state.promotions + 1 }, 'lookPromoted');
 };
 
 const afterProbePromoted: Advance = (state, reply, now) => {
   const position = positionOf(reply);
-  if (position?.role === 'primary') return go({ ...state, promotedAt: now }, 'drop');
+  if (position?.role === 'primary') return goTo({ ...state, promotedAt: now }, 'drop');
   if (position === undefined || state.promotions >= maxPromotions)
     return finish(state, unknown('It is not known whether the new primary was promoted.'));
-  return go(state, 'promote');
+  return goTo(state, 'promote');
 };
 
 /** The new primary cannot be promoted: the old one, which has every write, is promoted again. */
 const afterPromoteAgain: Advance = (state, reply) =>
   reply.kind === 'done' && state.end !== undefined
-    ? go(state, 'rollBack')
+    ? goTo(state, 'rollBack')
     : finish(
         state,
         unknown('The new primary refused its promotion, and the old one could not be promoted again yet.'),
@@ -282,7 +283,7 @@ const afterRollBack: Advance = (state, reply) => {
 /** Unpauses only once the clients are disconnected, because the demoted node would refuse their waiting writes. */
 const afterDrop: Advance = (state, reply) =>
   reply.kind === 'done'
-    ? go(state, 'release')
+    ? goTo(state, 'release')
     : finish(state, unknown("The old primary's clients could not be disconnected."));
 
 const afterRelease: Advance = (state, reply) =>

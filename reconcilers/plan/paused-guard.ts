@@ -5,7 +5,7 @@ import { understudy } from '../facts/operator-command.ts';
 import { redisCommands } from '../facts/redis-command.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { admissible, guardActions, heldBack, releaseGuard } from './admission.ts';
+import { admissibleNodes, guardActions, heldBack, releaseGuard } from './admission.ts';
 import type { Plan } from './plan.ts';
 
 /**
@@ -15,24 +15,24 @@ import type { Plan } from './plan.ts';
 export function guardWhilePaused(group: GroupFacts): Plan {
   const { nodes, status } = group;
   if (status.currentPrimary === undefined) return { actions: [] };
-  const held = nodes.flatMap((node) => holdFinding(group, node) ?? []);
-  const notFollowing = Object.fromEntries(held.map((finding) => [finding.subject, finding]));
+  const findings = nodes.flatMap((node) => holdFinding(group, node) ?? []);
+  const notFollowing = Object.fromEntries(findings.map((finding) => [finding.subject, finding]));
   // safeguard: guard-while-paused
   const actions = nodes.some(cannotAdmit)
     ? releaseGuard(group, 'paused')
     : [...admissions(group), ...nodes.flatMap((node) => guardSwitch(group, node))];
-  return held[0] === undefined ? { actions } : { actions, notFollowing, blocked: held[0] };
+  return findings[0] === undefined ? { actions } : { actions, notFollowing, blocked: findings[0] };
 }
 
 /** Plans whom each primary and its replicas admit. A sole primary also decides for replicas of another server. */
 function admissions(group: GroupFacts): Effect[] {
   const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
   return primaries.flatMap((primary) => {
-    const own = group.nodes
+    const ownNodes = group.nodes
       .filter(({ name, follows }) => primaries.length === 1 || [name, follows].includes(primary.name))
       .map(({ name }) => name);
     return guardActions(group, primary).filter(
-      (action) => action.kind === 'admitReplicas' && own.includes(action.node),
+      (action) => action.kind === 'admitReplicas' && ownNodes.includes(action.node),
     );
   });
 }
@@ -41,13 +41,14 @@ function admissions(group: GroupFacts): Effect[] {
 function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   const { name, data, replica, follows } = node;
   if (data === undefined) return [];
-  const set = (on: boolean): Effect[] => [{ kind: 'setGuard', node: name, on }];
+  const switchTo = (on: boolean): Effect[] => [{ kind: 'setGuard', node: name, on }];
   // Unguard a replica of a server outside the group, because that server lacks the guard's ACL users.
   if (replica !== undefined && follows === undefined)
-    return isGuarded(node) && isSafeToRelease(group, node) ? set(false) : [];
-  if (isGuarded(node)) return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? set(true) : [];
+    return isGuarded(node) && isSafeToRelease(group, node) ? switchTo(false) : [];
+  if (isGuarded(node))
+    return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? switchTo(true) : [];
   // setGuard rewrites the config file, which must not record the role of a second primary.
-  return replica !== undefined || name === group.status.currentPrimary ? set(true) : [];
+  return replica !== undefined || name === group.status.currentPrimary ? switchTo(true) : [];
 }
 
 /** True for the primary if another node just started as an unguarded one: an old config file could make it copy that. */
@@ -59,7 +60,8 @@ const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts)
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
   group.nodes.every(
     (other) =>
-      other.data !== undefined && (other.primary === undefined || admissible(group, other).includes(node)),
+      other.data !== undefined &&
+      (other.primary === undefined || admissibleNodes(group, other).includes(node)),
   );
 
 function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: string }) | undefined {
@@ -71,7 +73,7 @@ function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: 
   if (finding.reason === Reason.ComparingData) return { ...finding, subject: node.name };
   const { host, port } = source.spec.redis;
   // Not a transaction: a replica would refuse to queue FLUSHALL.
-  const discard = redisCommands(group.spec, node, [
+  const discardCommands = redisCommands(group.spec, node, [
     'REPLICAOF NO ONE',
     'FLUSHALL',
     `REPLICAOF ${host} ${port}`,
@@ -79,6 +81,6 @@ function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: 
   return {
     reason: Reason.ResyncHeldBack,
     subject: node.name,
-    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discard}`,
+    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discardCommands}`,
   };
 }

@@ -15,7 +15,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 import { isUnderWay, openTransition, stepOf } from '../transition/open-transition.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
-import { admissible, admitOnly, heldBack, revokeWhileDown, separatePrimaries } from './admission.ts';
+import { admissibleNodes, admitOnly, heldBack, revokeWhileDown, separatePrimaries } from './admission.ts';
 import { failover } from './failover.ts';
 import { refusedRole, restoreGuards } from './followers.ts';
 import { guardWhilePaused } from './paused-guard.ts';
@@ -36,7 +36,7 @@ import {
   openReplicas,
   openToWrites,
 } from './settings/write-fence.ts';
-import { arrangeAround } from './steady-state.ts';
+import { steadyStatePlan } from './steady-state.ts';
 import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
@@ -47,14 +47,14 @@ import { switchover } from './switchover.ts';
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
   const plan = withSafeResyncs(group, mainPlan(group, verdict, lift));
-  const last = [
+  const finalActions = [
     ...(isContested(group, verdict, plan) ? closeRivals(group, verdict.change?.to ?? verdict.current) : []),
     ...drillFault(group),
     ...switchOnWrongNodes(group),
     ...switchOnAfterDrill(group, plan.actions),
     ...allowStop(group, verdict, plan.actions),
   ];
-  const actions = [...withSharedRewrites(plan.actions), ...last];
+  const actions = [...withSharedRewrites(plan.actions), ...finalActions];
   if (lift === undefined) return { ...plan, actions };
   // If it can, the lift waits for the status write: only that tells the next controller that the config file has the fence.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
@@ -73,12 +73,13 @@ function fenceLift(
   { current, settled, blocked }: PrimaryVerdict,
 ): EffectOf<'applyConfig'> | undefined {
   const isIdle = group.spec.paused || blocked?.reason === Reason.OtherFailoverAgent;
-  const primary = (isIdle ? startedAlone(group) : undefined) ?? (settled || isIdle ? current : undefined);
+  const primary =
+    (isIdle ? soleAssignedPrimary(group) : undefined) ?? (settled || isIdle ? current : undefined);
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 
 /** Returns the sole primary if somebody else chose it and it still refuses writes: its host leaves that to a controller. */
-function startedAlone({ nodes }: GroupFacts): string | undefined {
+function soleAssignedPrimary({ nodes }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
     return undefined;
@@ -92,19 +93,19 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   // safeguard: paused
   if (spec.paused) return pausedPlan(group, current, lift);
   if (change !== undefined) return changePrimary(group, change, verdict.analysis);
-  if (settled && current !== undefined) return arrangeAround(group, nodeOf(group, current), lift);
+  if (settled && current !== undefined) return steadyStatePlan(group, nodeOf(group, current), lift);
   // From here on, no primary is confirmed and none can be promoted yet. `group.held`: units stopped by `understudy hold`.
-  const held = group.held.map(({ name }) => name);
+  const heldUnits = group.held.map(({ name }) => name);
   const others = [
     ...stopDuplicates(nodes, current ?? spec.primary),
-    ...nodes.flatMap((node) => endUnits(node, held, group.now)),
+    ...nodes.flatMap((node) => endUnits(node, heldUnits, group.now)),
     ...openReplicas(nodes),
     ...(current === undefined ? separatePrimaries(group) : restoreGuards(group, nodeOf(group, current))),
     ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
-    const plan = withoutRescue(group, nodeOf(group, current), blocked);
+    const plan = preserveAndResync(group, nodeOf(group, current), blocked);
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
   if (remedy !== undefined) return { actions: [...others, remedy] };
@@ -129,21 +130,21 @@ function openWhilePaused(group: GroupFacts, current: string | undefined): Effect
   if (primary?.primary === undefined) return [];
   // The controller or the watchdog has blocked its writes. Unlike a lift, this waits for the status write.
   if (hasWriteFence(primary.primary)) return [openToWrites(primary.name)];
-  const waking = dormancyChange(primary, false);
-  if (waking.length > 0 || primary.memory.isRoleWritten === false) return waking;
+  const fenceChanges = dormancyChange(primary, false);
+  if (fenceChanges.length > 0 || primary.memory.isRoleWritten === false) return fenceChanges;
   return unsavedWrites(group, []).filter((action) => 'node' in action && action.node === primary.name);
 }
 
 /** Preserves and resyncs the replicas of a primary that restarted without their data. `refusal`: why none may take over. */
-function withoutRescue(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
+function preserveAndResync(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
   // A standby that is shutting down keeps its data, and the primary then waits for its return.
   if (!group.nodes.some(isGuarded) || group.nodes.some(({ isLeaving }) => isLeaving)) return { actions: [] };
-  const held = group.nodes.flatMap((node) => heldBack(group, node, primary) ?? []);
+  const preservations = group.nodes.flatMap((node) => heldBack(group, node, primary) ?? []);
   const actions = [
-    ...admitOnly(primary, admissible(group, primary)),
-    ...held.flatMap(({ action }) => action ?? []),
+    ...admitOnly(primary, admissibleNodes(group, primary)),
+    ...preservations.flatMap(({ action }) => action ?? []),
   ];
-  const [first] = held;
+  const [first] = preservations;
   if (first === undefined) return { actions };
   const { finding, retryInMs } = first;
   const blocked = { ...finding, ...say`${refusal}\n${finding}` };
@@ -187,12 +188,13 @@ function allowStop(
 function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, now } = group;
   const programs = wantedPrograms(group);
-  const isDown = programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));
+  const areProgramsDown =
+    programs.length > 0 && !programs.some(({ name }) => primary.activeUnits?.includes(name));
   return othersThan(nodes, primary).every((node) => {
     const awayMs = observedMs(group, node.memory.outOfSyncSince ?? now);
     const isUnreachable = node.data === undefined && awayMs >= spec.failover.unreachableAfterSeconds * 1000;
     const isAway = node.isLeaving || isUnreachable;
-    return node.isDrained || (isAway && isDown) || awayMs >= standbyWaitMs;
+    return node.isDrained || (isAway && areProgramsDown) || awayMs >= standbyWaitMs;
   });
 }
 

@@ -8,7 +8,7 @@ import { isUnreachable } from './switched-off.ts';
 const maxRebootMs = 120_000;
 
 /** How often (ms) a fence is asked for the proof that an unreachable node is off. */
-const askAgainMs = 10_000;
+const queryIntervalMs = 10_000;
 
 /** True if an unreachable machine may be rebooting. It then comes back by itself, unless a fence switches it off. */
 function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
@@ -24,7 +24,7 @@ const powerOff = ({ name }: NodeFacts): Effect[] => [{ kind: 'fence', node: name
 
 /** Queries the power state. That proves at once that a machine is off, and does not harm one that is booting. */
 const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
-  now - (memory.askedIfOffAt ?? Number.NEGATIVE_INFINITY) >= askAgainMs
+  now - (memory.askedIfOffAt ?? Number.NEGATIVE_INFINITY) >= queryIntervalMs
     ? [{ kind: 'askWhetherOff', node: name }]
     : [];
 
@@ -35,7 +35,7 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: b
   return isSpared ? powerQuery(from, group.now) : powerOff(from);
 }
 
-const isUnproved = (node: NodeFacts): boolean =>
+const needsProofOfOff = (node: NodeFacts): boolean =>
   isUnreachable(node) && node.off === undefined && isFenceInUse(node);
 
 /** Seeks proof that programs run nowhere else: repeats a failover's power-off, or else queries the power state. */
@@ -44,7 +44,7 @@ export function proofsByFence(
   primary: NodeFacts,
 ): Effect[] {
   return othersThan(nodes, primary)
-    .filter(isUnproved)
+    .filter(needsProofOfOff)
     .flatMap((node) => {
       const command = node.powerFence?.order;
       return command !== undefined && command.until === undefined ? powerOff(node) : powerQuery(node, now);
@@ -68,6 +68,6 @@ export function overduePowerOffs(
   const mayBeFrozen = (node: NodeFacts): boolean =>
     node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);
   return othersThan(nodes, primary)
-    .filter((node) => isUnproved(node) && isOverdue(node) && mayBeFrozen(node))
+    .filter((node) => needsProofOfOff(node) && isOverdue(node) && mayBeFrozen(node))
     .flatMap(powerOff);
 }

@@ -47,7 +47,8 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
   const disk = diskFor(node);
   const why = whyNoCopy(node, view, progress);
   if (why !== undefined && isGivenUp(group, name, primary)) return undefined;
-  const finding = why === undefined ? copying(group, node, primary) : notCopied(group, node, primary, why);
+  const finding =
+    why === undefined ? copying(group, node, primary) : notCopiedFinding(group, node, primary, why);
   if (disk === undefined || lacksRoom(disk, view)) return { finding };
   const backoffMs = progress?.step === 'failed' ? retryAt(progress) - group.now : 0;
   if (backoffMs > 0) return { finding, retryInMs: backoffMs };
@@ -90,7 +91,7 @@ const pauseEnd = (
     : 0;
 
 /** The pause of writes is extended when less than this (ms) is left of it. */
-const renewMs = 20_000;
+const minPauseLeftMs = 20_000;
 
 /** The next step towards the snapshot; undefined: wait. `pauseLeftMs`: what is left of the pause of writes. */
 function nextStep(
@@ -100,7 +101,7 @@ function nextStep(
   pauseLeftMs: number,
 ): Preserve['step'] | undefined {
   if (view.isSaving === true || diskFor(node)?.copying?.state === 'running')
-    return pauseLeftMs > renewMs || isUnlinked(view) ? undefined : 'hold';
+    return pauseLeftMs > minPauseLeftMs || isUnlinked(view) ? undefined : 'hold';
   if (node.host.state === 'none') return 'pull';
   return progress?.step === 'saving' ? 'copy' : 'save';
 }
@@ -159,15 +160,15 @@ const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, prima
   message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'into a snapshot' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
 });
 
-function notCopied(group: GroupFacts, node: NodeFacts, primary: string, why: string): Finding {
+function notCopiedFinding(group: GroupFacts, node: NodeFacts, primary: string, why: string): Finding {
   const { name } = node;
   const offer = dataOffer(group, node, primary);
   const others = nodesInQuestion(group, primary).filter((other) => other !== name);
-  const also = others.map((other) => ` and that of ${other}`).join('');
+  const otherNodesText = others.map((other) => ` and that of ${other}`).join('');
   const choices =
     offer === undefined
-      ? say`${also === '' ? 'To give that data up' : `To give up that data${also}`} instead, run: ${acceptDataOf(group, primary)}`
-      : say`There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${also}, run: ${acceptDataOf(group, primary)}`;
+      ? say`${otherNodesText === '' ? 'To give that data up' : `To give up that data${otherNodesText}`} instead, run: ${acceptDataOf(group, primary)}`
+      : say`There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${otherNodesText}, run: ${acceptDataOf(group, primary)}`;
   const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${choices}`;
   return { reason: Reason.PreserveImpossible, ...advice, asksForData: true, uncopied: name };
 }

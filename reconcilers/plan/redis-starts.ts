@@ -5,17 +5,17 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { isOursToStart, willRestart } from '../primary/remedy.ts';
 
-const start = (node: string): Effect => ({ kind: 'startRedis', node });
+const startRedis = (node: string): Effect => ({ kind: 'startRedis', node });
 
 /** True if a node replicates from this one. A restart here may lose data, and the replica would resync and lose it too. */
-const isFollowed = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
+const hasReplica = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
 /**
  * Tells the host of each previous primary to start Redis as a standby, so that the host never lets it accept writes. Applies
  * if that Redis is down, or has refused all writes since its start. Without `primary`, no node is exempt.
  */
-export function assignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
+export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
     .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))
     .filter(({ host }) => host.state === 'answers' && host.assignment?.role === 'primary')
@@ -25,15 +25,15 @@ export function assignments(nodes: readonly NodeFacts[], primary?: string): Effe
 /** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. */
 export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   const repairs = group.nodes
-    .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !isFollowed(group, node))
+    .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !hasReplica(group, node))
     .map(({ name }): Repair => ({ kind: 'crashedRedis', node: name }))
     .filter((repair) => mayRepair(group, repair, group.memory.nodes[repair.node]?.redisHeardAt));
-  return { actions: repairs.map(({ node }) => start(node)), repairs };
+  return { actions: repairs.map(({ node }) => startRedis(node)), repairs };
 }
 
 /** Plans to start each Redis that crashed, that fencing stopped, or that has never run. Skips those an operator stopped. */
 export function redisStarts(group: GroupFacts): RepairPlan {
-  const ours = group.nodes.filter((node) => isOursToStart(group, node) && !isFollowed(group, node));
+  const dueNodes = group.nodes.filter((node) => isOursToStart(group, node) && !hasReplica(group, node));
   const { actions, repairs } = crashedRedisStarts(group);
-  return { actions: [...ours.map(({ name }) => start(name)), ...actions], repairs };
+  return { actions: [...dueNodes.map(({ name }) => startRedis(name)), ...actions], repairs };
 }

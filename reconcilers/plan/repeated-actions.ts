@@ -17,7 +17,7 @@ const maxRepetitions = 10;
 /** An action that is not needed for this long (ms) has had its effect. */
 const forgetAfterMs = 5_000;
 const firstBackoffMs = 1_000;
-const longestBackoffMs = 30_000;
+const maxBackoffMs = 30_000;
 
 /** Fields that the comparison of actions ignores: offsets and replication IDs move while the action stays the same. */
 const volatileFields: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
@@ -57,7 +57,7 @@ function purposeOf(action: Effect): string {
   return `run the action ${action.kind}`;
 }
 
-function described(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose' | 'step'> {
+function summarize(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose' | 'step'> {
   const { kind } = action;
   const node = kind === 'handOver' ? action.to : action.node;
   return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
@@ -78,7 +78,7 @@ export function noteRepetition(
   const before = repetitions.find((one) => one.id === id && one.epoch === epoch);
   const others = repetitions.filter((one) => one.id !== id);
   const count = (before?.count ?? 0) + 1;
-  const counted = { ...before, ...described(action), id, epoch, count, doneAt: endedAt, neededAt: endedAt };
+  const counted = { ...before, ...summarize(action), id, epoch, count, doneAt: endedAt, neededAt: endedAt };
   return { ...memory, repetitions: [...others, counted] };
 }
 
@@ -100,18 +100,18 @@ export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan,
 const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): boolean =>
   step === 'save' && notFollowing?.[node]?.reason === Reason.PreservingData;
 
-const ineffective = ({ repetitions = [] }: Memory): Repetition[] =>
+const ineffectiveRepetitions = ({ repetitions = [] }: Memory): Repetition[] =>
   repetitions.filter(({ count }) => count >= maxRepetitions);
 
 function retryAt({ count, doneAt }: Repetition, action: Effect): number {
-  const longestMs = hasTrait(action, 'urgent') ? firstBackoffMs : longestBackoffMs;
-  return doneAt + backoffMs(count - maxRepetitions + 1, firstBackoffMs, longestMs);
+  const maxMs = hasTrait(action, 'urgent') ? firstBackoffMs : maxBackoffMs;
+  return doneAt + backoffMs(count - maxRepetitions + 1, firstBackoffMs, maxMs);
 }
 
 /** Removes the actions that are in backoff from the plan, and sets `retryInMs` to when the first is due again. */
 export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
   const { memory, now } = group;
-  const repeated = ineffective(memory);
+  const repeated = ineffectiveRepetitions(memory);
   const waitMs = (action: Effect): number => {
     const repetition = repeated.find(({ id }) => id === identityOf(action));
     return repetition === undefined
@@ -120,12 +120,12 @@ export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
   };
   const waiting = plan.actions.filter((action) => waitMs(action) > 0);
   if (waiting.length === 0) return plan;
-  const retryInMs = Math.min(plan.retryInMs ?? longestBackoffMs, ...waiting.map(waitMs));
+  const retryInMs = Math.min(plan.retryInMs ?? maxBackoffMs, ...waiting.map(waitMs));
   return { ...plan, actions: withoutWaiting(plan.actions, waiting), retryInMs };
 }
 
 export const ineffectiveActions = (group: GroupFacts): Finding[] =>
-  ineffective(group.memory)
+  ineffectiveRepetitions(group.memory)
     .filter(({ doneAt, neededAt, count }) => neededAt > doneAt || count > maxRepetitions)
     // Report each purpose once per node: `stopUnits` and `shutOut` have the same one.
     .filter(

@@ -19,7 +19,7 @@ export function restartsAsNow(
   return host.assignment?.role === 'standby' ? 'closed' : 'open';
 }
 
-function runsAndTurnsAway(node: NodeFacts): boolean {
+function runsButRejectsUs(node: NodeFacts): boolean {
   const { redis, host } = node;
   const isRunning = host.state === 'answers' && host.redisUnit?.state === 'running';
   return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
@@ -27,15 +27,15 @@ function runsAndTurnsAway(node: NodeFacts): boolean {
 
 /** True if Redis still rejects the controller after a restart. The controller does not try another one. */
 export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
-  node.memory.restartsAs !== undefined && runsAndTurnsAway(node);
+  node.memory.restartsAs !== undefined && runsButRejectsUs(node);
 
 /** Whether the node lost the primary role without a demotion, and has not been seen as a replica since. */
 function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   const { name, spec, memory, recorded } = node;
-  const last = [status.transition, ...(status.history ?? [])].find(
+  const lastChange = [status.transition, ...(status.history ?? [])].find(
     (change) => change?.from !== undefined && [change.from, change.to].includes(name),
   );
-  if (last?.from !== name || last.to === name || isPlanned(last)) return false;
+  if (lastChange?.from !== name || lastChange.to === name || isPlanned(lastChange)) return false;
   const isAttached = primary.primary?.replicas.some(
     ({ host, port }) =>
       port === spec?.redis.port && [spec.redis.host, ...(recorded?.addresses?.ips ?? [])].includes(host),
@@ -47,20 +47,20 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
   return othersThan(group.nodes, primary)
-    .filter((node) => runsAndTurnsAway(node) && node.memory.restartsAs !== 'closed')
+    .filter((node) => runsButRejectsUs(node) && node.memory.restartsAs !== 'closed')
     .filter((node) => isReplaced(group, node, primary))
     .map(({ name }) => ({ kind: 'stopReplaced', node: name }));
 }
 
 /** A time (ms) longer than Redis waits for its replicas when it stops (redis.conf: shutdown-timeout). */
-const stopWaitsMs = 15_000;
+const maxShutdownWaitMs = 15_000;
 
 /** Kills a replaced primary whose shutdown was aborted by a failed save. Any reply shows that: a saving Redis gives none. */
-export function failedStops(group: GroupFacts, primary: NodeFacts): Effect[] {
+export function killsAfterFailedStop(group: GroupFacts, primary: NodeFacts): Effect[] {
   const hasAborted = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&
     processEvidence(host) === 'stopping' &&
-    group.now - (redisProcess?.since ?? group.now) >= stopWaitsMs;
+    group.now - (redisProcess?.since ?? group.now) >= maxShutdownWaitMs;
   return othersThan(group.nodes, primary)
     .filter(
       (node) => hasAborted(node) && node.memory.restartsAs !== 'closed' && isReplaced(group, node, primary),

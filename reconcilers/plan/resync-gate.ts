@@ -28,7 +28,7 @@ function withoutAction(plan: Plan, unsafe: Effect, at: number): Plan {
 function isSafe(group: GroupFacts, action: Effect, actions: readonly Effect[], index: number): boolean {
   if (action.kind === 'repoint') return mayRepoint(group, action, actions.slice(0, index));
   if (action.kind === 'resyncReplica')
-    return mayCopy(group, nodeOf(group, action.node), nodeOf(group, action.to));
+    return mayResync(group, nodeOf(group, action.node), nodeOf(group, action.to));
   return action.kind !== 'admitReplicas' || mayAdmit(group, action, actions);
 }
 
@@ -38,7 +38,7 @@ function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: rea
   // The source is down. With the resync guard on, the node cannot sync until a later `admitReplicas` passes this check.
   if (action.whileDown === true)
     return earlier.some((other) => other.kind === 'setGuard' && other.node === node.name && other.on);
-  return mayCopy(group, node, nodeOf(group, action.to));
+  return mayResync(group, node, nodeOf(group, action.to));
 }
 
 function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions: readonly Effect[]): boolean {
@@ -49,18 +49,18 @@ function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions:
   return action.replicas
     .filter((name) => name !== origin.name && !admittedBy(source).includes(name))
     .map((name) => nodeOf(group, name))
-    .every((node) => hasAccess(node, origin) || mayCopy(group, node, origin));
+    .every((node) => canAlreadySync(node, origin) || mayResync(group, node, origin));
 }
 
 /** True if the node can already sync from `origin`, so a further admission changes nothing. */
-function hasAccess(node: NodeFacts, origin: NodeFacts): boolean {
+function canAlreadySync(node: NodeFacts, origin: NodeFacts): boolean {
   const isAdmitted = admittedBy(origin).includes(node.name);
   if (node.data === undefined) return isAdmitted;
   return node.follows === origin.name && (isAdmitted || !isGuarded(node));
 }
 
 /** True if `node` loses nothing by syncing from `source`, or if its data has been preserved or given up. */
-function mayCopy(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
+function mayResync(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   if (node.data === undefined || source.data === undefined) return false;
   return (
     !mayLoseData(ledgerOf(group), node.data, source.data) ||

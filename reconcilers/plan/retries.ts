@@ -6,7 +6,7 @@ import { mayRepair, type Repair } from '../facts/repairs.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 import { type Clocks, instantOf, offWall, pastInstantOf } from '../facts/time/wall-clock.ts';
 
-const shortestWaitMs = 60_000;
+const minWaitMs = 60_000;
 /** Retries end once a run fails this long (ms) after the first failure. */
 const retryWindowMs = 450_000;
 
@@ -14,7 +14,7 @@ const retryWindowMs = 450_000;
 export function isRetryDue(firstAt: number, lastAt: number, now: number): boolean {
   const failingMs = lastAt - firstAt;
   // The wait doubles, which gives at most four retries: after about 1, 2, 4 and 8 minutes.
-  return failingMs < retryWindowMs && now - lastAt >= Math.max(shortestWaitMs, failingMs);
+  return failingMs < retryWindowMs && now - lastAt >= Math.max(minWaitMs, failingMs);
 }
 
 /** True if `status.repairs` has a backup retry newer than `lastTime`. The backup poller carries it out. */

@@ -7,9 +7,9 @@ import { isManaged } from './settings/overrides.ts';
 /** Limits a split brain while the primary is undecided: makes all writable primaries but one refuse writes. */
 export function closeRivals(group: GroupFacts, expected: string | undefined): Effect[] {
   const { nodes, spec, status } = group;
-  const open = nodes.filter(({ primary }) => primary !== undefined && !isClosedToWrites(primary));
+  const writable = nodes.filter(({ primary }) => primary !== undefined && !isClosedToWrites(primary));
   // Servers that no controller has ever managed keep their clients.
-  if (open.length < 2 || (highestEpoch(group) === 0 && !open.some(isManaged))) return [];
+  if (writable.length < 2 || (highestEpoch(group) === 0 && !writable.some(isManaged))) return [];
   // Which primary stays writable: the first criterion that any of them meets decides.
   const criteria: readonly ((node: NodeFacts) => boolean)[] = [
     ({ name }) => name === expected,
@@ -20,12 +20,12 @@ export function closeRivals(group: GroupFacts, expected: string | undefined): Ef
     ({ name }) => status.currentPrimary !== undefined && name !== status.currentPrimary,
     ({ name }) => name === spec.primary,
   ];
-  const [kept = open[0]] = criteria.flatMap((criterion) => open.filter(criterion));
-  const closing = {
+  const [kept = writable[0]] = criteria.flatMap((criterion) => writable.filter(criterion));
+  const refuseWrites = {
     kind: 'applyConfig',
     settings: closedToWrites,
     replicationLogin: false,
     mayPass: true,
   } as const;
-  return open.filter((node) => node !== kept).map(({ name }) => ({ ...closing, node: name }));
+  return writable.filter((node) => node !== kept).map(({ name }) => ({ ...refuseWrites, node: name }));
 }

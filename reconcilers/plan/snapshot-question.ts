@@ -34,7 +34,7 @@ export function isGivenUp(group: GroupFacts, node: string, primary: string): boo
   return (group.overrides.acceptDataOf?.epoch ?? 0) >= question.epoch;
 }
 
-export interface Decided {
+export interface QuestionInput {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
   /** Everything in the operator's annotations, including expired answers. */
@@ -42,25 +42,25 @@ export interface Decided {
 }
 
 /** Updates the question in status. Starts a new epoch if an earlier answer could be mistaken for one to this question. */
-export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
+export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }: QuestionInput): Status {
   const { status, overrides } = group;
   const primary = verdict.change?.to ?? verdict.current ?? '';
-  const open = openQuestion(group, primary);
+  const question = openQuestion(group, primary);
   const uncopied = [plan.blocked, ...Object.values(plan.notFollowing ?? {})].flatMap(
     (finding) => finding?.uncopied ?? [],
   );
-  const nodes = [...new Set([...(open?.nodes ?? []), ...uncopied])];
-  const hasGrown = nodes.length > (open?.nodes.length ?? 0);
+  const nodes = [...new Set([...(question?.nodes ?? []), ...uncopied])];
+  const hasGrown = nodes.length > (question?.nodes.length ?? 0);
   const isAnswered = asked.acceptDataOf?.epoch === epochOf(status);
   const hasExpired = uncopied.length > 0 && isAnswered && overrides.acceptDataOf === undefined;
   const runId = nodeOf(group, primary).data?.runId;
   if (runId === undefined || !(hasGrown || hasExpired))
     return status.internal?.snapshotQuestion === undefined
       ? status
-      : withInternal(status, { snapshotQuestion: open });
+      : withInternal(status, { snapshotQuestion: question });
   // An answer to the previous question, about fewer nodes, may still be on its way, for example through Git.
-  const isEpochSpent = isAnswered || open !== undefined;
-  const epoch = isEpochSpent ? highestEpoch(group) + 1 : epochOf(status);
+  const needsNewEpoch = isAnswered || question !== undefined;
+  const epoch = needsNewEpoch ? highestEpoch(group) + 1 : epochOf(status);
   const fromEpoch = epochBeforeQuestion(status, primary);
   return withInternal(
     { ...status, epoch },

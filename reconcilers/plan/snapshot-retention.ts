@@ -28,13 +28,13 @@ export function pruningFor(
   const isReplaced = ({ replicationId, offset = 0 }: Snapshot): boolean =>
     hasReached(view, { replicationId, offset });
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
-  let missing = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
+  let missingBytes = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
   const paths: string[] = [];
   // If the host's list is shortened, delete only from its oldest entries: the notification must name each snapshot.
   for (const { path, bytes } of others.slice(unlistedCopies > 0 ? -oldestListed : 0).reverse()) {
-    if (missing <= 0) break;
+    if (missingBytes <= 0) break;
     paths.unshift(path);
-    missing -= bytes;
+    missingBytes -= bytes;
   }
   return paths.length === 0 ? undefined : { keep: others.length + unlistedCopies - paths.length + 1, paths };
 }

@@ -2,7 +2,7 @@ import type { EffectOf } from '../action.ts';
 import { isAtMaxClients } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { fastestPace } from '../facts/last-seen.ts';
+import { peakWriteRate } from '../facts/last-seen.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
@@ -43,8 +43,8 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   if (refusesAlone(primary)) return undefined;
   // Rely only on the configured backlog size. Redis 7 keeps more, but only while the old connection is open.
   const { start, bytes } = primary.backlog;
-  const pace = fastestPace(group.memory, group.now) ?? 0;
-  const maxLagBytes = Math.floor(bytes - Math.max(pace * spareSeconds, bytes * spareShare));
+  const writeRate = peakWriteRate(group.memory, group.now) ?? 0;
+  const maxLagBytes = Math.floor(bytes - Math.max(writeRate * spareSeconds, bytes * spareShare));
   if (replica.offset + 1 < start || lagBytes(replica, primary) > maxLagBytes) return undefined;
   return { kind: 'reconnectReplica', node: name, to: source.name, maxLagBytes };
 }

@@ -15,11 +15,11 @@ import type { Plan } from './plan.ts';
 import { overduePowerOffs, proofsByFence } from './power-off.ts';
 import { outdatedRestarts } from './programs/outdated-programs.ts';
 import { rehearsals } from './programs/rehearsals.ts';
-import { startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { startUnitsOn, stopElsewhere } from './programs/unit-placement.ts';
 import { endUnits } from './programs/unit-stop.ts';
 import { warmStandbys, withWaitingRestarted } from './programs/warm-standby.ts';
-import { assignments, redisStarts } from './redis-starts.ts';
-import { failedStops, replacedPrimaryStops } from './replaced-primary.ts';
+import { redisStarts, standbyAssignments } from './redis-starts.ts';
+import { killsAfterFailedStop, replacedPrimaryStops } from './replaced-primary.ts';
 import { backupRetries, saveRetries } from './retries.ts';
 import { temporaryChanges } from './settings/apply-overrides.ts';
 import { unsavedWrites } from './settings/config-files.ts';
@@ -36,9 +36,9 @@ const proofWaits: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotPr
  * Plans a pass in which the primary stays: moves the programs to it, points replicas at it, applies settings and runs
  * repairs. `lift` is the action that turns off its `min-replicas-to-write`, if one precedes this plan.
  */
-export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
+export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
   const stops = stopElsewhere(group, primary);
-  const start = startBeside(group, primary, stops);
+  const start = startUnitsOn(group, primary, stops);
   const replicas = makeReplicas(group, primary);
   const stalled = reconnectStalled(group, primary);
   const restarts = redisStarts(group);
@@ -48,16 +48,16 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     isWithheld(group, node, setting),
   );
   // If the primary refuses all writes, apply its settings first: programs must be able to write when they start.
-  const isClosed = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
+  const refusesWrites = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const mainActions: readonly Effect[] = [
-    ...(isClosed ? settings : []),
+    ...(refusesWrites ? settings : []),
     ...endCopyPause(primary, group.now),
     ...resumed.actions,
     ...unfinished.release,
     ...stops,
     ...start.actions,
     ...endUnits(primary, unitsToStop(group, primary), group.now),
-    ...assignments(group.nodes, primary.name),
+    ...standbyAssignments(group.nodes, primary.name),
     ...replacedPrimaryStops(group, primary),
     ...guardActions(group, primary),
     ...replicas.actions /* safeguard: repoint-replicas */,
@@ -65,17 +65,17 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...restarts.actions,
     ...withWaitingRestarted(group, primary, rotationActions(group)),
     ...newPasswordActions(group),
-    ...(isClosed ? [] : settings),
+    ...(refusesWrites ? [] : settings),
   ];
   const waitsForProof = start.blocked !== undefined && proofWaits.includes(start.blocked.reason);
   const powerActions = waitsForProof
     ? proofsByFence(group, primary)
     : [...overduePowerOffs(group, primary), ...switchOn(group, primary)];
-  const uncopied = Object.values(replicas.notFollowing).find(
+  const preserveFailure = Object.values(replicas.notFollowing).find(
     ({ reason }) => reason === Reason.PreserveImpossible,
   );
-  const blocked = uncopied ?? refusedSetting(group);
-  const units = start.blocked === undefined ? undefined : blockedBy(start.blocked);
+  const blocked = preserveFailure ?? refusedSetting(group);
+  const unitsWait = start.blocked === undefined ? undefined : blockedBy(start.blocked);
   const outdated = outdatedRestarts(group, primary);
   const saves = saveRetries(group, primary);
   const checks = rehearsals(group, primary);
@@ -91,7 +91,9 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
     ...restarts.repairs,
     ...outdated.repairs,
   ];
-  const waits = [units?.retryInMs, replicas.retryInMs, stalled.retryInMs].filter((ms) => ms !== undefined);
+  const waits = [unitsWait?.retryInMs, replicas.retryInMs, stalled.retryInMs].filter(
+    (ms) => ms !== undefined,
+  );
   return {
     actions: [
       ...mainActions,
@@ -106,12 +108,12 @@ export function arrangeAround(group: GroupFacts, primary: NodeFacts, lift?: Effe
       ...temporary.actions,
       ...resync.actions,
       // These kills are `fence` actions. They come last, because a failed fence skips everything after it.
-      ...failedStops(group, primary),
+      ...killsAfterFailedStop(group, primary),
     ],
     notFollowing: replicas.notFollowing,
     ...(repairs.length === 0 ? {} : { repairs }),
     ...(blocked === undefined ? {} : { blocked }),
-    ...(units === undefined ? {} : { unitsBlocked: units.blocked }),
+    ...(unitsWait === undefined ? {} : { unitsBlocked: unitsWait.blocked }),
     ...(waits.length === 0 ? {} : { retryInMs: Math.min(...waits) }),
   };
 }
@@ -121,10 +123,10 @@ function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
   // Units that we have asked to stop, and that are still stopping.
-  const ending = unitsOn(host).filter(
+  const stopping = unitsOn(host).filter(
     ({ name, state }) => state === 'stopping' && memory.unitRuns?.[name]?.isAsked === true,
   );
-  return [...group.held, ...hung, ...ending].map(({ name }) => name);
+  return [...group.held, ...hung, ...stopping].map(({ name }) => name);
 }
 
 /** Resumes the primary's writes, if they were paused to copy its data before it turned out to be the recorded primary. */

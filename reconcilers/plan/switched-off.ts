@@ -41,9 +41,9 @@ export function powerOnText({ memory, powerFence }: NodeFacts): string | undefin
   return memory.switchedOnAt === undefined ? undefined : 'The controller has switched it on again.';
 }
 
-function whatNext(node: NodeFacts, fence: FenceSpec): Advice | string {
-  const tried = powerOnText(node);
-  if (tried !== undefined) return tried;
+function nextStepAdvice(node: NodeFacts, fence: FenceSpec): Advice | string {
+  const attemptText = powerOnText(node);
+  if (attemptText !== undefined) return attemptText;
   if (!wantsPowerOn(fence)) return say`It stays off. ${powerOnAdvice(fence)}`;
   const byItself = 'The controller switches it on again by itself.';
   return fence.ssh === undefined ? byItself : say`${byItself} ${powerOnAdvice(fence)}`;
@@ -56,30 +56,30 @@ const isBooting = (node: NodeFacts): boolean =>
   node.memory.switchedOnAt !== undefined &&
   !powerOnFailed(node);
 
-function foundOff({ name }: NodeFacts, fence: FenceSpec): Finding {
+function foundOffFinding({ name }: NodeFacts, fence: FenceSpec): Finding {
   const advice = say`${name} was found off. It stays off, since nothing shows that the controller powered it off. If it is a saved (hibernated) VM, discard the saved state first, or what ran there resumes. ${powerOnAdvice(fence)}`;
   return { reason: Reason.NodeFoundOff, ...advice };
 }
 
 /** Reports a node whose machine is off, and so does not come back by itself, or is booting after our power-on. */
-export function switchedOff(node: NodeFacts): Finding | undefined {
+export function poweredOffFinding(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isUnreachable(node)) return undefined;
   if (node.fence?.proof === 'PoweredOff' && node.powerFence?.offByOrder === false)
-    return node.isDrained ? undefined : foundOff(node, fence);
+    return node.isDrained ? undefined : foundOffFinding(node, fence);
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
     node.memory.switchedOnAt === undefined || powerOnFailed(node) ? 'is off' : 'does not answer yet';
-  const advice = say`${node.name} ${state}: the controller switched it off to make sure that nothing runs there. ${whatNext(node, fence)}`;
+  const advice = say`${node.name} ${state}: the controller switched it off to make sure that nothing runs there. ${nextStepAdvice(node, fence)}`;
   return { reason: Reason.NodeSwitchedOff, ...advice };
 }
 
-const retryMs = 20_000;
+const backoffMs = 20_000;
 
 const maySwitchOn = (node: NodeFacts, now: number): boolean =>
   node.spec?.fence !== undefined &&
   canPowerOn(node.spec.fence) &&
-  now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (powerOnFailed(node) ? retryMs : bootMs);
+  now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (powerOnFailed(node) ? backoffMs : bootMs);
 
 /** Plans to power fenced nodes on again once the change of primary is complete, if their spec or a drill asks for that. */
 export function switchOn(
@@ -105,10 +105,10 @@ export function switchedOffBy({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFa
 export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'now'>): Effect[] {
   if (group.spec.paused) return [];
   return group.nodes.flatMap((node): Effect[] => {
-    const by = switchedOffBy(group, node);
+    const fenceOwner = switchedOffBy(group, node);
     const reaches = node.powerFence?.hit?.node;
-    if (by === undefined || reaches === undefined || !maySwitchOn(by, group.now)) return [];
-    return [{ kind: 'switchOn', node: by.name, reaches }];
+    if (fenceOwner === undefined || reaches === undefined || !maySwitchOn(fenceOwner, group.now)) return [];
+    return [{ kind: 'switchOn', node: fenceOwner.name, reaches }];
   });
 }
 

@@ -7,7 +7,7 @@ import type { Finding } from '../reasons.ts';
 import { admitForSwitchover } from './admission.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
-import { addressAndPrograms, startBeside, stopElsewhere } from './programs/unit-placement.ts';
+import { addressAndPrograms, startUnitsOn, stopElsewhere } from './programs/unit-placement.ts';
 import { stillStopping } from './programs/unit-stop.ts';
 import { streamOptions } from './settings/raised-backlog.ts';
 
@@ -21,10 +21,10 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
   if (wait !== undefined) return wait;
   const target = nodeOf(programs, to.name);
   const stops = stopElsewhere(programs, target);
-  const start = startBeside(programs, target, stops);
+  const start = startUnitsOn(programs, target, stops);
   const saveOldRole = { kind: 'persistRole', node: from.name } as const;
   // Save the old primary's role before a slow start. If it restarted meanwhile, its config file would make it primary again.
-  const isSlow = haveSlowStart(to);
+  const isStartSlow = hasSlowUnits(to);
   return {
     actions: [
       ...admitForSwitchover(group, from, to),
@@ -44,10 +44,10 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
         ...streamOptions(group, to),
       },
       ...(address === undefined ? [] : [addressMove(address, from, to)]),
-      ...(isSlow ? [saveOldRole] : []),
+      ...(isStartSlow ? [saveOldRole] : []),
       ...start.actions,
       ...moveFollowers(group, { from, to, how: 'handOver' }),
-      ...(isSlow ? [] : [saveOldRole]),
+      ...(isStartSlow ? [] : [saveOldRole]),
       { kind: 'persistRole', node: to.name },
     ],
     ...(start.blocked === undefined ? {} : { unitsBlocked: start.blocked }),
@@ -62,7 +62,7 @@ const addressMove = ({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Effe
 });
 
 /** True if a unit has Type=notify, so that its start lasts until it is ready. Others start faster than a file is written. */
-function haveSlowStart({ host }: NodeFacts): boolean {
+function hasSlowUnits({ host }: NodeFacts): boolean {
   return host.state === 'answers' && host.units.some(({ notifiesReady }) => notifiesReady === true);
 }
 

@@ -11,24 +11,24 @@ export interface FieldChange {
 
 /** Lists the spec fields and `understudy.dev/` annotations that differ, with defaults applied and secrets masked. */
 export const changedFields = (live: FailoverGroup, next: FailoverGroup): FieldChange[] => [
-  ...differences('metadata.annotations', requestsOf(live), requestsOf(next)),
+  ...differences('metadata.annotations', ownAnnotations(live), ownAnnotations(next)),
   ...differences('spec', live.spec, next.spec),
 ];
 
-const requestsOf = ({ metadata: { annotations = {} } }: FailoverGroup): object =>
+const ownAnnotations = ({ metadata: { annotations = {} } }: FailoverGroup): object =>
   Object.fromEntries(Object.entries(annotations).filter(([name]) => name.startsWith('understudy.dev/')));
 
 const isNamedList = (value: unknown): value is { name: string }[] =>
   Array.isArray(value) && value.every((item) => isRecord(item) && typeof item.name === 'string');
 
-function partsOf(value: unknown): Map<string, unknown> | undefined {
+function childrenOf(value: unknown): Map<string, unknown> | undefined {
   if (isNamedList(value)) return new Map(value.map((item) => [`[${item.name}]`, item]));
   return isRecord(value) ? new Map(Object.entries(value).map(([key, item]) => [`.${key}`, item])) : undefined;
 }
 
 function differences(field: string, from: unknown, to: unknown): FieldChange[] {
   if (JSON.stringify(from) === JSON.stringify(to)) return [];
-  const [before, after] = [partsOf(from), partsOf(to)];
+  const [before, after] = [childrenOf(from), childrenOf(to)];
   if (before === undefined || after === undefined)
     return [{ field, from: masked(field, from), to: masked(field, to) }];
   const changes = [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
@@ -40,10 +40,11 @@ function differences(field: string, from: unknown, to: unknown): FieldChange[] {
 }
 
 /** Fields masked whole, since no pattern could find their secrets: Redis credentials, a password hash, fence commands. */
-const opaque = /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;
+const secretField =
+  /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;
 
 function masked(field: string, value: unknown): unknown {
   if (typeof value === 'boolean' && field.endsWith('.powerOn')) return value;
-  if (value !== undefined && opaque.test(field)) return redacted;
-  return mapStrings(value, (text, name) => (opaque.test(name) ? redacted : maskValue(text)));
+  if (value !== undefined && secretField.test(field)) return redacted;
+  return mapStrings(value, (text, name) => (secretField.test(name) ? redacted : maskValue(text)));
 }

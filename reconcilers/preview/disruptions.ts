@@ -2,7 +2,7 @@ import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import type { Situation } from '../facts/situation.ts';
-import { isFailbackUpToPerson, requestOf } from '../primary/request.ts';
+import { isFailbackManual, requestOf } from '../primary/request.ts';
 import { type Decision, reconcile } from '../reconcile.ts';
 
 /** A consequence of a proposed edit of the group that its reviewer must know about. */
@@ -49,7 +49,7 @@ export function movesAndStops(situation: Situation): Disruption[] {
     }));
   const group = derive(situation);
   const decision = situation.observation.nodes.length > 0 ? reconcile(situation) : undefined;
-  const move = moveOf(group, decision) ?? automaticFailback(group);
+  const move = primaryMove(group, decision) ?? automaticFailback(group);
   const stops = group.nodes.flatMap((node): Disruption[] => {
     const losesPrimary = move?.when === 'now' && node.name === primaryIn(group);
     const programs = runningOn(group, node).filter(
@@ -71,7 +71,7 @@ const isStopPlanned = (decision: Decision | undefined, node: string, unit: strin
       action.units.includes(unit),
   ) === true;
 
-function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption | undefined {
+function primaryMove(group: GroupFacts, decision: Decision | undefined): Disruption | undefined {
   const { change, blocked, current: from = primaryIn(group) } = decision?.verdict ?? {};
   const drainTarget = nodeOf(group, from).isDrained ? 'a node that is not drained' : undefined;
   const to = change?.to ?? requestOf(group, from)?.to ?? drainTarget;
@@ -86,7 +86,7 @@ function moveOf(group: GroupFacts, decision: Decision | undefined): Disruption |
 function automaticFailback(group: GroupFacts): Disruption | undefined {
   const { primary, failback } = group.spec;
   if (failback.policy !== 'Automatic' || primary === primaryIn(group)) return undefined;
-  if (isFailbackUpToPerson(group, primary) || nodeOf(group, primary).isDrained) return undefined;
+  if (isFailbackManual(group, primary) || nodeOf(group, primary).isDrained) return undefined;
   const message = `The primary would fail back to ${primary} as soon as spec.failback allows it.`;
   return { kind: 'move', when: 'later', message };
 }

@@ -25,7 +25,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
   const { spec, status } = withMembers({ spec: proposal.spec, status: live.status });
   const unprobed = spec.nodes.filter((node) => !live.spec.nodes.some((known) => isSameNode(known, node)));
   // Use no probes at all if one is missing, because the planner would treat that node as failed.
-  const nodes = unprobed.length > 0 ? [] : live.observation.nodes.flatMap((node) => seenWith(spec, node));
+  const nodes = unprobed.length > 0 ? [] : live.observation.nodes.flatMap((node) => adaptProbe(spec, node));
   const { problem: _replaced, ...valid } = live;
   const next = {
     ...valid,
@@ -35,13 +35,13 @@ export function preview(live: Situation, proposal: Proposal): Preview {
     generation: live.generation + 1,
     observation: { ...live.observation, nodes },
   };
-  const waiting = movesAndStops(live).filter(({ when }) => when === 'later');
-  const wasPending = (one: Disruption): boolean => waiting.some((other) => isSame(one, other));
-  const found = movesAndStops(next);
+  const alreadyPending = movesAndStops(live).filter(({ when }) => when === 'later');
+  const wasPending = (one: Disruption): boolean => alreadyPending.some((other) => isSame(one, other));
+  const predicted = movesAndStops(next);
   return {
     ...(nodes.length > 0 && { decision: reconcile(next) }),
     disruptions: [
-      ...found.filter((one) => !wasPending(one)),
+      ...predicted.filter((one) => !wasPending(one)),
       ...lostNodes(live, spec),
       ...unmanagedPrograms(live, spec),
       ...lostAddress(live.spec, spec),
@@ -49,7 +49,7 @@ export function preview(live: Situation, proposal: Proposal): Preview {
       ...newRequests(live, proposal),
     ],
     notes: [
-      ...found.filter(wasPending).map(({ message }) => `Pending even without this change. ${message}`),
+      ...predicted.filter(wasPending).map(({ message }) => `Pending even without this change. ${message}`),
       ...unprobed.map(
         ({ name }) => `${name} was not probed, because only the proposed file has its address.`,
       ),
@@ -64,7 +64,7 @@ const isSameNode = (one: NodeSpec, other: NodeSpec): boolean =>
 const hasUnit = ({ units }: FailoverGroupSpec, unit: string): boolean =>
   units.some(({ name }) => name === unit);
 
-const stopped: Omit<UnitView, 'name'> = {
+const stoppedUnit: Omit<UnitView, 'name'> = {
   state: 'stopped',
   result: 'success',
   restarts: 0,
@@ -73,7 +73,7 @@ const stopped: Omit<UnitView, 'name'> = {
 };
 
 /** Adapts a node's probe to the proposed spec: drops a removed node, and assumes that new units are stopped. */
-function seenWith(spec: FailoverGroupSpec, node: NodeObservation): NodeObservation[] {
+function adaptProbe(spec: FailoverGroupSpec, node: NodeObservation): NodeObservation[] {
   const { host } = node;
   if (!spec.nodes.some(({ name }) => name === node.name)) return [];
   // A setting that the probe has not read counts as different.
@@ -84,7 +84,7 @@ function seenWith(spec: FailoverGroupSpec, node: NodeObservation): NodeObservati
       : node.redis;
   if (host.state !== 'answers') return [{ ...node, redis }];
   const units = spec.units.map(
-    ({ name }) => host.units.find((unit) => unit.name === name) ?? { ...stopped, name },
+    ({ name }) => host.units.find((unit) => unit.name === name) ?? { ...stoppedUnit, name },
   );
   return [{ ...node, redis, host: { ...host, units } }];
 }
@@ -95,17 +95,17 @@ const entryOf = (node: NodeSpec, { nodes }: FailoverGroupSpec): NodeSpec | undef
 
 function lostNodes(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   return live.spec.nodes.flatMap((node): Disruption[] => {
-    const kept = entryOf(node, spec);
+    const proposed = entryOf(node, spec);
     const kind = node.name === primaryIn(live) ? 'primary' : 'standby';
-    const found = (what: string): Disruption[] => [
+    const disruption = (what: string): Disruption[] => [
       { kind, when: 'now', message: `The ${kind} ${node.name} would ${what}` },
     ];
-    if (isRemoved(kept))
-      return isRemoved(node) ? [] : found('leave the group once the change of primary is complete.');
-    if (kept !== undefined && isSameNode(node, { ...kept, name: node.name }))
-      return kept.name === node.name ? [] : found(`be renamed to ${kept.name}.`);
-    const what = kept === undefined ? 'leave the group' : 'get another address or login';
-    return found(
+    if (isRemoved(proposed))
+      return isRemoved(node) ? [] : disruption('leave the group once the change of primary is complete.');
+    if (proposed !== undefined && isSameNode(node, { ...proposed, name: node.name }))
+      return proposed.name === node.name ? [] : disruption(`be renamed to ${proposed.name}.`);
+    const what = proposed === undefined ? 'leave the group' : 'get another address or login';
+    return disruption(
       kind === 'primary' ? `${what}, so the group may lose its primary. Switch over first.` : `${what}.`,
     );
   });
@@ -165,7 +165,7 @@ function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
 }
 
 /** Annotations that only get a warning: they take several passes, and their validity depends on when they are merged. */
-const requests = [
+const requestWarnings = [
   ['drill', 'requests a drill, which may move the primary and stop programs'],
   ['rollout', 'requests a rollout, which moves the primary and restarts programs'],
   ['restore', 'requests a restore, which stops programs and replaces all data'],
@@ -174,7 +174,7 @@ const requests = [
 ] as const;
 
 const newRequests = (live: Proposal, { overrides }: Proposal): Disruption[] =>
-  requests
+  requestWarnings
     .filter(([name]) => overrides[name] !== undefined && !isSame(overrides[name], live.overrides[name]))
     .map(([, what]) => ({ kind: 'request', when: 'later', message: `An annotation ${what}.` }));
 

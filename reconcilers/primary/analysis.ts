@@ -1,5 +1,5 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import { longestUnseenMs } from '../facts/memory.ts';
+import { maxProbeGapMs } from '../facts/memory.ts';
 import { unheardAfterSeconds } from '../facts/replication/replication-link.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Evidence } from './evidence.ts';
@@ -18,7 +18,7 @@ type FenceNeed =
 type Policy = FailoverGroupSpec['failover'];
 
 /** How long (s) evidence must last. A server that reports why it cannot serve gets half the time of an unresponsive one. */
-const limits = {
+const timeouts = {
   unreachableAfterSeconds: (policy: Policy) => policy.unreachableAfterSeconds,
   stoppedGraceSeconds: (policy: Policy) => policy.stoppedGraceSeconds,
   blockedAfterSeconds: (policy: Policy) => policy.blockedAfterSeconds,
@@ -36,9 +36,9 @@ export interface Row {
   readonly only?: 'unverified' | 'stale' | 'diskFailing';
   readonly verdict: 'alive' | 'dead' | 'wait';
   /** How long all of the row's evidence must have lasted before the verdict counts. */
-  readonly after?: keyof typeof limits;
+  readonly after?: keyof typeof timeouts;
   /** Replaces `after` if the failover would promote the node that an operator has requested. */
-  readonly afterRequest?: keyof typeof limits;
+  readonly afterRequest?: keyof typeof timeouts;
   /** The row stops matching once the port has been down for about the time of this setting. */
   readonly until?: 'unreachableAfterSeconds';
   readonly fence?: FenceNeed;
@@ -279,14 +279,14 @@ export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
 
 /** Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would promote. */
 export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis {
-  const row = analysisTable.find((candidate) => fits(candidate, evidence, policy));
+  const row = analysisTable.find((candidate) => rowMatches(candidate, evidence, policy));
   if (row === undefined) throw new Error(`no row of the analysis table fits ${JSON.stringify(evidence)}`);
   const { reason, message } = row;
   const fence = row.fence ?? 'none';
   const after = (isAsked ? row.afterRequest : undefined) ?? row.after;
-  const wait = after === undefined ? 0 : limits[after](policy) * 1000 - heldMs(row, evidence);
-  if (row.verdict === 'dead' && wait > 0)
-    return { reason, verdict: 'wait', fence, message, decidesInMs: wait };
+  const waitMs = after === undefined ? 0 : timeouts[after](policy) * 1000 - heldMs(row, evidence);
+  if (row.verdict === 'dead' && waitMs > 0)
+    return { reason, verdict: 'wait', fence, message, decidesInMs: waitMs };
   return { reason, verdict: row.verdict, fence, message };
 }
 
@@ -301,10 +301,10 @@ function heldMs({ host, links }: Row, { heldMs: held }: Evidence): number {
 }
 
 /** How long the replicas of a dead node may seem to hear it, counted from the last probe that it answered. */
-const heardAtMostMs = (policy: Policy): number => unheardAfterSeconds(policy) * 1000 + longestUnseenMs;
+const maxStillHeardMs = (policy: Policy): number => unheardAfterSeconds(policy) * 1000 + maxProbeGapMs;
 
-function fits(row: Row, evidence: Evidence, policy: Policy): boolean {
-  if (row.until !== undefined && evidence.heldMs.port >= heardAtMostMs(policy)) return false;
+function rowMatches(row: Row, evidence: Evidence, policy: Policy): boolean {
+  if (row.until !== undefined && evidence.heldMs.port >= maxStillHeardMs(policy)) return false;
   if (!row.port.includes(evidence.port)) return false;
   if (row.host !== 'any' && !row.host.includes(evidence.host)) return false;
   if (row.links !== 'any' && !row.links.includes(evidence.links)) return false;

@@ -16,17 +16,17 @@ export function assignedPrimary({ nodes }: Pick<GroupFacts, 'nodes'>): NodeFacts
   // A controller has since made it refuse writes, in favour of another primary.
   if (fenceNamed(requiredReplicas(latest.primary)) === 'closedByController') return undefined;
   // An unreachable node shows no change. The caller decides whether to wait for it.
-  return othersThan(nodes, latest).some((node) => mayBeLater(node, latest)) ? undefined : latest;
+  return othersThan(nodes, latest).some((node) => showsLaterChange(node, latest)) ? undefined : latest;
 }
 
 /** True unless a server carries another group's ID. The epochs of two groups cannot be compared. */
 function areOfOneGroup(nodes: readonly NodeFacts[]): boolean {
-  const marks = new Set(nodes.flatMap(({ data }) => data?.guard?.groupId ?? []));
-  return marks.size <= 1 && !nodes.some(({ redis }) => 'isForeign' in redis);
+  const groupIds = new Set(nodes.flatMap(({ data }) => data?.guard?.groupId ?? []));
+  return groupIds.size <= 1 && !nodes.some(({ redis }) => 'isForeign' in redis);
 }
 
 /** Whether the node shows a change that came after the assignment of `latest`. A change by hand raises no epoch. */
-function mayBeLater(node: NodeFacts, latest: NodeFacts): boolean {
+function showsLaterChange(node: NodeFacts, latest: NodeFacts): boolean {
   const { primary, replica, follows, host } = node;
   if (follows === latest.name) return false;
   const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);

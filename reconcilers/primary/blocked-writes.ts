@@ -63,10 +63,10 @@ const moveWindowMs = 3_600_000;
 const maxMemoryShare = 0.9;
 
 /** Requests a switchover if the primary refuses writes because of its disk or maxmemory, and a standby would accept them. */
-export function requestForRefusing(
+export function requestForRefusedWrites(
   group: GroupFacts,
   from: NodeFacts,
-  asked: Request | undefined,
+  pending: Request | undefined,
 ): Request | undefined {
   const { spec, status } = group;
   if (status.transition !== undefined) return begunRequest(status, from, 'refusal');
@@ -77,7 +77,7 @@ export function requestForRefusing(
     (node) => whyNotSwitchOver({ group, from, to: node }) === undefined,
   );
   // Yield to a pending request that can be carried out, since it moves the primary as well.
-  if (eligible.some(({ name }) => name === asked?.to)) return undefined;
+  if (eligible.some(({ name }) => name === pending?.to)) return undefined;
   // `whyNotSwitchOver` has checked the standby's disk. Skip a target whose last attempt failed and needs an operator.
   const to = eligible.find(
     (node) =>
@@ -100,6 +100,6 @@ function mayMove({ spec, status, now, wall }: GroupFacts): boolean {
 function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFacts): boolean {
   if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;
   const limit = data.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
-  const present = from.data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
-  return limit > present && data.usedMemoryBytes < limit * maxMemoryShare;
+  const primaryLimit = from.data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
+  return limit > primaryLimit && data.usedMemoryBytes < limit * maxMemoryShare;
 }

@@ -21,7 +21,7 @@ import { historyOf } from '../lineage/history.ts';
 import { canRescue, hasLostLeast } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { handedTo, promotionOf } from '../transition/progress.ts';
+import { positionHandedTo, promotionOf } from '../transition/progress.ts';
 import { hasSavedWrites } from './clean-stop.ts';
 import type { Candidacy, Succession } from './enough-data.ts';
 import {
@@ -53,11 +53,11 @@ const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
 const aofWorks: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned && from.data?.isAofRewriteFailing !== true ? failedRewrite(group.spec, node) : undefined;
 
-const hasRoom: Check<Candidacy> = ({ group, node, from, planned }) =>
+const hasEnoughMemory: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned ? tooSmallFor(node, from, group) : undefined;
 
 /** Refuses a switchover to a node with a pending power-off. In a failover, such a node is better than none. */
-const staysOn: Check<Candidacy> = ({ group, node, planned }) =>
+const noPowerOffPending: Check<Candidacy> = ({ group, node, planned }) =>
   planned ? pendingPowerOff(group, node) : undefined;
 
 /** Rejects a node that is not a replica of the old primary. `accepted`: the operator has run `accept-data-of` for it. */
@@ -78,8 +78,8 @@ const followsPrimary: Check<Candidacy> = (candidacy) => {
 function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
   if (branchedOff(group.status, data, name)) return true;
   // If the old primary died right after its own promotion, only the position at which it was promoted is known.
-  return [lastSeen, handedTo(group, name), promotionOf(group, name)].some(
-    (held) => held !== undefined && verdictOn(ledgerOf(group), data, held).by === 'history',
+  return [lastSeen, positionHandedTo(group, name), promotionOf(group, name)].some(
+    (position) => position !== undefined && verdictOn(ledgerOf(group), data, position).by === 'history',
   );
 }
 
@@ -148,10 +148,10 @@ const checks: readonly Check<Candidacy>[] = [
   hasSavedWrites,
   isCloseBehind,
   hadRecentContact /* safeguard: heard-enough */,
-  staysOn,
+  noPowerOffPending,
   diskWorks,
   aofWorks,
-  hasRoom /* safeguard: has-room */,
+  hasEnoughMemory /* safeguard: has-room */,
   mayBePromoted,
 ];
 
@@ -186,11 +186,11 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
     };
   const accepted = isDataAccepted(group, name);
   const lost = isStale(group, from) ? from.primary : undefined;
-  const hasLostData = lost !== undefined && canRescue(pastOf(group), node, lost);
+  const holdsLostWrites = lost !== undefined && canRescue(pastOf(group), node, lost);
   // A node "rescues" if it has the best data left after a restart lost some. Several checks are then waived.
   const rescues =
     !planned &&
-    (hasLostData ||
+    (holdsLostWrites ||
       hasLostLeast(pastOf(group), data, group.nodes) ||
       (name === from.name && followsOlderData(group, node)));
   const candidacy = { ...succession, data, accepted, isStale: lost !== undefined, rescues };

@@ -13,7 +13,7 @@ import { isStale } from './stale-primary.ts';
 export function chooseSuccessor(
   group: GroupFacts,
   from: NodeFacts,
-  asked?: string,
+  requested?: string,
 ): { readonly name: string } | { readonly refusals: readonly Finding[] } {
   // If `from` has only become a replica, it is a candidate itself.
   const isDemoted = from.replica !== undefined && from.spec !== undefined;
@@ -28,25 +28,26 @@ export function chooseSuccessor(
   // If a node was refused because it may lack recent writes, also drop those behind it, unless `accept-data-of` names them.
   // Their own link time can mislead: after a long script, Redis says that its link was lost just now.
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
-  const current = allowed.filter(
-    (node) => isDataAccepted(group, node.name) || !stale.some((other) => isBehind(group, node, other.node)),
+  const upToDate = allowed.filter(
+    (node) =>
+      isDataAccepted(group, node.name) || !stale.some((other) => lagsOnStream(group, node, other.node)),
   );
   // Drop replicas of a manually promoted candidate: they have no more data, and their promotion would be refused.
-  const eligible = current.filter(
-    ({ inSyncWith }) => !current.some(({ name, primary }) => primary && name === inSyncWith),
+  const eligible = upToDate.filter(
+    ({ inSyncWith }) => !upToDate.some(({ name, primary }) => primary && name === inSyncWith),
   );
   // An operator's choice also wins over a drained node with more data.
-  const isChosenByPerson = eligible.some(({ name }) => name === asked || isDataAccepted(group, name));
-  const rescuers = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
-  const preferred = byPreference(group, [...eligible, ...rescuers], from);
-  const most = withMostData(group, preferred);
-  if (most === undefined) return { refusals };
+  const isChosenByPerson = eligible.some(({ name }) => name === requested || isDataAccepted(group, name));
+  const drainedNodes = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
+  const preferred = byPreference(group, [...eligible, ...drainedNodes], from);
+  const freshest = withMostData(group, preferred);
+  if (freshest === undefined) return { refusals };
   // safeguard: most-data
-  const equals = preferred.filter((node) => !outranks(group, most, node));
+  const tiedNodes = preferred.filter((node) => !hasMoreData(group, freshest, node));
   const best =
-    equals.find(({ name }) => name === asked) ??
-    equals.find(({ data }) => data?.diskFailing !== true) ??
-    most;
+    tiedNodes.find(({ name }) => name === requested) ??
+    tiedNodes.find(({ data }) => data?.diskFailing !== true) ??
+    freshest;
   return { name: best.name };
 }
 
@@ -57,21 +58,21 @@ function drainedRescuers(group: GroupFacts, from: NodeFacts, eligible: readonly 
   return othersThan(group.nodes, from).filter(
     (node) =>
       node.isDrained &&
-      others.every((other) => outranks(group, node, other)) &&
+      others.every((other) => hasMoreData(group, node, other)) &&
       whyNotTakeOver({ group, node, from, planned: false, despiteDrain: true }) === undefined,
   );
 }
 
-function isBehind(group: GroupFacts, node: NodeFacts, other: NodeFacts): boolean {
-  return node.data?.replicationId === other.data?.replicationId && outranks(group, other, node);
+function lagsOnStream(group: GroupFacts, node: NodeFacts, other: NodeFacts): boolean {
+  return node.data?.replicationId === other.data?.replicationId && hasMoreData(group, other, node);
 }
 
 function withMostData(group: GroupFacts, [first, ...rest]: readonly NodeFacts[]): NodeFacts | undefined {
   if (first === undefined) return undefined;
-  return rest.reduce((most, node) => (outranks(group, node, most) ? node : most), first);
+  return rest.reduce((freshest, node) => (hasMoreData(group, node, freshest) ? node : freshest), first);
 }
 
-const outranks = (group: GroupFacts, { data: one }: NodeFacts, { data: other }: NodeFacts): boolean =>
+const hasMoreData = (group: GroupFacts, { data: one }: NodeFacts, { data: other }: NodeFacts): boolean =>
   one !== undefined && (other === undefined || holdsMore(pastOf(group), one, other));
 
 /** Sorts nodes by preference as the next primary, whatever the cause of the change. Ties keep their order. */

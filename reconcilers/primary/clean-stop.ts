@@ -38,9 +38,9 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const stop = { node: name, replicationId, ...(runId === undefined ? {} : { runId }) };
   if (data !== undefined) return isAboutToStop(node, known) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
-  if (journaled === undefined && !seemsStopped(group, node, known)) return undefined;
+  if (journaled === undefined && !seemsCleanlyStopped(group, node, known)) return undefined;
   // Replicas that were connected until the end show the final offset, which makes the record complete.
-  const linked = othersThan(group.nodes, node).flatMap((other) =>
+  const replicaOffsets = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&
     other.replica.replicationId === replicationId &&
     heardSinceLastProbe(other, node, group)
@@ -49,8 +49,8 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   );
   return {
     ...(known ?? stop),
-    offset: Math.max(seen.offset, known?.offset ?? 0, journaled ?? 0, ...linked),
-    ...(linked.length > 0 && { isComplete: true }),
+    offset: Math.max(seen.offset, known?.offset ?? 0, journaled ?? 0, ...replicaOffsets),
+    ...(replicaOffsets.length > 0 && { isComplete: true }),
   };
 }
 
@@ -67,7 +67,7 @@ function journaledOffset({ host }: NodeFacts, replicationId: string): number | u
   return isClean ? last.offset : undefined;
 }
 
-function seemsStopped(
+function seemsCleanlyStopped(
   { nodes }: GroupFacts,
   { host, memory }: NodeFacts,
   known: CleanStop | undefined,
@@ -98,8 +98,8 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   const saved = offset === seen.offset ? seen : { ...seen, offset, idleFrom: undefined };
   const { bytes } = verdictOn(ledgerOf(group), data, saved);
   const lacksWrites = !isOnlyProtocol(bytes, 1);
-  const isKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
-  if (isKnown && !lacksWrites) return undefined;
+  const isEndKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
+  if (isEndKnown && !lacksWrites) return undefined;
   const fact = lacksWrites
     ? `${name} lacks about ${plural(bytes, 'byte')} of writes that ${from.name} saved when it stopped`
     : `${name} was not connected when ${from.name} stopped, so it may lack the last writes that ${from.name} saved`;

@@ -10,15 +10,15 @@ import { evidenceOf } from './evidence.ts';
 /** Returns when (ms) `failover.cooldownSeconds` after the last failover ends, or undefined outside a cooldown. */
 export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | undefined {
   // Skip drills, and records in which the primary did not change.
-  const last = [status.lastTransition, ...(status.history ?? [])].find(
+  const lastChange = [status.lastTransition, ...(status.history ?? [])].find(
     (record) =>
       record !== undefined &&
       !isOwnRestart(record) &&
       !isWatchdogStop(record) &&
       !isOfDrill(status, record, wall),
   );
-  if (last?.kind !== 'Failover') return undefined;
-  const end = pastInstantOf({ now, wall }, last.completionTime) + spec.failover.cooldownSeconds * 1000;
+  if (lastChange?.kind !== 'Failover') return undefined;
+  const end = pastInstantOf({ now, wall }, lastChange.completionTime) + spec.failover.cooldownSeconds * 1000;
   return now < end ? end : undefined;
 }
 

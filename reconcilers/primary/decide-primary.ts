@@ -17,7 +17,7 @@ import { type Change, isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { type Analysis, analyse } from './analysis.ts';
-import { requestForRefusing } from './blocked-writes.ts';
+import { requestForRefusedWrites } from './blocked-writes.ts';
 import { chooseSuccessor, successorsOf } from './choose-successor.ts';
 import { evidenceOf } from './evidence.ts';
 import { expectedPrimary } from './expected-primary.ts';
@@ -33,7 +33,7 @@ import {
   startAdvice,
 } from './remedy.ts';
 import type { Request } from './request.ts';
-import { askedInstead, begunRequest, requestForDrill, requestForRollout, requestOf } from './request.ts';
+import { begunRequest, requestedPrimary, requestForDrill, requestForRollout, requestOf } from './request.ts';
 import { whyUnverified } from './stale-primary.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
@@ -57,9 +57,9 @@ export interface PrimaryVerdict {
 /** Finds the primary, judges whether it is alive, and decides on a switchover or failover. */
 export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
-  const monitored = group.nodes.find(({ data }) => data?.otherAgent === true);
-  if (monitored !== undefined) {
-    const advice = say`A Sentinel watches ${monitored.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. First prepare its clients, as docs/migrating-from-sentinel.md says. Then stop each Sentinel that watches no other group: ${runOn(monitored.name, 'systemctl', 'disable', '--now', 'redis-sentinel')}`;
+  const sentinelNode = group.nodes.find(({ data }) => data?.otherAgent === true);
+  if (sentinelNode !== undefined) {
+    const advice = say`A Sentinel watches ${sentinelNode.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. First prepare its clients, as docs/migrating-from-sentinel.md says. Then stop each Sentinel that watches no other group: ${runOn(sentinelNode.name, 'systemctl', 'disable', '--now', 'redis-sentinel')}`;
     const known = status.currentPrimary === undefined ? {} : { current: status.currentPrimary };
     return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, ...advice } };
   }
@@ -76,16 +76,16 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
     { current: current.name, analysis, settled: false },
     { adopted: expected.adopted },
   );
-  if (analysis.verdict === 'alive') return { ...base, settled: true, ...whileAlive(group, current) };
+  if (analysis.verdict === 'alive') return { ...base, settled: true, ...decideSwitchover(group, current) };
   if (analysis.verdict === 'wait')
-    return withFields(base, { ...whileWaiting(group, current, analysis), decidesInMs: analysis.decidesInMs });
-  return { ...base, ...(blockIfIsolated(current, group.now) ?? onceDead(group, current, analysis)) };
+    return withFields(base, { ...explainWait(group, current, analysis), decidesInMs: analysis.decidesInMs });
+  return { ...base, ...(blockIfIsolated(current, group.now) ?? decideFailover(group, current, analysis)) };
 }
 
-type Answer = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy'>;
+type VerdictPart = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | 'remedy'>;
 
-const blockedBy = ({ retryInMs, ...blocked }: Finding): Answer =>
-  withFields<Answer>({ blocked }, { decidesInMs: retryInMs });
+const blockedBy = ({ retryInMs, ...blocked }: Finding): VerdictPart =>
+  withFields<VerdictPart>({ blocked }, { decidesInMs: retryInMs });
 
 /** Fills in the placeholders of the analysis's message, or says why a host that is not unreachable gave no report. */
 function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
@@ -96,7 +96,7 @@ function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis):
     const message = `Redis on ${name} does not answer, and its replicas have lost contact. ${why}`;
     return { ...analysis, message };
   }
-  const filled = (field: string) => {
+  const fillPlaceholder = (field: string) => {
     if (field === 'node') return name;
     if (field === 'trouble') return redisProblem(node.redis);
     return field === 'failedSave' ? failedSave(spec, node) : redisCommand(spec, node, field.split(' '));
@@ -104,7 +104,7 @@ function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis):
   const { message: template } = analysis;
   return {
     ...analysis,
-    ...joined(template.split(/[{}]/).map((part, at) => (at % 2 === 0 ? part : filled(part)))),
+    ...joined(template.split(/[{}]/).map((part, at) => (at % 2 === 0 ? part : fillPlaceholder(part)))),
   };
 }
 
@@ -120,29 +120,29 @@ function whyNoHostEvidence(host: HostView): string | undefined {
 const localAnswerMs = 5_000;
 
 /** Blocks the failover if the primary's host has just found that Redis still answers locally. */
-function blockIfIsolated({ name, memory }: NodeFacts, now: number): Answer | undefined {
-  const left = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + localAnswerMs - now;
-  if (left <= 0) return undefined;
+function blockIfIsolated({ name, memory }: NodeFacts, now: number): VerdictPart | undefined {
+  const remainingMs = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + localAnswerMs - now;
+  if (remainingMs <= 0) return undefined;
   const message = `Redis on ${name} runs, but neither the controller nor a replica can reach it. Check the firewall and the network of ${name}.`;
-  return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: left };
+  return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: remainingMs };
 }
 
 /** For a primary that is neither usable nor proved dead: says what the controller waits for, and picks a remedy. */
-function whileWaiting(group: GroupFacts, current: NodeFacts, analysis: Analysis): Answer {
+function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis): VerdictPart {
   const { reason } = analysis;
   const unverified = whyUnverified(group, current);
   if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
   // A primary that has only fenced itself comes back with all its writes, so its start does not wait for the grace period.
   if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current))
-    return withFields<Answer>(
+    return withFields<VerdictPart>(
       { blocked: { reason, ...say`${analysis}${adviceIfExited(group, current, analysis)}` } },
       { remedy: maxclientsRemedy(current) },
     );
   const remedy = redisToStart(group, current);
-  const back =
+  const nextStep =
     startAdvice(group, current, remedy) ??
     (isStoppedByWatchdog(current) ? '' : unreachableAdvice(group, current));
-  const blocked = { reason, ...say`${analysis}${back}` };
+  const blocked = { reason, ...say`${analysis}${nextStep}` };
   return { blocked, ...(remedy === undefined ? {} : { remedy }) };
 }
 
@@ -161,17 +161,19 @@ function adviceIfExited(
 /** Advises on an unreachable primary that no replica can confirm as dead. */
 function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
-  const heir = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
-  if (heir === undefined || host.state !== 'silent')
+  const nodeWithData = othersThan(group.nodes, { name }).find(
+    ({ data }) => data !== undefined && data.keys > 0,
+  );
+  if (nodeWithData === undefined || host.state !== 'silent')
     return ` Start ${name} or its replica, or repair the network.`;
-  return say` Start ${name}. To continue with the data of ${heir.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
+  return say` Start ${name}. To continue with the data of ${nodeWithData.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
 }
 
 /** For a live primary: picks the most urgent switchover request, and returns that change or what blocks it. */
-function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
+function decideSwitchover(group: GroupFacts, current: NodeFacts): VerdictPart {
   const asked = requestOf(group, current.name);
   const request =
-    requestForRefusing(group, current, asked) ??
+    requestForRefusedWrites(group, current, asked) ??
     (asked !== undefined && wouldDelayDrain(group, current, asked) ? undefined : asked) ??
     requestForDrained(group, current) ??
     requestForDrill(group, current) ??
@@ -181,10 +183,10 @@ function whileAlive(group: GroupFacts, current: NodeFacts): Answer {
   if (request === undefined) return {};
   const { kind, to, cause } = request;
   const isByOperator = switchoverCause(cause).origin === 'operator';
-  const running =
+  const conflict =
     isByOperator && group.status.transition === undefined ? blocker(group, 'switchover') : undefined;
   const finding =
-    running ??
+    conflict ??
     whyNotSwitchOver({ group, from: current, to: nodeOf(group, to), cause }) ??
     waitForSnapshot(group, current, request);
   if (finding !== undefined) return blockedBy(finding);
@@ -201,7 +203,7 @@ function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): bo
 }
 
 /** For a primary that is dead, demoted or has lost data in a restart: returns the promotion, or what blocks it. */
-function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answer {
+function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis): VerdictPart {
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: busyScriptFinding(group, from.name), remedy: script };
   const best = successor(group, from);
@@ -227,13 +229,13 @@ function onceDead(group: GroupFacts, from: NodeFacts, analysis: Analysis): Answe
 
 /** Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested is preferred. */
 function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof chooseSuccessor> {
-  const asked = from.replica === undefined ? askedInstead(group, from.name) : undefined;
+  const asked = from.replica === undefined ? requestedPrimary(group, from.name) : undefined;
   return chooseSuccessor(group, from, asked);
 }
 
 /** Whether a failover from `from` would promote the node that an operator asks for instead. */
 function wouldMeetRequest(group: GroupFacts, from: NodeFacts): boolean {
-  const asked = askedInstead(group, from.name);
+  const asked = requestedPrimary(group, from.name);
   if (asked === undefined) return false;
   const best = successor(group, from);
   return 'name' in best && best.name === asked;
@@ -249,7 +251,7 @@ function noCandidate(
   from: NodeFacts,
   analysis: Analysis,
   refusals: readonly Finding[],
-): Answer {
+): VerdictPart {
   const why = joined(refusals, '\n');
   const remedy = redisToStart(group, from);
   const advice = say`${analysis} No node can take over. ${why}${startAdvice(group, from, remedy) ?? ''}`;
@@ -276,10 +278,10 @@ function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefi
   const attempt = group.status.failedAttempt;
   const successors = successorsOf(group, from);
   // Skip a target whose failed attempt needs an operator. In a drain, also skip those before it: they have had their turn.
-  const givenUp = attempt !== undefined && waitsForPerson(attempt) ? attempt.to : undefined;
-  const failedAt = successors.findIndex(({ name }) => name === givenUp);
+  const failedTarget = attempt !== undefined && waitsForPerson(attempt) ? attempt.to : undefined;
+  const failedIndex = successors.findIndex(({ name }) => name === failedTarget);
   const untried = successors.filter((_, at) =>
-    cause === Reason.NodeDrained ? at > failedAt : at !== failedAt,
+    cause === Reason.NodeDrained ? at > failedIndex : at !== failedIndex,
   );
   const others = untried.filter((node) => departureCause(group, node) === undefined);
   const to = others.find((node) => whyNotSwitchOver({ group, from, to: node }) === undefined) ?? others[0];

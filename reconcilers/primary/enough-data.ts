@@ -8,7 +8,7 @@ import { redisCommands } from '../facts/redis-command.ts';
 import { resyncObstacle } from '../facts/replication/full-resync.ts';
 import { isOlder, missingModules } from '../facts/replication/server-abilities.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
-import { endByLinks, unreplicatedMs } from '../fencing/unreplicated-writes.ts';
+import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
@@ -40,7 +40,7 @@ export interface Candidacy extends Succession {
 }
 
 /** Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a fence. */
-export const longestUnreplicatedSeconds = 30;
+export const maxUnreplicatedSeconds = 30;
 
 /** Rejects a candidate that lacks more than `failover.maxLagBytes` of the old primary's last known data. */
 export const isCloseBehind: Check<Candidacy> = (candidacy) => {
@@ -53,9 +53,9 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);
   const finding = hasReturned ? whyLacksOwnData(group, node, data) : undefined;
   if (finding !== undefined) return finding;
-  const alive = dataIfContinuous(group, from);
+  const liveData = dataIfContinuous(group, from);
   const reference =
-    alive ??
+    liveData ??
     latestObservation(group, from.name, from.lastSeen) ??
     lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
@@ -63,7 +63,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   // `by: 'history'` means that replication IDs link the two data sets. Otherwise their offsets cannot be compared.
   if (verdict.by !== 'history') {
     // The old primary was demoted by hand and replicates from a node whose replication ID is not recorded.
-    if (alive !== undefined && !planned && !lacksMostOf(pastOf(group), data, alive)) return undefined;
+    if (liveData !== undefined && !planned && !lacksMostOf(pastOf(group), data, liveData)) return undefined;
     return withGiveUpAdvice(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
       message: `Nothing shows that ${node.name} has the writes of ${from.name}: its data may be an older copy, or unrelated.`,
@@ -90,16 +90,16 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
 /** Rejects an old primary that restarted as a replica with too little data: its last snapshot may be old. */
 function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
-  const own = lastSeenOf(group.status, node);
-  const lastSeen = latestObservation(group, name, own);
+  const ownLastSeen = lastSeenOf(group.status, node);
+  const lastSeen = latestObservation(group, name, ownLastSeen);
   if (lastSeen === undefined) return undefined;
   const { kind, bytes, by } = verdictOn(ledgerOf(group), data, lastSeen);
   const lacks = by === 'history' && bytes > group.spec.failover.maxLagBytes;
   // Trust a restart from an AOF only if it has keys: the last probe may be from a time without data.
-  const hasWholeFile = kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
+  const hasWholeAof = kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
   // The node died right after a switchover to it, and the primary before it still has the data.
-  const lostHandover = lastSeen !== own && hasMoreKeys(lastSeen, data, 2);
-  const isAsBefore = hasWholeFile || dataIfContinuous(group, node) !== undefined;
+  const lostHandover = lastSeen !== ownLastSeen && hasMoreKeys(lastSeen, data, 2);
+  const isAsBefore = hasWholeAof || dataIfContinuous(group, node) !== undefined;
   if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
@@ -122,18 +122,18 @@ function hasHandedOverLongAgo(
 
 /** For how long (ms) the old primary may have accepted writes that the new one did not get. */
 const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
-  (longestUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
+  (maxUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
 /** Adds the advice to run `accept-data-of`, unless the primary is alive with its data: then the replica will catch up. */
 export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
   if (dataIfContinuous(group, from) !== undefined && !candidacy.isStale) return finding;
   const command = acceptDataOf(group, node.name);
-  const wayOut =
+  const advice =
     from.data === undefined
       ? say`Start ${from.name} with its data. To give that data up instead, run: ${command}`
       : say`To continue with the data of ${node.name}, and give up what it lacks, run: ${command}`;
-  return { ...finding, ...say`${finding} ${wayOut}`, asksForData: true };
+  return { ...finding, ...say`${finding} ${advice}`, asksForData: true };
 }
 
 /** Rejects a candidate that lost its link long before the primary died, which may have accepted many writes in between. */
@@ -143,7 +143,7 @@ export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted
   // Add `waitForReplicaSeconds`, or that wait would itself disqualify every candidate.
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
   // safeguard: unreplicated-time
-  if (unreplicatedMs(node, from, group, endByLinks(group, from)) <= tolerated) return undefined;
+  if (unreplicatedMs(node, from, group, writesEndByLinks(group, from)) <= tolerated) return undefined;
   return {
     reason: Reason.CandidateStalenessUnknown,
     ...say`${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,

@@ -1,6 +1,6 @@
 import { dropsConnections, lostLinkWithPort } from '../facts/clients/open-port.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { longestUnseenMs, type NodeMemory } from '../facts/memory.ts';
+import { maxProbeGapMs, type NodeMemory } from '../facts/memory.ts';
 import { addressOf, type RedisView, type ReplicaView, type ServerView } from '../facts/observation.ts';
 import { type ProcessEvidence, processEvidence } from '../facts/process-evidence.ts';
 import { pastBlackoutMs } from '../facts/time/blackout.ts';
@@ -82,11 +82,11 @@ function portSince({ redis, memory }: NodeFacts, now: number): number {
 }
 
 function hostEvidence({ host, memory }: NodeFacts): Evidence['host'] {
-  const says = processEvidence(host);
-  if (says === undefined) return 'silent';
+  const reported = processEvidence(host);
+  if (reported === undefined) return 'silent';
   // systemd counts a Redis as starting for as long as it loads its data.
-  const loads = host.state === 'answers' && host.redisUnit?.state === 'starting';
-  return says === 'processThere' && (loads || memory.cpu?.works === true) ? 'processWorks' : says;
+  const isLoading = host.state === 'answers' && host.redisUnit?.state === 'starting';
+  return reported === 'processThere' && (isLoading || memory.cpu?.works === true) ? 'processWorks' : reported;
 }
 
 /** Since when (ms) the host has reported the same about the process, or has been unreachable. */
@@ -99,7 +99,7 @@ function hostSince({ memory }: NodeFacts, now: number): number {
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
   return hostHeardAt === undefined
     ? hostUnreachableSince
-    : Math.max(hostHeardAt, hostUnreachableSince - longestUnseenMs);
+    : Math.max(hostHeardAt, hostUnreachableSince - maxProbeGapMs);
 }
 
 function linksEvidence(group: GroupFacts, node: NodeFacts): Evidence['links'] {
@@ -126,14 +126,14 @@ function lostContactTimes(
 }
 
 /** On a working link, a replica has heard from its primary at most this long (ms) before a probe. */
-const longestPauseMs = 2_000;
+const maxPingGapMs = 2_000;
 
 /** When (ms) a replica that was promoted by hand since the last probe last heard from its primary: perhaps just now. */
 function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): number {
   if (heard === undefined) return 0;
-  const heardItThen = redisHeardAt - heard.at <= longestPauseMs && redisHeardAt > 0;
+  const hadContact = redisHeardAt - heard.at <= maxPingGapMs && redisHeardAt > 0;
   // safeguard: heard-until-promoted
-  return heardItThen ? Math.max(heard.at, now - longestUnseenMs) : heard.at;
+  return hadContact ? Math.max(heard.at, now - maxProbeGapMs) : heard.at;
 }
 
 /** A ping may be this late (ms) without counting as lost contact. */

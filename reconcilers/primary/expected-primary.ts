@@ -23,7 +23,7 @@ import { byPreference } from './choose-successor.ts';
 import { followsOlderData } from './stale-primary.ts';
 
 /** `adopted` is set if the node was chosen anew (`first`), or was promoted without the controller (`byHand`). */
-export type Expected =
+export type ExpectedPrimary =
   | { readonly kind: 'node'; readonly node: string; readonly adopted?: 'first' | 'byHand' }
   | { readonly kind: 'none'; readonly finding: Finding };
 
@@ -31,7 +31,7 @@ export type Expected =
  * Decides which node should be primary: normally `status.currentPrimary` (the "recorded" one). If status is missing or
  * outdated, it goes by the roles that the hosts have stored (the "assigned" one), or by which node has all the data.
  */
-export function expectedPrimary(group: GroupFacts): Expected {
+export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
   const { transition, currentPrimary } = group.status;
   if (transition !== undefined && isTargetPrimary(group, transition))
     return { kind: 'node', node: transition.to };
@@ -45,7 +45,7 @@ export function expectedPrimary(group: GroupFacts): Expected {
 }
 
 /** Handles a standby that was promoted and written to while the recorded primary was away. undefined: there is none. */
-function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undefined {
+function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
@@ -66,7 +66,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): Expected | undef
   if (writers === 'branch' && second === undefined)
     return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
   const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
-  const finding = writers === 'pending' ? { reason: Reason.PrimaryUnverified, message } : undecided(group);
+  const finding = writers === 'pending' ? { reason: Reason.PrimaryUnverified, message } : splitBrain(group);
   return operatorChoice(group) ?? { kind: 'none', finding };
 }
 
@@ -76,8 +76,8 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
   const assigned = assignedPrimary(group);
   if (assigned !== undefined && assigned !== recorded && assignedEpoch(assigned) > epochOf(group.status)) {
     // A node that was away when status was lost keeps its epoch, which the new status may not have reached.
-    const isOpen = recorded.primary !== undefined && !refusesAll(recorded.primary);
-    if (isOpen && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
+    const isWritable = recorded.primary !== undefined && !refusesAll(recorded.primary);
+    if (isWritable && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
     const remembered = rememberedPrimary(group, assigned);
     if (remembered !== undefined) return remembered;
   }
@@ -105,19 +105,19 @@ function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
 }
 
 /** Finds the primary when the recorded one answers as a replica. */
-function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): Expected {
+function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): ExpectedPrimary {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
-  const leader = leaderOf(group.nodes, recorded, demoted);
-  if (leader === undefined)
+  const source = leaderOf(group.nodes, recorded, demoted);
+  if (source === undefined)
     return (
       operatorChoice(group) ?? { kind: 'none', finding: followsUnknownServer(group, recorded.name, demoted) }
     );
   if (followsOlderData(group, recorded)) return { kind: 'node', node: recorded.name };
-  if (leader.primary !== undefined) return { kind: 'node', node: leader.name, adopted: 'byHand' };
+  if (source.primary !== undefined) return { kind: 'node', node: source.name, adopted: 'byHand' };
   // Its source may be the primary even while unreachable. Only a source that answers as a replica is certainly not.
-  const mayBePrimary = leader.data === undefined && !followsByOldConfig(leader, demoted);
-  if (mayBePrimary) return { kind: 'node', node: leader.name };
+  const mayBePrimary = source.data === undefined && !followsByOldConfig(source, demoted);
+  if (mayBePrimary) return { kind: 'node', node: source.name };
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
   // which predates that change (seed 400873).
   const hasPrimary = group.nodes.some(({ primary }) => primary !== undefined);
@@ -174,7 +174,7 @@ function detachAdvice({ name, spec }: NodeFacts, { of, link }: ReplicaView): str
 }
 
 /** Returns the node that the operator has chosen with `accept-data-of` in the current epoch, if it answers. */
-function operatorChoice(group: GroupFacts): Expected | undefined {
+function operatorChoice(group: GroupFacts): ExpectedPrimary | undefined {
   const answer = group.overrides.acceptDataOf;
   const asked = { ...group.status, epoch: askedEpoch(group) };
   const valid = answer !== undefined && isDataAccepted({ ...group, status: asked }, answer.node);
@@ -184,18 +184,18 @@ function operatorChoice(group: GroupFacts): Expected | undefined {
 }
 
 /** True if `accept-data-of` names a replica of a primary that has everybody's data, so there is nothing to choose. */
-function isAnswerNeedless(group: GroupFacts): boolean {
+function isChoiceNeedless(group: GroupFacts): boolean {
   const { follows, replica } = nodeOf(group, group.overrides.acceptDataOf?.node ?? '');
   const source = group.nodes.find(({ name, primary }) => name === follows && primary !== undefined);
   return replica?.link === 'up' && source !== undefined && containsAllOthers(group, source);
 }
 
 /** Chooses a primary without status: by `accept-data-of`, then by the hosts' stored roles, then by the data. */
-function firstPrimary(group: GroupFacts): Expected {
+function firstPrimary(group: GroupFacts): ExpectedPrimary {
   const { nodes } = group;
   const answer = operatorChoice(group);
   // A needless annotation is a leftover: only the lost status knew that it had expired.
-  if (answer !== undefined && !isAnswerNeedless(group)) return answer;
+  if (answer !== undefined && !isChoiceNeedless(group)) return answer;
   for (const node of nodes)
     if (
       node.replica !== undefined &&
@@ -208,15 +208,18 @@ function firstPrimary(group: GroupFacts): Expected {
     (assigned && rememberedPrimary(group, assigned)) ?? nodeWithAllData(group) ?? restartedPod(group);
   if (choice !== undefined) return { kind: 'node', node: choice.name, adopted: 'first' };
   const unreachable = nodes.filter(({ data }) => data === undefined);
-  return { kind: 'none', finding: unreachable.length > 0 ? awaitsAll(group, unreachable) : undecided(group) };
+  return {
+    kind: 'none',
+    finding: unreachable.length > 0 ? waitForAll(group, unreachable) : splitBrain(group),
+  };
 }
 
 function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
-  const whole = group.nodes.filter((node) => containsAllOthers(group, node));
-  const primaries = whole.filter(({ primary }) => primary !== undefined);
-  const choices = primaries.length > 0 ? primaries : whole;
+  const supersets = group.nodes.filter((node) => containsAllOthers(group, node));
+  const primaries = supersets.filter(({ primary }) => primary !== undefined);
+  const choices = primaries.length > 0 ? primaries : supersets;
   return (
-    choices.find(({ name }) => name === group.spec.primary) ?? byPreference(group, choices)[0] ?? whole[0]
+    choices.find(({ name }) => name === group.spec.primary) ?? byPreference(group, choices)[0] ?? supersets[0]
   );
 }
 
@@ -235,8 +238,8 @@ function restartedPod(group: GroupFacts): NodeFacts | undefined {
 
 /** Returns the assigned primary, or its replica if that has data which it lost. undefined: another node may have more. */
 function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
-  const side = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
-  const choice = nodeWithAllData({ ...group, nodes: side });
+  const cohort = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
+  const choice = nodeWithAllData({ ...group, nodes: cohort });
   const own = choice?.data;
   if (own === undefined) return undefined;
   const isUsed = isInUse(group, assigned);
@@ -247,7 +250,7 @@ function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | 
       return own.keys === 0 || !(isUsed || (assignmentOf(node) !== undefined && hasKeptItsData(assigned)));
     return lacksMostOf(pastOf(group), own, data) || (isAheadOf(pastOf(group), data, own) && !isUsed);
   };
-  return group.nodes.some((node) => !side.includes(node) && mayBeBetter(node)) ? undefined : choice;
+  return group.nodes.some((node) => !cohort.includes(node) && mayBeBetter(node)) ? undefined : choice;
 }
 
 /** True if the node accepts writes, and has programs or a replica in sync. A replaced primary has neither. */
@@ -263,7 +266,7 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
   return start === undefined ? !isClosedSinceStart(primary) : start.isClean || start.role === 'replica';
 }
 
-function awaitsAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
+function waitForAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
   const mark = markOfMovedNodes(group);
   const problems = unreachable.map(({ name, redis }) =>
     `${name} ${redisProblem(redis)}. ${redisFix(redis)}`.trim(),
@@ -275,7 +278,7 @@ function awaitsAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Findin
   return { reason: Reason.NoPrimaryKnown, ...advice };
 }
 
-function undecided(group: GroupFacts): Finding {
+function splitBrain(group: GroupFacts): Finding {
   const choices = group.nodes.map(
     ({ name }) => say`\nTo keep the data of ${name}, run: ${acceptDataOf(group, name)}`,
   );

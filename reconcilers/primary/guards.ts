@@ -10,13 +10,13 @@ import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts'
 import { hostProblem } from '../facts/why-unusable.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
-import { longestRetryMs } from '../transition/failed-attempt.ts';
+import { maxRetryMs } from '../transition/failed-attempt.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { catchingUp, isStreaming } from './catching-up.ts';
 import { lockedOutClients } from './client-access.ts';
 import { cooldownWait } from './cooldown.ts';
-import { askedInstead } from './request.ts';
+import { requestedPrimary } from './request.ts';
 import { isStale } from './stale-primary.ts';
 
 /** A failover to check. `from` is undefined if no primary is known. */
@@ -28,13 +28,13 @@ export interface Failover {
 }
 
 /** Whether a person requests exactly this failover. Then the policy does not delay it. */
-const isAsked = ({ group, from, to }: Failover): boolean =>
-  from !== undefined && to !== undefined && askedInstead(group, from.name) === to.name;
+const isRequested = ({ group, from, to }: Failover): boolean =>
+  from !== undefined && to !== undefined && requestedPrimary(group, from.name) === to.name;
 
 const modeAllows: Check<Failover> = (failover) => {
   const { group, to } = failover;
   // safeguard: manual-mode
-  if (group.spec.failover.mode === 'Automatic' || isAsked(failover)) return undefined;
+  if (group.spec.failover.mode === 'Automatic' || isRequested(failover)) return undefined;
   // An operator promoted it already.
   if (to?.primary !== undefined) return undefined;
   return {
@@ -46,7 +46,7 @@ const modeAllows: Check<Failover> = (failover) => {
 /** Applies the cooldown. Without `to` it finds nothing: the cooldown only prolongs the detection of a failure. */
 const cooldownAllows: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
-  if (from === undefined || to === undefined || to.primary !== undefined || isAsked(failover))
+  if (from === undefined || to === undefined || to.primary !== undefined || isRequested(failover))
     return undefined;
   // safeguard: cooldown
   return cooldownWait(group, from);
@@ -54,7 +54,7 @@ const cooldownAllows: Check<Failover> = (failover) => {
 
 const replicasAnswer: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
-  if (from === undefined || to?.primary !== undefined || isAsked(failover)) return undefined;
+  if (from === undefined || to?.primary !== undefined || isRequested(failover)) return undefined;
   return awaitedReplica(group, from);
 };
 
@@ -88,12 +88,11 @@ interface Switchover {
   readonly cause?: Reason;
 }
 
-const attemptIsDue: Check<Switchover> = ({ group: { status, now, wall }, to }) => {
+const backoffHasEnded: Check<Switchover> = ({ group: { status, now, wall }, to }) => {
   const failed = status.failedAttempt;
   if (failed === undefined || failed.to !== to.name) return undefined;
   const retryInMs = instantOf(wall, failed.retryTime) - now;
-  if (retryInMs <= 0 || retryInMs > longestRetryMs || isInFuture({ now, wall }, failed.time))
-    return undefined;
+  if (retryInMs <= 0 || retryInMs > maxRetryMs || isInFuture({ now, wall }, failed.time)) return undefined;
   return {
     reason: Reason.RetryingLater,
     message: `The controller tries again at ${stampSecond(wall, instantOf(wall, failed.retryTime))}. The last attempt was rolled back: ${failed.message}`,
@@ -139,7 +138,7 @@ const clientsCanFollow: Check<Switchover> = ({ group, from, to, cause = Reason.R
   switchoverCause(cause).canWait && !from.isLeaving ? lockedOutClients(group, from, to) : undefined;
 
 const switchoverGuards: readonly Check<Switchover>[] = [
-  attemptIsDue,
+  backoffHasEnded,
   targetCanTakeOver,
   unitsCanBeStopped,
   oldPrimaryWillRefuseWrites,
@@ -166,8 +165,8 @@ const hostReasons: readonly (Reason | undefined)[] = [
 export function whyNotSwitchOver(switchover: Switchover): Finding | undefined {
   const { group, to } = switchover;
   const open = group.status.transition;
-  const started = open?.to === to.name && open.epoch === epochOf(group.status);
-  if (!started) return firstFinding(switchoverGuards, switchover);
+  const hasStarted = open?.to === to.name && open.epoch === epochOf(group.status);
+  if (!hasStarted) return firstFinding(switchoverGuards, switchover);
   const finding = firstFinding(inProgressGuards, switchover);
   const isBrief = hostReasons.includes(finding?.reason) && briefHostTimeout(group) !== undefined;
   return isBrief ? undefined : finding;

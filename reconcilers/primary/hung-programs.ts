@@ -2,12 +2,12 @@
 import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { type HeartbeatMemory, isUnreadable, sharedSource, sourceOf } from '../facts/programs/heartbeat.ts';
+import { type HeartbeatMemory, isUnreadable, sharedSource, sourceHash } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { hasAbortedRollout, programsOf } from '../facts/programs/rolling-out.ts';
 import { processSince } from '../facts/programs/unit-exit.ts';
 import { failingPrograms, hasFailedLately } from '../facts/programs/unit-failures.ts';
-import { endsAtOnce, type UnitFailure } from '../facts/programs/unit-run.ts';
+import { hasQuickExit, type UnitFailure } from '../facts/programs/unit-run.ts';
 import { isRepairOn } from '../facts/repairs.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf } from '../facts/time/wall-clock.ts';
@@ -32,14 +32,14 @@ export interface HungProgram {
 /** Restarts in place before the primary moves. */
 const maxRestarts = 2;
 
-interface Monitored {
+interface MonitoredProgram {
   readonly name: string;
   readonly spec: HeartbeatSpec;
   readonly known: HeartbeatMemory;
 }
 
 /** The programs on the node that have started up or had the time to, and whose heartbeat sources answer. */
-function monitored(group: GroupFacts, primary: NodeFacts): Monitored[] {
+function monitoredPrograms(group: GroupFacts, primary: NodeFacts): MonitoredProgram[] {
   const { spec, memory, now } = group;
   const { host, memory: node } = primary;
   if (host.state !== 'answers') return [];
@@ -60,13 +60,13 @@ function monitored(group: GroupFacts, primary: NodeFacts): Monitored[] {
  * True if the heartbeat had not changed (`movedAt`) for too long at the last successful read (`goodAt`). Anything later is
  * unknown. A program that writes less often than the spec says gets 1.5 times its usual interval.
  */
-const isOverdue = ({ known, spec }: Monitored, times = 1): boolean =>
+const isOverdue = ({ known, spec }: MonitoredProgram, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
   times * Math.max(spec.staleAfterSeconds * 1000, 1.5 * (known.paceMs ?? 0));
 
 /** Finds the hung programs on the primary's node, each with its next step: first restarts, then a switchover. */
 export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram[] {
-  const all = monitored(group, primary);
+  const all = monitoredPrograms(group, primary);
   return all
     .filter((program) => isOverdue(program))
     .map((program) => {
@@ -76,8 +76,8 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       const appliesHere = recorded?.moved === true || recorded?.node === primary.name;
       const record = appliesHere ? recorded : undefined;
       // A heartbeat since the recorded hang makes this a new hang.
-      const isSame = record !== undefined && (known.beatenAt ?? 0) <= instantOf(group.wall, record.since);
-      const since = isSame ? instantOf(group.wall, record.since) : known.movedAt;
+      const isSameHang = record !== undefined && (known.beatenAt ?? 0) <= instantOf(group.wall, record.since);
+      const since = isSameHang ? instantOf(group.wall, record.since) : known.movedAt;
       const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
       const stays =
         hung.next === 'move' && betterNodes(group, primary, asHang(group, primary, hung)).length === 0;
@@ -88,31 +88,33 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
 interface HangContext {
   readonly group: GroupFacts;
   readonly primary: NodeFacts;
-  readonly all: readonly Monitored[];
+  readonly all: readonly MonitoredProgram[];
 }
 
 function nextStep(
   { group, primary, all }: HangContext,
-  program: Monitored,
+  program: MonitoredProgram,
   record: HungUnit | undefined,
 ): HungProgram['next'] {
   const { name, spec } = program;
   const { startupSeconds, staleAfterSeconds } = spec;
-  const isProven = group.status.heartbeats?.some((one) => one.name === name && one.source === sourceOf(spec));
-  if (isProven !== true) return 'doubt';
+  const hasEverBeaten = group.status.heartbeats?.some(
+    (one) => one.name === name && one.source === sourceHash(spec),
+  );
+  if (hasEverBeaten !== true) return 'doubt';
   if (record?.moved === true && record.restarts >= maxRestarts) return 'report';
   // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
-  const isDoubtful = shared.length > 1 && shared.every((one) => isOverdue(one));
-  if (isDoubtful && !isOverdue(program, 2)) return 'wait';
+  const isSourceSuspect = shared.length > 1 && shared.every((one) => isOverdue(one));
+  if (isSourceSuspect && !isOverdue(program, 2)) return 'wait';
   const { restarts = 0, lastStep } = record ?? {};
   // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
-  const pause = (startupSeconds + restarts * staleAfterSeconds) * 1000;
-  if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pause) return 'wait';
+  const pauseMs = (startupSeconds + restarts * staleAfterSeconds) * 1000;
+  if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pauseMs) return 'wait';
   if (restarts < maxRestarts)
     // The program could not start again until it is proved stopped on every other node.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
-  return group.spec.failover.mode === 'Automatic' && !isDoubtful ? 'move' : 'report';
+  return group.spec.failover.mode === 'Automatic' && !isSourceSuspect ? 'move' : 'report';
 }
 
 /** A program that is missing on the primary's host, does not start there or keeps exiting. */
@@ -139,7 +141,7 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
 type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 
 /** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
-const startMs = 3_000;
+const minRunMs = 3_000;
 
 /** True if every other program fails on the node too, or is kept stopped by an operator. */
 const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
@@ -154,7 +156,7 @@ function asFailure(group: GroupFacts, node: NodeFacts, { name, since }: Failing)
   const run = node.memory.unitRuns?.[name];
   const isRefused = node.memory.unitStarts?.refusal !== undefined;
   // A worker with an empty queue exits at once on any node.
-  const cannotStart = (isRefused || (run?.lastedMs ?? 0) < startMs) && !endsAtOnce(run);
+  const cannotStart = (isRefused || (run?.lastedMs ?? 0) < minRunMs) && !hasQuickExit(run);
   return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
 }
 

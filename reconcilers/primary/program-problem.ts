@@ -55,7 +55,7 @@ function beganWithFailover({ group, to, problem }: Comparison): boolean {
 }
 
 /** Something must tell the nodes apart: a bad deployment, a poison job or a dead third party would follow the program. */
-const evidence: readonly ((comparison: Comparison) => boolean)[] = [
+const nodeDifferences: readonly ((comparison: Comparison) => boolean)[] = [
   isMissingHere,
   checkFailsOnlyHere,
   filesDiffer,
@@ -64,4 +64,4 @@ const evidence: readonly ((comparison: Comparison) => boolean)[] = [
 
 /** Decides whether a switchover to `to` could cure a program that hangs or fails on the primary's node. */
 export const wouldMoveHelp = (comparison: Comparison): boolean =>
-  comparison.problem.isNothingWorking || evidence.some((shows) => shows(comparison));
+  comparison.problem.isNothingWorking || nodeDifferences.some((shows) => shows(comparison));

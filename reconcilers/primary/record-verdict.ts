@@ -21,12 +21,12 @@ export function recordVerdict(
   verdict: PrimaryVerdict,
   nodes: readonly NodeStatus[],
 ): GroupFacts {
-  const judged = withStatus(group, { ...group.status, nodes: [...nodes] });
+  const probed = withStatus(group, { ...group.status, nodes: [...nodes] });
   const status =
     verdict.settled && verdict.current !== undefined
-      ? settledStatus(group, judged, { verdict, current: nodeOf(judged, verdict.current) })
-      : unsettledStatus(judged, verdict);
-  const recorded = withoutOldSaves(withStatus(judged, status), judged.status);
+      ? settledStatus(group, probed, { verdict, current: nodeOf(probed, verdict.current) })
+      : unsettledStatus(probed, verdict);
+  const recorded = withoutOldSaves(withStatus(probed, status), probed.status);
   // A superseded change still belongs in `status.history`.
   return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
@@ -67,28 +67,28 @@ function withSeenEpoch(group: GroupFacts, status: Status): Status {
   return { ...status, epoch: highest + 1, configNotSaved: namesOf(group) };
 }
 
-interface Settled {
+interface LivePrimary {
   readonly verdict: PrimaryVerdict;
   readonly current: NodeFacts;
 }
 
 /** Computes status for a live primary. `before` has the status from before this probe, `probed` has the new node entries. */
-function settledStatus(before: GroupFacts, judged: GroupFacts, { verdict, current }: Settled): Status {
+function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, current }: LivePrimary): Status {
   const { spec } = before;
   const { name } = current;
   // The replication ID is recorded even while paused: after a second restart, nothing would link it to the old one.
   if (spec.paused)
-    return judged.status.currentPrimary === name
-      ? withReplicationId(withRestartLoss(judged, current), current)
-      : judged.status;
-  const { transition } = judged.status;
-  let status = recountLosses(judged);
+    return probed.status.currentPrimary === name
+      ? withReplicationId(withRestartLoss(probed, current), current)
+      : probed.status;
+  const { transition } = probed.status;
+  let status = recountLosses(probed);
   const { change } = verdict;
-  const left = transition?.to === name ? undefined : transition;
-  if (left !== undefined && change === undefined) status = withoutChange({ ...judged, status }, verdict);
+  const abandoned = transition?.to === name ? undefined : transition;
+  if (abandoned !== undefined && change === undefined) status = withoutChange({ ...probed, status }, verdict);
   // A continuing failover counts its own lost writes. If a switchover replaces it, they must be counted here.
-  const goesOn = change !== undefined && !isPlanned(change);
-  status = withRestartLoss({ ...judged, status }, current, goesOn ? undefined : left);
+  const isFailingOver = change !== undefined && !isPlanned(change);
+  status = withRestartLoss({ ...probed, status }, current, isFailingOver ? undefined : abandoned);
   if (status.currentPrimary !== name) status = withPrimary(before, status, { verdict, current });
   status = withSeenEpoch(before, status);
   status = withReplicationId(status, current);
@@ -117,8 +117,8 @@ function withReplicationId(status: Status, { name, primary }: NodeFacts): Status
   if (replicationId === undefined || replicationId === own) return status;
   const changed = { ...status, primaryReplicationId: replicationId };
   // After a restart, `master_replid2` is the recorded ID. Any other means that it was a replica between two probes.
-  const isFromOther = own !== undefined && (previousReplicationId ?? own) !== own;
-  return isFromOther && transition?.to !== name && !configNotSaved.includes(name)
+  const wasReplica = own !== undefined && (previousReplicationId ?? own) !== own;
+  return wasReplica && transition?.to !== name && !configNotSaved.includes(name)
     ? { ...changed, configNotSaved: [...configNotSaved, name] }
     : changed;
 }
@@ -127,13 +127,13 @@ function withReplicationId(status: Status, { name, primary }: NodeFacts): Status
 function withoutChange(group: GroupFacts, { blocked }: PrimaryVerdict): Status {
   const { transition, ...rest } = group.status;
   const isImpossible = transition !== undefined && isPlanned(transition) && blocked !== undefined;
-  const left = isImpossible ? withFailedAttempt(group, blocked, 'later') : rest;
+  const updated = isImpossible ? withFailedAttempt(group, blocked, 'later') : rest;
   // The process that began the change may be frozen. The new epoch makes its late commands void when it wakes up.
-  return group.progress === undefined ? { ...left, epoch: highestEpoch(group) + 1 } : left;
+  return group.progress === undefined ? { ...updated, epoch: highestEpoch(group) + 1 } : updated;
 }
 
 /** Records a new primary: the first one, the target of the change in progress, or one found in that role (adopted). */
-function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Settled): Status {
+function withPrimary(group: GroupFacts, status: Status, { verdict, current }: LivePrimary): Status {
   const { name } = current;
   if (status.transition?.to === name) return { ...status, currentPrimary: name };
   const epoch = highestEpoch(group) + 1;

@@ -41,7 +41,7 @@ export function redisToStart(
 ): Remedy | undefined {
   const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
-    name === primary.name ? !mayWipe(status, primary, others) : !wouldOverwrite(name, primary),
+    name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),
   );
   if (node === undefined || inBackoff(node, now)) return undefined;
   // safeguard: start-redis
@@ -86,8 +86,8 @@ function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advic
 function hasFailed({ redis, host }: NodeFacts): boolean {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   // Its host can report a crash even while its port is unreachable.
-  const isEnded = redis.state === 'refused' || (redis.state === 'silent' && unit?.state === 'failed');
-  if (!isEnded || unit === undefined) return false;
+  const hasExited = redis.state === 'refused' || (redis.state === 'silent' && unit?.state === 'failed');
+  if (!hasExited || unit === undefined) return false;
   return unit.state === 'failed' || (unit.state === 'stopped' && unit.result !== 'success');
 }
 
@@ -106,7 +106,7 @@ export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): R
 const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs(memory.redisStarts, now) > 0;
 
 /** True if starting the primary could destroy newer data: without an AOF it loads its last RDB, which replicas then copy. */
-function mayWipe(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
+function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
   // A replica is safe if the resync guard holds it back. An unreachable one may still replicate from the primary.
@@ -124,12 +124,12 @@ export function startAdvice(
   remedy: Remedy | undefined,
   others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Advice | undefined {
-  const isOurs = whyIdle === undefined;
-  const isRisky = mayWipe(status, primary, others);
+  const willAct = whyIdle === undefined;
+  const isRisky = mayWipeReplica(status, primary, others);
   const { redisStarts, redisHeardAt = 0 } = primary.memory;
-  if (isOurs && !isRisky && hasFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
+  if (willAct && !isRisky && hasFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
     return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;
-  if (isOurs && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
+  if (willAct && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
   const start = howToStart(primary);
   const risk =
     isRisky && hasFailed(primary)

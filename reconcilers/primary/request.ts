@@ -36,26 +36,26 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   if (to !== status.lastRequestedPrimary) return { kind: 'Switchover', to, cause: Reason.Requested };
   // `spec.primary` was not edited, so the controller moved the primary. `understudy failback` asks to move it back, and
   // names an epoch. That request still counts if only a rolled-back attempt has raised the epoch since.
-  const tried = status.failedAttempt?.to === to ? status.failedAttempt.fromEpoch : undefined;
-  const asked = overrides.failbackEpoch;
-  if (asked !== undefined && (asked === epochOf(status) || asked === tried))
+  const attemptEpoch = status.failedAttempt?.to === to ? status.failedAttempt.fromEpoch : undefined;
+  const requestEpoch = overrides.failbackEpoch;
+  if (requestEpoch !== undefined && (requestEpoch === epochOf(status) || requestEpoch === attemptEpoch))
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   // A failback in progress continues, although it has raised the epoch above the requested one.
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
   // Only an automatic failback is left. It needs a target without known faults that has been in sync for long enough.
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
-  if (isFailbackUpToPerson(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
+  if (isFailbackManual(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (nodeOf(group, to).isDrained) return undefined;
-  const since = memory.nodes[to]?.inSyncSince;
-  const stable = since !== undefined && now - since >= spec.failback.stableSeconds * 1000;
-  return spec.failback.policy === 'Automatic' && stable && failbackWait(group) === undefined
+  const syncedAt = memory.nodes[to]?.inSyncSince;
+  const isStable = syncedAt !== undefined && now - syncedAt >= spec.failback.stableSeconds * 1000;
+  return spec.failback.policy === 'Automatic' && isStable && failbackWait(group) === undefined
     ? { kind: 'Failback', to, cause: Reason.FailbackPolicy }
     : undefined;
 }
 
 /** True if only an operator may fail back to `node`, because the fault that moved the primary away may still be there. */
-export function isFailbackUpToPerson(group: GroupFacts, node: string): boolean {
+export function isFailbackManual(group: GroupFacts, node: string): boolean {
   const { transition, lastTransition: last } = group.status;
   if ([transition, last].some((change) => switchoverCause(change?.cause).blocksFailback)) return true;
   // After an aborted rollout, the programs there may not work. A rollout moves the primary itself, once they have loaded.
@@ -63,7 +63,7 @@ export function isFailbackUpToPerson(group: GroupFacts, node: string): boolean {
 }
 
 /** Returns the node that an operator wants instead of `current`, by an edit of `spec.primary` or `understudy failback`. */
-export function askedInstead(
+export function requestedPrimary(
   { spec, status, overrides }: Pick<GroupFacts, 'spec' | 'status' | 'overrides'>,
   current: string,
 ): string | undefined {
@@ -75,7 +75,7 @@ export function askedInstead(
 export function isPrimaryRequested(group: GroupFacts): boolean {
   const { spec, status } = group;
   const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);
-  return isEdited || askedInstead(group, status.currentPrimary ?? spec.primary) !== undefined;
+  return isEdited || requestedPrimary(group, status.currentPrimary ?? spec.primary) !== undefined;
 }
 
 interface FailbackWait {
@@ -87,12 +87,12 @@ interface FailbackWait {
 /** Returns until when the cooldown or `failback.window` delays an automatic failback. A manual one does not wait. */
 export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   const { window } = group.spec.failback;
-  const cooled = cooldownEnd(group);
-  const earliest = cooled ?? group.now;
-  const reading = onWall(group.wall, earliest);
-  const open = window === undefined ? reading : nextOpenTime(window, reading);
-  if (open > reading) return { cause: 'window', until: offWall(group.wall, open) };
-  return cooled === undefined ? undefined : { cause: 'cooldown', until: cooled };
+  const cooldownEndsAt = cooldownEnd(group);
+  const earliest = cooldownEndsAt ?? group.now;
+  const wallTime = onWall(group.wall, earliest);
+  const open = window === undefined ? wallTime : nextOpenTime(window, wallTime);
+  if (open > wallTime) return { cause: 'window', until: offWall(group.wall, open) };
+  return cooldownEndsAt === undefined ? undefined : { cause: 'cooldown', until: cooldownEndsAt };
 }
 
 /** Returns the switchover that a running drill needs next: to the standby in step TakeOver, and back in step Return. */
@@ -102,8 +102,8 @@ export function requestForDrill(
 ): Request | undefined {
   const drill = status.drills?.open;
   if (drill === undefined) return undefined;
-  const isAway = drill.kind === 'switchover' && drill.step === 'TakeOver';
-  const to = isAway ? drill.to : drill.step === 'Return' ? drill.from : undefined;
+  const isOutbound = drill.kind === 'switchover' && drill.step === 'TakeOver';
+  const to = isOutbound ? drill.to : drill.step === 'Return' ? drill.from : undefined;
   if (to === undefined || to === current.name) return undefined;
   return { kind: 'Switchover', to, cause: Reason.Drill };
 }
@@ -112,8 +112,8 @@ export function requestForDrill(
 export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
   const cause = Reason.Rollout;
   // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
-  const begun = begunRequest(group.status, current, 'rollout');
-  if (begun !== undefined) return begun;
+  const inProgress = begunRequest(group.status, current, 'rollout');
+  if (inProgress !== undefined) return inProgress;
   const open = group.status.rollouts?.open;
   if (open?.step !== 'Switchover' || open.node === current.name) return undefined;
   const isReady = programsExcept(group, nodeOf(group, open.node), isLoaded).length === 0;

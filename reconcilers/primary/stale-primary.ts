@@ -43,12 +43,12 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
     const { data, follows } = other;
     if (data === undefined || (!isCurrent && isOnOldStream(group, data, primary))) return false;
     if (isCurrent && follows === name && isChosenInstead(group, other)) return true;
-    const own =
+    const wasItsReplica =
       data.role === 'replica'
         ? follows === name
         : branchedOff(status, data, name) && !isDataAccepted(group, name);
     // safeguard: stale-primary
-    return own && holdsLostData(pastOf(group), other, primary);
+    return wasItsReplica && holdsLostData(pastOf(group), other, primary);
   });
 }
 
@@ -105,7 +105,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   // A pod starts as a replica of itself. A standby without a running Redis has only its disk, too.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
     const unreachable = others.find(
-      (other) => other.redis.state !== 'refused' && isAwaited(group, other, replica),
+      (other) => other.redis.state !== 'refused' && mayBeAhead(group, other, replica),
     );
     return unreachable && waitAdvice(unreachable, group, { name, data: replica, waitedMs });
   }
@@ -118,7 +118,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
     return { message: `The controller compares its keys with those of ${compared.name}.` };
   if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
     return { message: 'Its host is checking which files it has loaded.' };
-  const awaited = others.find((other) => isAwaited(group, other, primary));
+  const awaited = others.find((other) => mayBeAhead(group, other, primary));
   // A replica that has the data takes over, whoever else is away.
   if (awaited === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
@@ -126,7 +126,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   return waitAdvice(awaited, group, { name, data: primary, waitedMs });
 }
 
-interface Restarted {
+interface RestartedPrimary {
   readonly name: string;
   readonly data: ServerView;
   readonly waitedMs: number;
@@ -135,7 +135,7 @@ interface Restarted {
 function waitAdvice(
   awaited: NodeFacts,
   group: GroupFacts,
-  { name, data, waitedMs }: Restarted,
+  { name, data, waitedMs }: RestartedPrimary,
 ): Advice | undefined {
   const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
   if (waitedMs >= seconds * 1000) return undefined;
@@ -143,7 +143,7 @@ function waitAdvice(
 }
 
 /** True if the node is unreachable, and may have newer data than the restarted primary. */
-function isAwaited(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
+function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
   if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;
   if (recorded.inSync) return true;
@@ -164,6 +164,6 @@ function verdictAtRestart(
   const { kind } = verdictOn(ledgerOf(group), primary, seen);
   if (last !== undefined || kind === 'lacksWrites') return kind;
   if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
-  const all = { replicationId: seen.replicationId, offset: endOfHistory };
-  return verdictOn(ledgerOf(group), primary, all).kind === 'whole' ? 'whole' : 'unknown';
+  const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
+  return verdictOn(ledgerOf(group), primary, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
 }

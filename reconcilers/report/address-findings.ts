@@ -18,8 +18,8 @@ const bindArgsFor = (ip: string): readonly string[] => [ip, ...wildcards[ip.incl
 function unboundIps({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
-  const listens = bind.split(/\s+/).map((word) => word.replace(/^-/, ''));
-  return ipsOf(spec.address).filter((ip) => !bindArgsFor(ip).some((word) => listens.includes(word)));
+  const boundIps = bind.split(/\s+/).map((word) => word.replace(/^-/, ''));
+  return ipsOf(spec.address).filter((ip) => !bindArgsFor(ip).some((word) => boundIps.includes(word)));
 }
 
 /** The commands that fix `bind`, for all nodes at once, since each needs the same IPs. */

@@ -15,7 +15,7 @@ import { formatBytes, formatCount, formatSeconds, formatTime } from './quantitie
 type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
 
 /** Causes whose text names the node that was primary. The others have a title in ./reasons. */
-const causes: Readonly<Record<string, (node: string) => string>> = {
+const causeTexts: Readonly<Record<string, (node: string) => string>> = {
   // Without a host's report, a clean stop has this cause too.
   [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had exited`,
   [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
@@ -42,7 +42,7 @@ const causes: Readonly<Record<string, (node: string) => string>> = {
 
 /** A cause as a clause that follows "because". Only a reason from a newer version appears by its name. */
 export const causeText = (cause: string, node = 'the primary'): string =>
-  causes[cause]?.(node) ??
+  causeTexts[cause]?.(node) ??
   traitsOf(cause).title?.replace(/^./, (first) => first.toLowerCase()) ??
   `of ${cause}`;
 
@@ -119,7 +119,7 @@ export const downtimeFigure = (outage: Pick<Outage, 'atLeast'> | undefined, seco
   `${outage?.atLeast ? 'at least ' : ''}${formatSeconds(seconds)}`;
 
 /** A shorter outage (s) is reported only as part of a change of primary. */
-const notableSeconds = 5;
+const minReportedSeconds = 5;
 
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
@@ -140,7 +140,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
   const seconds = secondsInto(outage, outage?.endTime);
   const [changes, downtime] = [changesInOutage(status), outageDowntime(status)];
   if (outage === undefined || seconds === undefined || downtime.length === 0) return undefined;
-  if (changes.length === 0 && seconds < notableSeconds && !outage.atLeast) return undefined;
+  if (changes.length === 0 && seconds < minReportedSeconds && !outage.atLeast) return undefined;
   const node = outage.node ?? changes.at(-1)?.from ?? currentPrimary;
   const began = `it began ${outage.atLeast ? 'no later than' : 'at'} ${formatTime(outage.startTime)}, because ${causeText(outage.cause, node)}`;
   return {
@@ -208,13 +208,13 @@ function downtimeTexts(
 }
 
 function programDowntime(outage: Outage | undefined, writeSeconds: number, unitsSeconds?: number): string[] {
-  const beat = secondsInto(outage, outage?.heartbeatTime);
+  const heartbeatSeconds = secondsInto(outage, outage?.heartbeatTime);
   const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
-  if (beat !== undefined) return [downUntilHeartbeat([beat], outage)];
-  const isOver = outage === undefined || outage.endTime !== undefined;
-  if (started === undefined) return isOver ? [] : ['the programs are not working yet'];
+  if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], outage)];
+  const hasEnded = outage === undefined || outage.endTime !== undefined;
+  if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
   const start = `the programs were started after ${downtimeFigure(outage, started)}`;
-  if (!isOver) return [`${start}, but have written no heartbeat yet`];
+  if (!hasEnded) return [`${start}, but have written no heartbeat yet`];
   // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   return started < writeSeconds ? [] : [`${start} (unit start, not counting their load time)`];
 }
@@ -230,11 +230,11 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
       ? at(outage?.writesResumeTime)
       : undefined;
   const base = resumed === undefined || promoteSeconds === undefined ? decided : resumed - promoteSeconds;
-  const begun = kind === 'Adoption' ? 'primary confirmed' : `${kind.toLowerCase()} started`;
+  const startLabel = kind === 'Adoption' ? 'primary confirmed' : `${kind.toLowerCase()} started`;
   const steps: readonly (readonly [string, number | undefined])[] = [
     ['detected', detected],
     [
-      record.cause === Reason.Restored ? 'restore started' : begun,
+      record.cause === Reason.Restored ? 'restore started' : startLabel,
       decided === (detected ?? 0) ? undefined : decided,
     ],
     ['fenced', fenceSeconds === undefined ? undefined : base + fenceSeconds],
@@ -295,9 +295,9 @@ export function prunedSnapshots(
 ): readonly { readonly node: string; readonly message: string }[] {
   const gone = before.filter((old) => old.pruning === true && !after.some((one) => isSameSnapshot(one, old)));
   return [...new Set(gone.map(({ node }) => node))].map((node) => {
-    const own = gone.filter((snapshot) => snapshot.node === node);
-    const names = own.map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
-    const place = own[0] === undefined ? node : placeOf(own[0]);
+    const snapshots = gone.filter((snapshot) => snapshot.node === node);
+    const names = snapshots.map((snapshot) => `${keptId(snapshot)} (${formatBytes(snapshot.bytes)})`);
+    const place = snapshots[0] === undefined ? node : placeOf(snapshots[0]);
     const message = `The disk of ${place} ran short. To keep room there, the oldest preserved snapshots of ${node} were deleted, with any writes that only they had: ${names.join(', ')}.`;
     return { node, message };
   });

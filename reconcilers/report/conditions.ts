@@ -9,9 +9,9 @@ import { pausedFinding } from '../findings/group-state.ts';
 import {
   causeIn,
   type Found,
+  findingsForStatus,
   isAcknowledged,
   isSameFinding,
-  listed,
   type Pass,
 } from '../findings/reported.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -30,14 +30,17 @@ interface View {
   /** Whether the group has this condition. Default: every group has it. */
   readonly applies?: (group: GroupFacts) => boolean;
   /** Returns the reason and message when there are findings. Default: those of the first finding. */
-  readonly summary?: (own: readonly [Found, ...Found[]], group: GroupFacts) => Found;
+  readonly summary?: (findings: readonly [Found, ...Found[]], group: GroupFacts) => Found;
   /** Returns the state when there are no findings: True, or Unknown if the checks could not run. */
   readonly otherwise: (pass: Pass) => State;
 }
 
 const yes = (reason: Reason, message: string): State => ({ status: 'True', reason, message });
 const unknown = (reason: Reason, message: string): State => ({ status: 'Unknown', reason, message });
-const allOf = (own: readonly [Found, ...Found[]]): Found => ({ reason: own[0].reason, ...joined(own, '\n') });
+const mergeFindings = (findings: readonly [Found, ...Found[]]): Found => ({
+  reason: findings[0].reason,
+  ...joined(findings, '\n'),
+});
 
 /**
  * An old CRD refuses a whole status because of a condition type that it does not know. It also drops the field
@@ -46,7 +49,7 @@ const allOf = (own: readonly [Found, ...Found[]]): Found => ({ reason: own[0].re
 const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
 
 /** In the order of status.conditions, between Ready and Paused. */
-const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
+const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
   PrimaryAvailable: {
     otherwise: ({ verdict }) => yes(Reason.PrimaryAlive, `${verdict.current} answers as the primary.`),
   },
@@ -55,10 +58,10 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
       yes(Reason.AsRequested, `${group.spec.primary} is primary, as spec.primary asks.`),
   },
   ReplicaInSync: {
-    summary: (own, group) => {
-      const areDrained = own.every(({ subject: name = '' }) => nodeOf(group, name).isDrained);
-      const reason = own.length < group.nodes.length - 1 ? Reason.ReplicaLagging : Reason.NoReplica;
-      return { ...allOf(own), reason: areDrained ? Reason.NodeDrained : reason };
+    summary: (findings, group) => {
+      const areDrained = findings.every(({ subject: name = '' }) => nodeOf(group, name).isDrained);
+      const reason = findings.length < group.nodes.length - 1 ? Reason.ReplicaLagging : Reason.NoReplica;
+      return { ...mergeFindings(findings), reason: areDrained ? Reason.NodeDrained : reason };
     },
     otherwise: ({ primary }) => {
       if (primary === undefined) return unknown(Reason.NoPrimaryKnown, 'No primary is known.');
@@ -82,9 +85,9 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     otherwise: () => yes(Reason.ProgramsAlive, 'Every program with a heartbeat gives signs of life.'),
   },
   FailoverReady: {
-    summary: (own, { spec }) => {
-      const open = own.filter((one) => !isAcknowledged(spec, one));
-      const [first = own[0], ...others] = open;
+    summary: (findings, { spec }) => {
+      const unacknowledged = findings.filter((one) => !isAcknowledged(spec, one));
+      const [first = findings[0], ...others] = unacknowledged;
       // Append WriteFenceUnproven: the fault behind it comes first, but does not say what a failover would cost.
       const cost = others.filter(({ reason }) => reason === Reason.WriteFenceUnproven);
       return cost.length === 0 ? first : { ...first, ...joined([first, ...cost], '\n') };
@@ -93,7 +96,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
   },
   SettingsAlike: {
     applies: acceptsNewTypes,
-    summary: allOf,
+    summary: mergeFindings,
     otherwise: ({ group, primary }) => {
       const why = whyNotCompared(group, primary);
       return why === undefined
@@ -106,7 +109,7 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
       acceptsNewTypes(group) &&
       group.nodes.some(({ data }) => data?.guard !== undefined) &&
       (!group.spec.paused || group.status.currentPrimary !== undefined),
-    summary: allOf,
+    summary: mergeFindings,
     otherwise: ({ group }) => {
       const doubts = guardDoubts(group);
       return doubts.length === 0
@@ -136,12 +139,12 @@ const views: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
   },
   NotificationsDelivered: {
     applies: (group) => acceptsNewTypes(group) && (group.spec.notify ?? []).length > 0,
-    summary: allOf,
+    summary: mergeFindings,
     otherwise: () => yes(Reason.Delivered, 'Every sink takes its messages.'),
   },
 };
 
-const viewTypes = Object.keys(views) as (keyof typeof views)[];
+const ruleTypes = Object.keys(rules) as (keyof typeof rules)[];
 
 /** Returns the findings of one condition. A condition is read alone, so each message also names its root cause. */
 const findingsOf = (found: readonly Found[], type: ConditionType): Found[] =>
@@ -161,21 +164,21 @@ function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Foun
 
 /** Ready: the primary works, its standby is in sync, its units run there, and no change is under way. */
 function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State>): State {
-  const own = findingsOf(found, 'Ready');
+  const findings = findingsOf(found, 'Ready');
   // A heartbeat that cannot be read says nothing against the programs.
-  const part = partsOfReady
+  const failedPart = partsOfReady
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
   // Take the last finding: why no standby takes over helps more than what is wrong with the primary.
   const outage = findingsOf(found, 'PrimaryAvailable').at(-1);
-  const cause = own.find(({ overrides }) => overrides) ?? outage ?? part ?? own[0];
+  const cause = findings.find(({ overrides }) => overrides) ?? outage ?? failedPart ?? findings[0];
   if (cause === undefined) return yes(Reason.Converged, 'Healthy');
   // Writes may wait for the command that the outage's finding suggests, and no other condition is sure to show it.
   const hidesRemedy = outage?.remedies !== undefined && cause !== outage;
   return { ...cause, ...(hidesRemedy ? joined([cause, outage], '\n') : {}), status: 'False' };
 }
 
-const paused = (group: GroupFacts): State =>
+const pausedState = (group: GroupFacts): State =>
   group.spec.paused
     ? { status: 'True', ...pausedFinding(group) }
     : { status: 'False', reason: Reason.NotPaused, message: 'The group is not paused.' };
@@ -201,15 +204,15 @@ interface Report {
 export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: Plan): Report {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
   const pass = { group, verdict, primary, plan };
-  const types = viewTypes.filter((type) => views[type].applies?.(group) ?? true);
+  const types = ruleTypes.filter((type) => rules[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
-  const states = new Map(types.map((type) => [type, stateOf(views[type], findingsOf(found, type), pass)]));
+  const states = new Map(types.map((type) => [type, stateOf(rules[type], findingsOf(found, type), pass)]));
   // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only for a problem.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
-  const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', paused(group)] as const];
+  const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', pausedState(group)] as const];
   return {
     conditions: all.map(([type, state]) => asCondition(group, type, state)),
-    findings: listed(group.spec, found),
+    findings: findingsForStatus(group.spec, found),
     asksForData: all.some(([, state]) => state.asksForData === true),
     record: passRecord(pass, found, states.get('ResyncGuarded')?.status),
   };

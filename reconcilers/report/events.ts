@@ -11,7 +11,7 @@ import { Reason } from '../reasons.ts';
 import { works } from '../requests/exclusions.ts';
 import { isPlanned } from '../transition/change.ts';
 import { changeSummary } from './change-lines.ts';
-import { type Occurrence, occurrencesOf, requestEnded, route } from './occurrences.ts';
+import { fromToText, type Occurrence, occurrencesOf, requestEnded } from './occurrences.ts';
 import { inProgress } from './primary-as-requested.ts';
 import { formatSeconds } from './quantities.ts';
 import { actionText } from './timeline/action-text.ts';
@@ -32,11 +32,11 @@ export function eventsOf(before: Status, after: Status, context: EventContext): 
   const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
   const completed = events(occurred.changes);
   const failed = occurred.rollback.length > 0 ? events(occurred.rollback) : cancellations(before, after);
-  const echoed = completed.length + failed.length > 0 ? echoes : [];
+  const impliedReasons = completed.length + failed.length > 0 ? impliedByChange : [];
   return [
-    ...commits(before, after, context),
-    ...edits(before, after, context),
-    ...fences(before, after),
+    ...commitEvents(before, after, context),
+    ...editEvents(before, after, context),
+    ...fenceEvents(before, after),
     // New findings are effects of a change of primary that has just completed, and causes of one that starts.
     ...completed,
     ...newFindings(before, after, context),
@@ -47,10 +47,10 @@ export function eventsOf(before: Status, after: Status, context: EventContext): 
     ...events(occurred.recount, occurred.watchStops, occurred.repairs, occurred.snapshots),
     ...redundantCopies(before, after),
     ...events(occurred.pruned, occurred.drill, occurred.rollout, occurred.restore),
-    ...requests(before, after),
+    ...requestEvents(before, after),
     ...endedFindings(before, after),
     ...events(occurred.outage),
-    ...recoveries(before, after).filter(({ reason }) => !echoed.includes(reason)),
+    ...recoveries(before, after).filter(({ reason }) => !impliedReasons.includes(reason)),
   ];
 }
 
@@ -77,12 +77,12 @@ export const startEvent = (identity: string | undefined): GroupEvent =>
   );
 
 /** A shorter stall (ms) of the controller's process is ordinary load. */
-const frozenMs = 10_000;
+const minFreezeMs = 10_000;
 
 /** Reports the controller's own stalls that ended after `since` (ms). While frozen, it could record nothing. */
-export const freezes = (absences: readonly Absence[], since: number): GroupEvent[] =>
+export const freezeEvents = (absences: readonly Absence[], since: number): GroupEvent[] =>
   absences
-    .filter(({ from, to }) => to > since && to - from >= frozenMs)
+    .filter(({ from, to }) => to > since && to - from >= minFreezeMs)
     .map(({ from, to }) =>
       observed(
         'warning',
@@ -92,7 +92,7 @@ export const freezes = (absences: readonly Absence[], since: number): GroupEvent
     );
 
 /** Reports a backup or snapshot deletion that a new controller finds marked as running. Neither is resumed. */
-export const interruptions = (status: Status): GroupEvent[] =>
+export const interruptionEvents = (status: Status): GroupEvent[] =>
   [works.backup, works.dismiss]
     .filter(({ isRunning }) => isRunning(status))
     .map(({ name }) =>
@@ -100,7 +100,7 @@ export const interruptions = (status: Status): GroupEvent[] =>
     );
 
 /** Events of the Git source. Commits to other files are left out: they would push the group's history off the timeline. */
-function commits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
+function commitEvents(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const { source } = after;
   if (source === undefined && before.source !== undefined)
     return [
@@ -115,7 +115,7 @@ function commits(before: Status, after: Status, { edit }: EventContext): GroupEv
   return [{ ...observed('info', Reason.SourceApplied, `Commit ${commitText(source)} is in force.`), at }];
 }
 
-function edits(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
+function editEvents(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const [known, generation] = [before.observedGeneration, after.observedGeneration];
   if (known === undefined || generation === known) return [];
   const fields = edit?.fields.map((name) => `spec.${name}`).join(', ') || 'The spec';
@@ -133,12 +133,12 @@ function startedChanges(before: Status, after: Status): GroupEvent[] {
   const open = after.transition;
   const earlier = before.transition;
   if (open === undefined || open.epoch === earlier?.epoch) return [];
-  const goesOn = earlier?.to === open.to && earlier.from === open.from;
-  const message = `${changeSummary(open)}. It ${goesOn ? 'continues' : 'starts'} in epoch ${open.epoch}.${crashHint(before, open)}`;
+  const isResumed = earlier?.to === open.to && earlier.from === open.from;
+  const message = `${changeSummary(open)}. It ${isResumed ? 'continues' : 'starts'} in epoch ${open.epoch}.${crashHint(before, open)}`;
   return [decided(open.kind === 'Failover' ? 'warning' : 'info', startReasons[open.kind], message)];
 }
 
-const crashes: readonly string[] = [
+const crashReasons: readonly string[] = [
   Reason.PrimaryProcessDead,
   Reason.PrimaryPortClosed,
   Reason.PrimaryRestartedStale,
@@ -146,7 +146,7 @@ const crashes: readonly string[] = [
 
 /** Returns a hint about a known Redis bug if the old primary crashed during a switchover. */
 function crashHint({ transition: earlier, nodes }: Status, { from, cause }: Transition): string {
-  if (earlier === undefined || !isPlanned(earlier) || earlier.from !== from || !crashes.includes(cause))
+  if (earlier === undefined || !isPlanned(earlier) || earlier.from !== from || !crashReasons.includes(cause))
     return '';
   return mayCrashInPause(nodes?.find(({ name }) => name === from)?.server) ? ` ${pauseCrashHint}` : '';
 }
@@ -154,7 +154,7 @@ function crashHint({ transition: earlier, nodes }: Status, { from, cause }: Tran
 function cancellations({ transition: open }: Status, after: Status): GroupEvent[] {
   const ended = open !== undefined && after.transition === undefined;
   if (!ended || after.lastTransition?.epoch === open.epoch) return [];
-  const message = `${open.kind} ${route(open)} was cancelled: it is no longer needed.`;
+  const message = `${open.kind} ${fromToText(open)} was cancelled: it is no longer needed.`;
   return [decided('info', Reason.ChangeCancelled, message)];
 }
 
@@ -171,7 +171,7 @@ function firstPrimary({ currentPrimary: known }: Status, { currentPrimary, epoch
 }
 
 /** A condition that recovers with one of these reasons gets no event if the end of a change of primary has one. */
-const echoes: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
+const impliedByChange: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
 
 const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: Status): GroupEvent[] =>
   known
@@ -185,7 +185,7 @@ const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: 
       ),
     );
 
-function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
+function fenceEvents(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
   const known = new Set((before.fences ?? []).map(({ node, proof, epoch }) => `${node} ${proof} ${epoch}`));
   return proved
     .filter(({ node, proof, epoch }) => !known.has(`${node} ${proof} ${epoch}`))
@@ -195,20 +195,21 @@ function fences(before: Status, { fences: proved = [] }: Status): GroupEvent[] {
 }
 
 /** Reasons that get no event, because the start of the change has one already. */
-const underWay: readonly string[] = Object.values(inProgress);
+const inProgressReasons: readonly string[] = Object.values(inProgress);
 /** Reasons for which a new message is a new event: the operator fixes one mistake and meets the next. */
 const newWithMessage: readonly string[] = [Reason.SpecInvalid, Reason.Unconnected];
 
 const findingsIn = ({ findings = [] }: Status): ReportedFinding[] =>
-  findings.filter(({ reason }) => !underWay.includes(reason));
+  findings.filter(({ reason }) => !inProgressReasons.includes(reason));
 
-const about = (subject: string): Pick<GroupEvent, 'subject'> => (subject === wholeGroup ? {} : { subject });
+const subjectField = (subject: string): Pick<GroupEvent, 'subject'> =>
+  subject === wholeGroup ? {} : { subject };
 
 function newFindings(before: Status, after: Status, { firstSeen }: EventContext): GroupEvent[] {
   const known = new Map(findingsIn(before).map((finding) => [findingId(finding), finding]));
   return findingsIn(after).flatMap((finding) => {
     const { severity, reason, subject, message } = finding;
-    const event = { ...observed(severity, reason, message), ...about(subject) };
+    const event = { ...observed(severity, reason, message), ...subjectField(subject) };
     const old = known.get(findingId(finding));
     if (old === undefined) return [{ ...event, at: firstSeen?.get(findingId(finding)) }];
     const isWorse = severity === 'critical' && old.severity !== severity;
@@ -219,7 +220,7 @@ function newFindings(before: Status, after: Status, { firstSeen }: EventContext)
 const reasonList = (findings: readonly ReportedFinding[]): string =>
   [...new Set(findings.map(({ reason }) => reason))].join(', ');
 
-function stillOpen(findings: readonly ReportedFinding[]): string {
+function openFaultsText(findings: readonly ReportedFinding[]): string {
   const faults = findings.filter(({ severity }) => severity !== 'info');
   return faults.length === 0 ? '' : ` Still open: ${reasonList(faults)}.`;
 }
@@ -236,10 +237,10 @@ function endedFindings(before: Status, after: Status): GroupEvent[] {
   const ids = new Set(current.map(findingId));
   const ended = findingsIn(before).filter((old) => canEnd(old) && !ids.has(findingId(old)));
   return [...Map.groupBy(ended, ({ subject }) => subject)].map(([subject, findings]) => {
-    const rest = stillOpen(current.filter((one) => one.subject === subject));
+    const openFaults = openFaultsText(current.filter((one) => one.subject === subject));
     return {
-      ...observed('info', Reason.FindingEnded, `Ended: ${reasonList(findings)}.${rest}`),
-      ...about(subject),
+      ...observed('info', Reason.FindingEnded, `Ended: ${reasonList(findings)}.${openFaults}`),
+      ...subjectField(subject),
     };
   });
 }
@@ -247,7 +248,7 @@ function endedFindings(before: Status, after: Status): GroupEvent[] {
 const isHealthy = ({ type, status }: Condition): boolean => status === (type === 'Paused' ? 'False' : 'True');
 
 /** These reasons only follow from a failure of the primary, which has its own finding. */
-const consequences: readonly string[] = [
+const impliedByPrimaryFault: readonly string[] = [
   Reason.PrimaryNotAnswering,
   Reason.UnitsWaitForPrimary,
   Reason.NoPrimaryKnown,
@@ -258,7 +259,7 @@ function failedConditions(
   { conditions: known = [] }: Status,
   { conditions = [], findings = [] }: Status,
 ): GroupEvent[] {
-  const reported = [...underWay, ...consequences, ...findings.map(({ reason }) => reason)];
+  const reported = [...inProgressReasons, ...impliedByPrimaryFault, ...findings.map(({ reason }) => reason)];
   return conditions
     .filter((condition) => !isHealthy(condition) && !reported.includes(condition.reason))
     .filter(({ reason }, at, all) => all.findIndex((other) => other.reason === reason) === at)
@@ -268,17 +269,17 @@ function failedConditions(
 
 /** Conditions that are met again. For a new group, only Ready is reported. */
 function recoveries({ conditions: known = [] }: Status, after: Status): GroupEvent[] {
-  const rest = stillOpen(findingsIn(after));
+  const openFaults = openFaultsText(findingsIn(after));
   return (after.conditions ?? []).filter(isHealthy).flatMap(({ type, reason, message }) => {
     const old = known.find((condition) => condition.type === type);
     const isNew = old === undefined ? type === 'Ready' : !isHealthy(old);
-    const text = type === 'Ready' && rest !== '' ? `The group is ready.${rest}` : message;
+    const text = type === 'Ready' && openFaults !== '' ? `The group is ready.${openFaults}` : message;
     return isNew ? [observed('info', reason, text)] : [];
   });
 }
 
 /** Reports completed backups and password rotations. They need no notification. A running request is a finding instead. */
-function requests(before: Status, after: Status): GroupEvent[] {
+function requestEvents(before: Status, after: Status): GroupEvent[] {
   const backupTime = after.backups?.lastGoodTime;
   const isBackedUp = backupTime !== undefined && backupTime !== before.backups?.lastGoodTime;
   const isRotated = before.passwordRotation !== undefined && after.passwordRotation === undefined;

@@ -16,15 +16,15 @@ import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
-import { withoutEchoes } from '../findings/causes.ts';
+import { withoutRedundant } from '../findings/causes.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
-import { switchedOff } from '../plan/switched-off.ts';
+import { poweredOffFinding } from '../plan/switched-off.ts';
 import { tooSmallFor, whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
 import { type Failover, policyGuards, temporaryGuards } from '../primary/guards.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { doesNotListen, ipConflict, outdatedAddress } from './address-findings.ts';
-import { besideStandby, lostStandby, type Place, unfenced } from './fencing-readiness.ts';
+import { controllerOnStandby, lostStandby, missingFencing, type Place } from './fencing-readiness.ts';
 import { afterReconnect, loginFindings } from './login-findings.ts';
 import { whyNotRehearsed } from './rehearsal-findings.ts';
 import { whyNotWarm } from './warm-findings.ts';
@@ -71,7 +71,7 @@ const noSuccessor: Checks<Failover> = ({ group, from }) => {
   if (from === undefined) return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.' };
   const findings = othersThan(group.nodes, from).map((node) => {
     const finding =
-      switchedOff(node) ??
+      poweredOffFinding(node) ??
       whyNotTakeOver({ group, node, from, planned: false }) ??
       notSynced({ group, node, from });
     return finding && { subject: node.name, ...finding };
@@ -85,7 +85,7 @@ function notSynced({ group, node, from }: Place & { readonly from: NodeFacts }):
   return whyNotTakeOver({ group, node, from, planned: true }) ?? { reason: Reason.ReplicaLagging, message };
 }
 
-const otherAgent: Check<Place> = ({ node: { name, data } }) => {
+const sentinelPresent: Check<Place> = ({ node: { name, data } }) => {
   if (data?.otherAgent !== true) return undefined;
   const message = `A Sentinel watches ${name}, too, so Understudy would not fail over.`;
   return { reason: Reason.OtherFailoverAgent, message };
@@ -236,15 +236,15 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
 };
 
 /** Reports failing logins if losing the connections that are still open would add an obstacle. */
-const hiddenByConnections: Checks<Failover> = ({ group, from }) => {
+const failingLogins: Checks<Failover> = ({ group, from }) => {
   const { failedLogins, ...reports } = group.reports;
   if (failedLogins === undefined) return undefined;
   // A primary that cannot be used is never judged dead (primary/analysis.ts).
   if (from !== undefined && failedLogins[from.name]?.redis?.state === 'unusable') return loginFindings(group);
-  const known = everyObstacle({ ...group, reports }, from);
+  const obstaclesNow = everyObstacle({ ...group, reports }, from);
   const reconnected = afterReconnect(group);
-  const later = everyObstacle(reconnected, from && nodeOf(reconnected, from.name));
-  const isWorse = later.some((one) => !known.some((other) => isSameFinding(one, other)));
+  const obstaclesLater = everyObstacle(reconnected, from && nodeOf(reconnected, from.name));
+  const isWorse = obstaclesLater.some((one) => !obstaclesNow.some((other) => isSameFinding(one, other)));
   return isWorse ? loginFindings(group) : undefined;
 };
 
@@ -253,7 +253,7 @@ const checks: readonly Checks<Failover>[] = [
   isPaused,
   ...policyGuards,
   noSuccessor,
-  anyNode(otherAgent),
+  anyNode(sentinelPresent),
   anyNode(({ group, node }) => pendingPowerOff(group, node)),
   anyStandby(failingDisk),
   anyNode(unusableHost),
@@ -262,8 +262,8 @@ const checks: readonly Checks<Failover>[] = [
   anyNode(missingCommand),
   anyNode(({ group, node }) => whyNotWritten(node, group.status)),
   anyStandby(({ group, node, from }) => from && tooSmallFor(node, from, group)),
-  thePrimary((place) => (needsStopProof(place.group.spec) ? unfenced(place) : undefined)),
-  thePrimary(besideStandby),
+  thePrimary((place) => (needsStopProof(place.group.spec) ? missingFencing(place) : undefined)),
+  thePrimary(controllerOnStandby),
   outdatedAddress,
   ({ group }) => firstAmong(group.nodes, (node) => ipConflict({ group, node })),
   doesNotListen,
@@ -278,9 +278,9 @@ const checks: readonly Checks<Failover>[] = [
   anyNode(outsideUnit),
   thePrimary(restartsItself),
   anyStandby(lostStandby),
-  hiddenByConnections,
+  failingLogins,
   // Last, because such a group may run without fencing permanently, and that must not hide a new obstacle.
-  thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : unfenced(place))),
+  thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : missingFencing(place))),
 ];
 
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
@@ -289,5 +289,5 @@ export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): r
     const found = check({ group, from });
     if (found !== undefined) all = all.concat(found);
   }
-  return withoutEchoes(all);
+  return withoutRedundant(all);
 }

@@ -9,7 +9,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
 import { isWriteFenceUseful } from '../fencing/isolated-writes.ts';
-import { hasWatchdog, isKeptWriting } from '../fencing/lease.ts';
+import { hasWatchdog, mayWriteAfterExpiry } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { missingNode, unreachedNode } from '../fencing/replica-contact.ts';
 import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
@@ -22,12 +22,12 @@ export interface Place {
 }
 
 /** Finds a primary that would not be replaced, or whose programs would not, if its machine became unreachable. */
-export const unfenced: Check<Place> = ({ group, node }) => {
+export const missingFencing: Check<Place> = ({ group, node }) => {
   const { spec } = node;
-  const beside = besidePrimary(group.nodes, node);
-  if (spec === undefined || spec.local !== undefined || beside !== undefined) return beside;
+  const sameMachine = controllerOnPrimary(group.nodes, node);
+  if (spec === undefined || spec.local !== undefined || sameMachine !== undefined) return sameMachine;
   if (isDependable(node.powerFence)) return undefined;
-  const missing = (group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutFence)(
+  const missing = (group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutPowerFence)(
     group,
     node,
   );
@@ -42,7 +42,7 @@ function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | u
   return { reason: Reason.FencingMissing, subject: missing, message };
 }
 
-function withoutFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
+function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
   if (hasWatchdog(node)) return leaseObstacle(group, node);
@@ -58,9 +58,9 @@ function withoutFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
 
 function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advice | string {
   const { units, failover } = group.spec;
-  const keep = 'To keep it as it is, add FencingMissing to spec.acknowledge.';
+  const howToAcknowledge = 'To keep it as it is, add FencingMissing to spec.acknowledge.';
   if (spec?.ssh === undefined)
-    return `Give ${name} a spec.nodes[].fence, or a lease, which needs spec.nodes[].ssh and spec.failover.lease: Always. Or accept two primaries during a partition with spec.failover.fencing: BestEffort. ${keep}`;
+    return `Give ${name} a spec.nodes[].fence, or a lease, which needs spec.nodes[].ssh and spec.failover.lease: Always. Or accept two primaries during a partition with spec.failover.fencing: BestEffort. ${howToAcknowledge}`;
   if (leaseSecondsOf(group.spec) > 0)
     return units.length === 0 && host.state === 'answers' && host.isOutdated === true
       ? say`Its node script may be too old for a lease without programs. To update it, run: ${installNode(group, name)}`
@@ -68,7 +68,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   if (units.length > 0 || failover.lease === 'Always')
     return 'Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.';
   const more = failover.leaseSeconds === 0 ? ', and remove leaseSeconds: 0' : '';
-  return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${keep}`;
+  return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
 }
 
 /** Returns why the lease may prove nothing: the watchdog stops nothing while any replica, even unseen, acknowledges. */
@@ -85,7 +85,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
     const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${unseen}, or remove ${unseen} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return { reason: Reason.FencingMissing, subject: unseen, message };
   }
-  if (!isKeptWriting(node)) return undefined;
+  if (!mayWriteAfterExpiry(node)) return undefined;
   const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
   return { reason: Reason.FencingMissing, ...advice };
 }
@@ -100,19 +100,19 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   if (isDependable(node.powerFence)) return undefined;
   const whom = data === undefined ? 'the controller' : 'new connections';
   const fact = `Redis on ${name} turns ${whom} away, so a failover cannot rely on its write fence.`;
-  const cure =
+  const remedy =
     data === undefined
       ? 'Close leaked connections or fix the login: until then, the controller cannot change a setting there.'
       : 'Raise maxclients, or close leaked connections.';
   const reason = Reason.WriteFenceUnproven;
   if (closing === 'byStop') {
     const seconds = Math.ceil(refusalByLeaseMs({ ...lease, closing }) / 1000);
-    const message = `${fact} If ${name}'s machine failed or were cut off, writes would wait about ${seconds} s for its lease. ${cure}`;
+    const message = `${fact} If ${name}'s machine failed or were cut off, writes would wait about ${seconds} s for its lease. ${remedy}`;
     return { reason, subject: name, message };
   }
   const update =
     host.isOutdated === true ? say` To update its node script, run: ${installNode(group, name)}` : '';
-  const advice = say`${fact} Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator. ${cure}${update}`;
+  const advice = say`${fact} Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator. ${remedy}${update}`;
   return { reason, subject: name, ...advice };
 };
 
@@ -126,7 +126,7 @@ export const lostStandby: Check<Place> = ({ group, node }) => {
 };
 
 /** Finds a controller that would die with the primary's machine. Ignored if the whole group is on one machine. */
-function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
+function controllerOnPrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
   if (!primary.hasController || nodes.every(({ hasController }) => hasController)) return undefined;
   const message = `The controller runs on ${primary.name}'s own machine: it can switch over and handle a crash of Redis, but when that machine dies, nothing fails over. Run it on a third machine, or one on each node with a database.`;
   return { reason: Reason.ControllerBesidePrimary, message };
@@ -136,7 +136,7 @@ function besidePrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding
  * Finds a controller that shares its machine with every standby. If that machine dies, the healthy primary refuses writes:
  * no replica acknowledges them, and no controller renews its lease.
  */
-export const besideStandby: Check<Place> = ({ group, node }) => {
+export const controllerOnStandby: Check<Place> = ({ group, node }) => {
   const { name } = node;
   const standbys = othersThan(group.nodes, node);
   if (standbys.length === 0 || node.hasController) return undefined;

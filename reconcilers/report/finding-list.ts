@@ -29,7 +29,7 @@ import { unguardedUnits } from '../findings/unguarded-units.ts';
 import { unitFault, unitsFinding } from '../plan/programs/unit-placement.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { leftOverSettings } from '../plan/settings/removed-settings.ts';
-import { switchedOff } from '../plan/switched-off.ts';
+import { poweredOffFinding } from '../plan/switched-off.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { cooldownFindings } from '../primary/cooldown.ts';
 import { startAdvice } from '../primary/remedy.ts';
@@ -41,7 +41,7 @@ import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { loginFindings } from './login-findings.ts';
 import { changeInProgress, pausedChange, whyNotAsRequested, withSubject } from './primary-as-requested.ts';
-import { misreadTimes, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
+import { scheduleWarnings, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {
@@ -68,7 +68,7 @@ const checks: readonly Check[] = [
   { keeps: 'ResyncGuarded', find: ({ group }) => guardFindings(group) },
   { keeps: 'DrillsPass', find: ({ group }) => whyNotDrilled(group) },
   { keeps: 'BackupsGood', find: ({ group }) => whyNoBackup(group) },
-  { find: ({ group }) => misreadTimes(group) },
+  { find: ({ group }) => scheduleWarnings(group) },
   { keeps: 'NotificationsDelivered', find: ({ group }) => failingSinks(group) },
   { keeps: 'ReplicaInSync', find: replicasOutOfSync },
   { keeps: 'PrimaryAsRequested', find: whyNotAsRequested },
@@ -150,7 +150,7 @@ function primaryFaults(pass: Pass): Found | Found[] {
 }
 
 /** Obstacles to a failover that end by themselves, or when the primary dies. */
-const temporary: readonly Reason[] = [
+const temporaryReasons: readonly Reason[] = [
   Reason.PrimaryNotAnswering,
   Reason.PrimaryIsolatedFromController,
   Reason.PrimaryBlocked,
@@ -161,7 +161,7 @@ const temporary: readonly Reason[] = [
 function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
   const { verdict, plan } = pass;
   const blocked = plan.blocked ?? verdict.blocked;
-  if (verdict.settled || blocked === undefined || temporary.includes(blocked.reason)) return undefined;
+  if (verdict.settled || blocked === undefined || temporaryReasons.includes(blocked.reason)) return undefined;
   const hasDeadline = (plan.blocked === undefined ? verdict.decidesInMs : plan.retryInMs) !== undefined;
   const isForeseen = earlier.some(({ condition }) => condition === 'FailoverReady');
   return hasDeadline || isForeseen ? undefined : withSubject(pass, blocked);
@@ -181,9 +181,9 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
     return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
   });
   // UnitsNotRunning names all the programs that do not run, and any other reason only the first.
-  const alike = others.filter(({ reason }) => reason === first.reason);
-  const named = first.reason === Reason.UnitsNotRunning ? alike : alike.slice(0, 1);
-  return [first, ...others.filter((one) => !named.includes(one))];
+  const withSameReason = others.filter(({ reason }) => reason === first.reason);
+  const alreadyNamed = first.reason === Reason.UnitsNotRunning ? withSameReason : withSameReason.slice(0, 1);
+  return [first, ...others.filter((one) => !alreadyNamed.includes(one))];
 }
 
 /** Makes a slow stop critical once the outage lasts: it is no fault in itself, but no program starts until it is over. */
@@ -201,7 +201,7 @@ function replicasOutOfSync({ group, primary, plan }: Pass): Found[] {
     .map((node) => ({
       subject: node.name,
       ...(plan.notFollowing?.[node.name] ??
-        switchedOff(node) ??
+        poweredOffFinding(node) ??
         whyNotTakeOver({ group, node, from: primary, planned: true }) ?? {
           reason: Reason.ReplicaLagging,
           message: `${node.name} is not in sync yet.`,

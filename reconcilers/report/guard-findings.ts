@@ -11,7 +11,7 @@ import { type Finding, Reason } from '../reasons.ts';
 /** Returns the findings that make the ResyncGuarded condition False. Faults that this pass repairs do not count. */
 export function guardFindings(group: GroupFacts): Finding[] {
   const denied = missingPermissions(group);
-  return denied.length > 0 ? denied : group.nodes.flatMap((node) => savedAdmission(group, node) ?? []);
+  return denied.length > 0 ? denied : group.nodes.flatMap((node) => bypassingFile(group, node) ?? []);
 }
 
 /** Returns the messages that make the ResyncGuarded condition Unknown. */
@@ -39,26 +39,28 @@ const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
     });
 
 /** Finds a config or ACL file that enables a guard user at startup, and that the controller cannot or must not rewrite. */
-function savedAdmission({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
+function bypassingFile({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   const { admittingFiles, aclFile, hasAclSaveFailed } = data?.guard ?? {};
   const reason = Reason.ResyncGuardBypassed;
-  const found = typeof admittingFiles === 'object' ? admittingFiles : [];
-  const lasting = found.find((one) => one !== data?.configFile || whyNotWritten(node, status) !== undefined);
-  const file = hasAclSaveFailed === true ? aclFile : lasting;
+  const files = typeof admittingFiles === 'object' ? admittingFiles : [];
+  const unfixableFile = files.find(
+    (one) => one !== data?.configFile || whyNotWritten(node, status) !== undefined,
+  );
+  const file = hasAclSaveFailed === true ? aclFile : unfixableFile;
   if (file === undefined) {
     // Keep the previous finding until the node's files have been read again.
-    const isOpen = data === undefined || admittingFiles === 'pending';
-    return isOpen
+    const isUnread = data === undefined || admittingFiles === 'pending';
+    return isUnread
       ? carriedOver(status, name, reason, `A file on ${name} bypasses the resync guard.`)
       : undefined;
   }
-  const load =
+  const aclLoadAdvice =
     file === aclFile ? say` Then run on ${name}: ${redisCommand(spec, node, ['ACL', 'LOAD'])}` : '';
   return {
     reason,
     subject: name,
-    ...say`${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${load}`,
+    ...say`${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${aclLoadAdvice}`,
   };
 }
 
@@ -66,8 +68,8 @@ function whyUnverified(group: GroupFacts, node: NodeFacts): string | undefined {
   const { name, data, host, memory } = node;
   if (whyNotWritten(node, group.status) !== undefined && memory.unwritable?.includedFile === undefined)
     return `The config file of ${name} is not written, so its Redis may restart without the resync guard.`;
-  const undone = [`${name}/admitReplicas`, `${name}/setGuard`];
-  if (ineffectiveActions(group).some(({ subject = '' }) => undone.includes(subject)))
+  const guardActions = [`${name}/admitReplicas`, `${name}/setGuard`];
+  if (ineffectiveActions(group).some(({ subject = '' }) => guardActions.includes(subject)))
     return `Something keeps changing the resync guard on ${name}.`;
   if (data?.guard?.hidesSaves !== true) return undefined;
   if (host.state !== 'none' && data.guard.admittingFiles !== 'unreadable') return undefined;

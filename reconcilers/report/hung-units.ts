@@ -4,7 +4,7 @@ import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { isUnreadable, sourceOf } from '../facts/programs/heartbeat.ts';
+import { isUnreadable, sourceHash } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
 import { recoveredMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
@@ -15,7 +15,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 
 /** Returns the new `status.hungUnits`, for hung or failed programs. A planned restart or move is counted before it runs. */
-export function hungOnRecord(
+export function hungUnitsStatus(
   group: GroupFacts,
   primary: NodeFacts | undefined,
   { actions, change }: { readonly actions: readonly Effect[]; readonly change: Change | undefined },
@@ -24,7 +24,7 @@ export function hungOnRecord(
   const hung = primary === undefined ? [] : hungPrograms(group, primary);
   const isMoving = change?.cause === Reason.ProgramHung;
   const lastStep = stamp(wall, now);
-  const ended = actions.flatMap((action) =>
+  const unitsToStop = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
   return spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
@@ -48,7 +48,7 @@ export function hungOnRecord(
       return before === undefined || hasRecovered(group, primary, before) ? [] : [before];
     const since = stamp(wall, program.since);
     const entry = { restarts: 0, ...program.record, name, node: primary.name, since };
-    if (ended.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
+    if (unitsToStop.includes(name)) return [{ ...entry, restarts: entry.restarts + 1, lastStep }];
     return [isMoving && program.next === 'move' ? { ...entry, moved: true, lastStep } : entry];
   });
 }
@@ -61,9 +61,9 @@ export function workingHeartbeats(
   const { spec, status, memory } = group;
   return spec.units.flatMap(({ name, heartbeat }) => {
     if (heartbeat === undefined) return [];
-    const source = sourceOf(heartbeat);
-    const known = memory.heartbeats?.[name];
-    const isSeen = known?.source === source && known.isProven === true;
+    const source = sourceHash(heartbeat);
+    const beatMemory = memory.heartbeats?.[name];
+    const isSeen = beatMemory?.source === source && beatMemory.isProven === true;
     const recorded = status.heartbeats?.find((one) => one.name === name && one.source === source);
     if (!isSeen && recorded === undefined) return [];
     const writer = (primary && startedUpProcess(group, primary, name)) ?? recorded?.writer;
@@ -95,7 +95,10 @@ function hasRecovered(
 /** Returns the findings of the ProgramsAlive condition. The controller does not act on the uncertain ones. */
 export function whyNotAlive(group: GroupFacts, primary: NodeFacts): Found[] {
   const stale = hungPrograms(group, primary);
-  const doubts = [...stale.filter(({ next }) => next === 'doubt').map(neverSeen), ...unreadable(group)];
+  const doubts = [
+    ...stale.filter(({ next }) => next === 'doubt').map(neverSeenFinding),
+    ...unreadableHeartbeats(group),
+  ];
   return [
     ...stale.filter(({ next }) => next !== 'doubt').map((hung) => hungFinding(group, primary, hung)),
     ...awaitingHeartbeat(group, primary),
@@ -123,14 +126,14 @@ function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
   // If ProgramsAlive was True, this controller process has merely not seen a heartbeat yet.
   const wasAlive = isTrue(status, 'ProgramsAlive');
-  const waits = (status.hungUnits ?? []).filter(
+  const restartedUnits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
       lastStep !== undefined &&
       restarts > 0 &&
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < instantOf(wall, lastStep),
   );
-  return (wasAlive ? [] : waits).map(({ name }) => ({
+  return (wasAlive ? [] : restartedUnits).map(({ name }) => ({
     reason: Reason.ProgramHung,
     subject: name,
     ...say`${name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, name)}`,
@@ -156,26 +159,27 @@ function secondCopies(
   });
 }
 
-const neverSeen = ({ name }: HungProgram): Finding => ({
+const neverSeenFinding = ({ name }: HungProgram): Finding => ({
   reason: Reason.HeartbeatUnreadable,
   subject: name,
   message: `The heartbeat of ${name} has never shown a sign of life, so it is not known whether ${name} works. Nothing is done because of that. Check units[].heartbeat, and whether the program writes it.`,
 });
 
-function unreadable(group: GroupFacts): Finding[] {
+function unreadableHeartbeats(group: GroupFacts): Finding[] {
   const { spec, memory } = group;
   return spec.units.flatMap(({ name, heartbeat }) => {
-    const known = memory.heartbeats?.[name];
-    if (heartbeat === undefined || known === undefined || isHeld(group, name)) return [];
-    if (!isUnreadable(known, heartbeat, known.goodAt + observedMs(group, known.goodAt))) return [];
-    const why = known.problem ?? 'its source does not answer.';
+    const beatMemory = memory.heartbeats?.[name];
+    if (heartbeat === undefined || beatMemory === undefined || isHeld(group, name)) return [];
+    if (!isUnreadable(beatMemory, heartbeat, beatMemory.goodAt + observedMs(group, beatMemory.goodAt)))
+      return [];
+    const why = beatMemory.problem ?? 'its source does not answer.';
     const message = `It is not known whether ${name} works, and nothing is done because of that: ${why}`;
     return { reason: Reason.HeartbeatUnreadable, subject: name, message };
   });
 }
 
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
-const quietMs = 600_000;
+const minExitIntervalMs = 600_000;
 
 /** Returns the last exit of each program checked for hangs. systemd's watchdog may kill it before its heartbeat is stale. */
 export function unitExits(
@@ -190,7 +194,7 @@ export function unitExits(
     const isMonitored = heartbeat !== undefined || result === 'watchdog';
     const isRepeat = recorded.some(
       (exit) =>
-        now - pastInstantOf({ now, wall }, exit.time) < quietMs &&
+        now - pastInstantOf({ now, wall }, exit.time) < minExitIntervalMs &&
         (result !== 'watchdog' || exit.result === result),
     );
     if (!isMonitored || isRepeat) return recorded;

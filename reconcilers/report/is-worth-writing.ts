@@ -42,10 +42,10 @@ const stableFields = (status: Status): Status => ({
 
 /** Compares the findings, ignoring the removal of one with an expiry time (`until`): that can wait for another write. */
 function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {
-  const kept = before.filter(
+  const relevantBefore = before.filter(
     (one) => one.until === undefined || after.some((other) => isSameFinding(one, other)),
   );
-  return isSame(kept, after);
+  return isSame(relevantBefore, after);
 }
 
 /** How long (ms) status waits after a node times out. At first the cause is unclear, and every write costs an fsync. */

@@ -10,11 +10,11 @@ const reason = Reason.NewLoginFails;
 
 export function loginFindings(group: GroupFacts): Finding[] {
   return Object.entries(group.reports.failedLogins ?? {}).flatMap(([name, { redis, host }]) => {
-    const found: Finding[] = [];
+    const findings: Finding[] = [];
     if (redis !== undefined) {
       const problem = redis.state === 'refused' ? 'refuses connections to its port' : redisProblem(redis);
       const message = `The open connection to Redis on ${name} works, but a new one would not: ${name} ${problem}. Fix that before Redis or the controller restarts.`;
-      found.push({ reason, subject: `${name}/redis`, message });
+      findings.push({ reason, subject: `${name}/redis`, message });
     }
     if (host !== undefined) {
       const command =
@@ -23,9 +23,9 @@ export function loginFindings(group: GroupFacts): Finding[] {
           : '';
       const why = host.detail ?? hostProblem(name, host);
       const advice = say`The open SSH connection to ${name} works, but a new one would not: ${why.replace(/\.$/, '')}. Fix that before ${name} or the controller restarts.${command}`;
-      found.push({ reason, subject: `${name}/ssh`, ...advice });
+      findings.push({ reason, subject: `${name}/ssh`, ...advice });
     }
-    return found;
+    return findings;
   });
 }
 

@@ -9,15 +9,15 @@ export function neededMembers(group: GroupFacts, demoting: readonly string[]): I
   const { currentPrimary, transition, failedAttempt, internal } = group.status;
   if (currentPrimary === undefined) return internal?.members;
   // The primary, both ends of a change of primary, and the node that a failed switchover returns to.
-  const involved = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
+  const requiredNames = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
   // A previous primary stays until it is demoted and its programs are proved stopped.
-  const isUnfinished = (node: NodeFacts): boolean =>
+  const mayStillBeActive = (node: NodeFacts): boolean =>
     node.primary !== undefined ||
     (node.data !== undefined && demoting.includes(node.name)) ||
     proofsElsewhere(group, nodeOf(group, currentPrimary), []).unproved.includes(node);
   const wasNeeded = (node: NodeFacts): boolean =>
     internal?.members?.some(({ name }) => name === node.name) === true;
   return group.nodes
-    .filter((node) => involved.includes(node.name) || (wasNeeded(node) && isUnfinished(node)))
+    .filter((node) => requiredNames.includes(node.name) || (wasNeeded(node) && mayStillBeActive(node)))
     .flatMap(({ spec }) => (spec === undefined ? [] : memberOnRecord(spec)));
 }

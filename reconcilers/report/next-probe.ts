@@ -13,13 +13,13 @@ export function nextProbe(
   group: GroupFacts,
   verdict: PrimaryVerdict,
   plan: Plan,
-  isPutOff: boolean,
+  isWritePostponed: boolean,
 ): number | undefined {
   const { decidesInMs, analysis } = verdict;
-  const cooled = cooldownEnd(group);
+  const cooldownEndsAt = cooldownEnd(group);
   const waits = [decidesInMs, plan.retryInMs].filter((ms) => ms !== undefined);
-  if (cooled !== undefined) waits.push(cooled - group.now);
-  if (isPutOff) waits.push(momentaryProbeMs);
+  if (cooldownEndsAt !== undefined) waits.push(cooldownEndsAt - group.now);
+  if (isWritePostponed) waits.push(momentaryProbeMs);
   if (analysis !== undefined && analysis.verdict !== 'alive') waits.push(unsettledProbeMs(group, verdict));
   if (group.nodes.some(isChanging)) waits.push(100);
   waits.push(...group.nodes.flatMap((node) => oldPrimaryProbeMs(group, node) ?? []));
@@ -45,8 +45,8 @@ function oldPrimaryProbeMs(
   if (!mayBeDown || lastSeen === undefined || name === status.currentPrimary) return undefined;
   const since = Math.max(redisDownSince ?? 0, redisStarts?.at ?? 0);
   // Probe often: a crashed primary restarts as a primary, and the writes that it accepts until its demotion are lost.
-  const pause = Math.max(20, (now - since) / 20);
-  return pause < 1000 ? pause : undefined;
+  const delayMs = Math.max(20, (now - since) / 20);
+  return delayMs < 1000 ? delayMs : undefined;
 }
 
 /** Returns the probe delay for a failing primary. It grows, or many failures at once would delay each other. */

@@ -60,16 +60,16 @@ export interface Occurrence {
 export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
   ({
     watchStops: freshWatchdogStops(before, after).map((record) => watchdogStop(record, after)),
-    changes: freshChanges(before, after).map((record) => change(record, after, wall)),
+    changes: freshChanges(before, after).map((record) => completedChange(record, after, wall)),
     drill: endedDrill(before, after),
     outage: outageEnd(before, after),
     rollout: endedRollout(before, after),
     restore: endedRestore(before, after),
-    recount: recount(before, after),
+    recount: lossRecount(before, after),
     snapshots: newSnapshots(before, after),
     pruned: prunedSnapshots(before, after).map(pruned),
     programs: [...restartNotices(before, after), ...exitNotices(before, after)].map((notice) => ({ notice })),
-    repairs: freshRepairs(before, after).map(repair),
+    repairs: freshRepairs(before, after).map(startedRepair),
     rollback: rollback(before, after),
   }) satisfies Record<string, readonly Occurrence[]>;
 
@@ -96,8 +96,8 @@ function watchdogStop(record: TransitionRecord, { currentPrimary, nodes }: Statu
 const isIncident = (record: TransitionRecord): boolean =>
   record.kind === 'Failover' || isOwnRestart(record) || switchoverCause(record.cause).isIncident === true;
 
-function change(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
-  const event = completion(record);
+function completedChange(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
+  const event = completionEvent(record);
   // A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own.
   const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
   if (isOfRollout || isOfDrill(after, record, wall)) return { event };
@@ -114,7 +114,7 @@ function change(record: TransitionRecord, after: Status, wall: Wall): Occurrence
     return { event, notice: { ...notice, advice } };
   }
   const advice = (target: Target): string =>
-    from === undefined ? '' : `${powerText(from, after, target)}${afterFailover(from, target)}`;
+    from === undefined ? '' : `${powerText(from, after, target)}${failbackAdvice(from, target)}`;
   return { event, notice: { ...notice, advice } };
 }
 
@@ -125,7 +125,7 @@ const completedReasons: Readonly<Record<TransitionKind, Reason>> = {
   Adoption: Reason.AdoptionCompleted,
 };
 
-function completion(last: TransitionRecord): GroupEvent {
+function completionEvent(last: TransitionRecord): GroupEvent {
   const { summary, downtime, losses } = describeChange(last);
   if (isOwnRestart(last))
     return observed('warning', Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
@@ -135,7 +135,7 @@ function completion(last: TransitionRecord): GroupEvent {
   return done(warns ? 'warning' : 'info', completedReasons[last.kind], `${summary}. ${figures}`);
 }
 
-function afterFailover(from: string, target: Target): string {
+function failbackAdvice(from: string, target: Target): string {
   const back = `Once ${from} works again, it becomes a standby by itself.`;
   if (target.spec.primary !== from) return back;
   return target.spec.failback.policy === 'Automatic'
@@ -146,23 +146,23 @@ function afterFailover(from: string, target: Target): string {
 export const requestEnded = (outcome: string, message: string): GroupEvent =>
   done(outcome === 'Failed' ? 'warning' : 'info', Reason.RequestEnded, message);
 
-const outcomes = { Passed: 'has passed', Failed: 'has failed', Stopped: 'was stopped' } as const;
+const drillOutcomeTexts = { Passed: 'has passed', Failed: 'has failed', Stopped: 'was stopped' } as const;
 
 function endedDrill({ drills: known }: Status, after: Status): Occurrence[] {
   const last = after.drills?.last;
   if (last === undefined || last.startTime === known?.last?.startTime) return [];
   const { kind, outcome, message } = last;
   const text = [message, ...drillDowntimeLines(drillDowntime(after, last))].join(' ');
-  const title = `${drillNames[kind]} ${outcomes[outcome]}`;
+  const title = `${drillNames[kind]} ${drillOutcomeTexts[outcome]}`;
   const event = requestEnded(outcome, `${title}. ${text}`);
   const notice = { kind: 'PrimaryChanged', subject: 'drill', severity: 'info', title, text } as const;
   if (outcome !== 'Failed') return [{ event, notice }];
-  const again = (target: Target): string =>
+  const drillCommand = (target: Target): string =>
     kind === 'power-off'
       ? operatorCommand(target, 'drill', 'power-off')
       : operatorCommand(target, 'drill', 'switchover');
   const advice = (target: Target) =>
-    `The schedule waits until one has passed. To hold one, run: ${again(target)}`;
+    `The schedule waits until one has passed. To hold one, run: ${drillCommand(target)}`;
   return [{ event, notice: { ...notice, kind: 'ActionNeeded', severity: 'warning', advice } }];
 }
 
@@ -170,8 +170,8 @@ function endedRollout({ rollouts: known }: Status, { rollouts }: Status): Occurr
   const last = rollouts?.last;
   if (last === undefined || last.request === known?.last?.request) return [];
   const { outcome, message: text, node } = last;
-  const ends = { Completed: 'is complete', Failed: `failed on ${node}`, Stopped: 'was stopped' };
-  const title = `The rollout ${ends[outcome]}`;
+  const outcomeTexts = { Completed: 'is complete', Failed: `failed on ${node}`, Stopped: 'was stopped' };
+  const title = `The rollout ${outcomeTexts[outcome]}`;
   const event = requestEnded(outcome, `${title}. ${text}`);
   const notice = { kind: 'PrimaryChanged', subject: 'rollout', severity: 'info', title, text } as const;
   if (outcome === 'Completed') return [{ event, notice }];
@@ -215,17 +215,17 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
 /** Reports a corrected count of lost writes: the old primary is back, and its data shows more exactly what was lost. */
-function recount({ lastTransition: known }: Status, after: Status): Occurrence[] {
+function lossRecount({ lastTransition: known }: Status, after: Status): Occurrence[] {
   const last = after.lastTransition;
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
   if (lossFields.every((field) => last[field] === known[field])) return [];
-  const message = `The lost writes of the ${last.kind.toLowerCase()} ${route(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
+  const message = `The lost writes of the ${last.kind.toLowerCase()} ${fromToText(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
   const event = observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message);
   const notice = recountNotice(withoutPendingSnapshot(known, after), withoutPendingSnapshot(last, after));
   return [{ event, notice }];
 }
 
-export const route = ({ from, to }: { from?: string | undefined; to: string }): string =>
+export const fromToText = ({ from, to }: { from?: string | undefined; to: string }): string =>
   from === undefined ? `to ${to}` : `from ${from} to ${to}`;
 
 function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
@@ -314,7 +314,7 @@ const pruned = ({ node, message }: { readonly node: string; readonly message: st
   },
 });
 
-const logOf = ({ spec }: Target, node: string | undefined, unit: string): string =>
+const logAdvice = ({ spec }: Target, node: string | undefined, unit: string): string =>
   unitLog({ spec: spec.nodes.find(({ name }) => name === node) }, unit).message;
 
 /** Reports each restart of a hung program: it has caused downtime, and may hang again. */
@@ -334,7 +334,7 @@ function restartNotices(
         severity: 'warning',
         title: `${name} hung${place} and is restarted`,
         text: `It gave no sign of life since ${formatTime(since)}.`,
-        advice: (target) => logOf(target, node ?? currentPrimary, name),
+        advice: (target) => logAdvice(target, node ?? currentPrimary, name),
       },
     ];
   });
@@ -355,11 +355,11 @@ function exitNotices({ unitExits: known = [], outage }: Status, { unitExits = []
           ? `${name} hung on ${node}, and systemd's watchdog killed it`
           : `${name} exited unexpectedly on ${node}`,
       text: 'It does no work until it has restarted and loaded.',
-      advice: (target) => logOf(target, node, name),
+      advice: (target) => logAdvice(target, node, name),
     }));
 }
 
-function repair(record: RepairRecord): Occurrence {
+function startedRepair(record: RepairRecord): Occurrence {
   const { title, text } = repairText(record);
   const kind = record.name === undefined ? 'ProtectionLost' : 'ProgramTrouble';
   const subject = ['repair', record.kind, record.node, record.name ?? []].flat().join('-');
@@ -373,9 +373,9 @@ function repair(record: RepairRecord): Occurrence {
 function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrence[] {
   if (attempt === undefined || attempt.time === before.failedAttempt?.time) return [];
   const { to, back, message, retryTime } = attempt;
-  const waits = waitsForPerson(attempt);
+  const needsOperator = waitsForPerson(attempt);
   const title = `The switchover to ${to} was rolled back`;
-  const retry = waits
+  const retry = needsOperator
     ? 'does not try again by itself'
     : `tries again at ${wholeSecond(Date.parse(retryTime))}`;
   const next = `${back === undefined ? '' : `${back} becomes primary again. `}The controller ${retry}.`;
@@ -384,7 +384,7 @@ function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrenc
   // The rollout fails, and its notification gives the cause.
   if (before.rollouts?.open !== undefined) return [{ event }];
   const news = { subject: `attempt-${to}`, severity: 'warning', title, text: `${message}\n${next}` } as const;
-  if (!waits) return [{ event, notice: { ...news, kind: 'PrimaryChanged' } }];
+  if (!needsOperator) return [{ event, notice: { ...news, kind: 'PrimaryChanged' } }];
   const advice = (target: Target) => `Fix the cause, then run: ${operatorCommand(target, 'switchover', to)}`;
   return [{ event, notice: { ...news, kind: 'ActionNeeded', advice } }];
 }

@@ -11,27 +11,27 @@ import { Reason } from '../reasons.ts';
 
 const guardStates = { True: 'Verified', Unknown: 'Unverified', False: undefined } as const;
 
-/** `guardStatus` is the status of the ResyncGuarded condition. `vacated` lists drained nodes that may start no program. */
-export function passRecord(pass: Pass, found: readonly Found[], guarded?: Condition['status']): Internal {
+/** `guarded` is the status of the ResyncGuarded condition. `vacated` lists drained nodes that may start no program. */
+export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Condition['status']): Internal {
   const { blocked } = pass.plan;
   const { nodes, status } = pass.group;
   const isAnyUp = nodes.some(({ data }) => data !== undefined);
   return {
     cleanStop: cleanStopOf(pass.group),
     vacated: nodes.filter((node) => isVacated(pass.group, node)).map(({ name }) => name),
-    faults: faultsIn(pass, found),
+    faults: faultsIn(pass, findings),
     resyncGuard: isAnyUp ? guardStates[guarded ?? 'False'] : status.internal?.resyncGuard,
     refusedSetting: blocked?.reason === Reason.SettingRefused ? blocked.message : undefined,
   };
 }
 
-const faultsIn = ({ group, verdict }: Pass, found: readonly Found[]): Fault[] =>
+const faultsIn = ({ group, verdict }: Pass, findings: readonly Found[]): Fault[] =>
   group.nodes.flatMap((node) =>
     faultReasons.flatMap((reason): Fault[] => {
       // Of several findings with this reason and node, take the first: only that one is shown to the operator.
-      const shown = found.find((one) => isSameFinding(one, { reason, subject: node.name }));
-      if (shown === undefined) return [];
-      const { until, asksForData } = shown;
+      const finding = findings.find((one) => isSameFinding(one, { reason, subject: node.name }));
+      if (finding === undefined) return [];
+      const { until, asksForData } = finding;
       // The key counts of replica and primary that the operator is shown when asked to run `accept-data-of`.
       const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
       const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;

@@ -9,7 +9,7 @@ import { understudy } from '../facts/operator-command.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
-import { failbackWait, isFailbackUpToPerson } from '../primary/request.ts';
+import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
@@ -46,10 +46,10 @@ export function pausedChange({ group, verdict: { change } }: Pass): Finding | un
 export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
-  const mayReturn =
+  const mayRevert =
     open?.from !== undefined && isPlanned(open) && !isVacated(group, nodeOf(group, open.from));
   const message =
-    change === undefined && mayReturn && open.to === current
+    change === undefined && mayRevert && open.to === current
       ? `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`
       : 'A change of primary is under way.';
   return { reason: Reason.SwitchoverInProgress, message };
@@ -67,8 +67,8 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     return pausedChange(pass) ?? withSubject(pass, plan.blocked) ?? { reason, message };
   }
   const blocked = withSubject(pass, verdict.blocked);
-  const stuck = current === undefined ? undefined : whyNotDrained(group, current, blocked);
-  if (stuck !== undefined || current === wanted) return stuck;
+  const drainObstacle = current === undefined ? undefined : whyNotDrained(group, current, blocked);
+  if (drainObstacle !== undefined || current === wanted) return drainObstacle;
   if (blocked !== undefined) return blocked;
   if (status.rollouts?.open !== undefined)
     return {
@@ -77,27 +77,27 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     };
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {
-    const again = understudy(group, 'switchover', wanted);
-    const advice = say`The switchover to ${wanted} failed and was rolled back: ${attempt}\nThe controller does not try again by itself. Fix this, then run: ${again}`;
+    const command = understudy(group, 'switchover', wanted);
+    const advice = say`The switchover to ${wanted} failed and was rolled back: ${attempt}\nThe controller does not try again by itself. Fix this, then run: ${command}`;
     return { reason: Reason.SwitchoverFailed, ...advice };
   }
-  const again = say`run: ${understudy(group, 'failback')}`;
+  const command = say`run: ${understudy(group, 'failback')}`;
   const obstacle = current === undefined ? undefined : failbackObstacle(group, current, wanted);
-  const byCommand =
+  const manualAdvice =
     obstacle === undefined
-      ? say`To make ${wanted} primary again, ${again}`
-      : say`${wanted} cannot be primary again yet: ${obstacle}\nOnce it can, ${again}`;
+      ? say`To make ${wanted} primary again, ${command}`
+      : say`${wanted} cannot be primary again yet: ${obstacle}\nOnce it can, ${command}`;
   const how =
-    spec.failback.policy === 'Automatic' && !isFailbackUpToPerson(group, wanted)
-      ? automaticFailback(group)
-      : byCommand;
+    spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted)
+      ? automaticFailbackText(group)
+      : manualAdvice;
   if (status.lastTransition?.cause === Reason.Restored)
     return { reason: Reason.Restored, ...say`${current ?? 'No node'} is primary after a restore. ${how}` };
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return { reason: Reason.FailedOver, ...say`${current ?? 'No node'} is primary ${since}. ${how}` };
 }
 
-function automaticFailback(group: GroupFacts): Advice | string {
+function automaticFailbackText(group: GroupFacts): Advice | string {
   const { primary } = group.spec;
   const wait = failbackWait(group);
   if (wait === undefined)
@@ -117,13 +117,13 @@ function whyNotDrained(
   const hasLeft = isRemoved(nodeOf(group, current).spec);
   const fact = `${current} ${hasLeft ? 'has left spec.nodes' : 'is drained'}`;
   if (attempt !== undefined && waitsForPerson(attempt)) {
-    const again = hasLeft
+    const command = hasLeft
       ? understudy(group, 'switchover', attempt.to)
       : {
           ...understudy(group, 'undrain', current),
           andThen: understudy(group, 'drain', current, '--wait').args,
         };
-    const advice = say`${fact}, but the switchover to ${attempt.to} failed and was rolled back: ${attempt}\nFix this, then run: ${again}`;
+    const advice = say`${fact}, but the switchover to ${attempt.to} failed and was rolled back: ${attempt}\nFix this, then run: ${command}`;
     return { reason: Reason.SwitchoverFailed, ...advice };
   }
   if (!areOthersDrained(group.spec.nodes, group.drained, current)) return blocked;
@@ -137,7 +137,7 @@ function whyNotDrained(
 }
 
 /** Obstacles to a failback that an operator has to fix. The others clear by themselves. */
-const needOperator: readonly Reason[] = [
+const reasonsForOperator: readonly Reason[] = [
   Reason.CandidateDiskFailing,
   Reason.CandidateTooSmall,
   Reason.CandidatePriorityZero,
@@ -149,5 +149,5 @@ const needOperator: readonly Reason[] = [
 function failbackObstacle(group: GroupFacts, current: string, wanted: string): Finding | undefined {
   const [from, node] = [nodeOf(group, current), nodeOf(group, wanted)];
   const finding = whyNotTakeOver({ group, node, from, planned: true });
-  return finding !== undefined && needOperator.includes(finding.reason) ? finding : undefined;
+  return finding !== undefined && reasonsForOperator.includes(finding.reason) ? finding : undefined;
 }

@@ -14,10 +14,10 @@ type LastObservation = NonNullable<Status['primaryLastSeen']>;
  */
 export function primaryObservation(
   { status, memory, nodes }: Pick<GroupFacts, 'status' | 'memory' | 'nodes'>,
-  settled: string | undefined,
+  livePrimary: string | undefined,
 ): Pick<Status, 'primaryLastSeen'> {
   const { currentPrimary, primaryLastSeen: before } = status;
-  const isSettled = settled !== undefined && settled === currentPrimary;
+  const isSettled = livePrimary !== undefined && livePrimary === currentPrimary;
   const stop = status.internal?.cleanStop;
   const hasStopped = stop !== undefined && stop.replicationId === status.primaryReplicationId;
   // Update the position while the recorded primary answers as a primary, and after its clean stop.

@@ -19,17 +19,17 @@ export function formatSeconds(seconds: number): string {
   if (seconds < 1) return `${Math.round(seconds * 1000)} ms`;
   if (seconds < 10) return `${seconds.toFixed(1)} s`;
   if (seconds < 60) return `${Math.round(seconds)} s`;
-  const parts: readonly (readonly [number, string])[] = [
+  const units: readonly (readonly [number, string])[] = [
     [86_400, 'd'],
     [3_600, 'h'],
     [60, 'min'],
     [1, 's'],
   ];
-  const first = parts.findIndex(([size]) => seconds >= size);
-  let rest = Math.round(seconds);
-  const words = parts.slice(first, first + 2).map(([size, name]) => {
-    const count = Math.floor(rest / size);
-    rest -= count * size;
+  const first = units.findIndex(([size]) => seconds >= size);
+  let remainder = Math.round(seconds);
+  const words = units.slice(first, first + 2).map(([size, name]) => {
+    const count = Math.floor(remainder / size);
+    remainder -= count * size;
     return count === 0 ? '' : `${count} ${name}`;
   });
   return words.filter((word) => word !== '').join(' ');

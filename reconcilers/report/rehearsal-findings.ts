@@ -15,18 +15,19 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
       message: `The checks on ${node.name} cannot be run: ${problem}`,
     };
   for (const { name, check } of group.spec.units) {
-    const last = check === undefined ? undefined : checks[check];
-    if (last?.state === 'missing') {
+    const lastRun = check === undefined ? undefined : checks[check];
+    if (lastRun?.state === 'missing') {
       const message = `${check} is not installed on ${node.name}, so nobody knows whether ${name} could run there. Install it there, or remove units[].check.`;
       return { reason: Reason.CheckNotRun, message };
     }
-    if (last?.state !== 'failed') continue;
-    const log = last.log === undefined || last.log.trim() === '' ? '' : ` Its last words: ${last.log}`;
-    const again =
+    if (lastRun?.state !== 'failed') continue;
+    const log =
+      lastRun.log === undefined || lastRun.log.trim() === '' ? '' : ` Its last words: ${lastRun.log}`;
+    const howToRerun =
       node.spec?.local === undefined
         ? say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'start', check ?? '')}`
         : say`run: ${understudy(group, 'rehearse')}`;
-    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, ${again}`;
+    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, ${howToRerun}`;
     return { reason: Reason.CheckFailed, ...advice };
   }
   return undefined;
@@ -42,19 +43,19 @@ export function fileDifferences(
 ): Omit<Finding, 'reason'>[] {
   const paths = [...new Set(spec.units.flatMap(({ sameFiles = [] }) => sameFiles))];
   return paths.flatMap((path) => {
-    const wanted = primary.memory.rehearsal?.files[path];
-    if (wanted === undefined) return [];
-    const others = othersThan(nodes, primary).flatMap(({ name, memory }) => {
+    const onPrimary = primary.memory.rehearsal?.files[path];
+    if (onPrimary === undefined) return [];
+    const onStandbys = othersThan(nodes, primary).flatMap(({ name, memory }) => {
       const file = memory.rehearsal?.files[path];
       return file === undefined ? [] : [{ name, ...file }];
     });
-    const isLasting = ({ since }: { since: number }) => now - Math.max(since, wanted.since) > deploymentMs;
-    if (wanted.digest === null && others.every(({ digest }) => digest === null))
-      return others.some(isLasting)
+    const isLasting = ({ since }: { since: number }) => now - Math.max(since, onPrimary.since) > deploymentMs;
+    if (onPrimary.digest === null && onStandbys.every(({ digest }) => digest === null))
+      return onStandbys.some(isLasting)
         ? [{ subject: path, message: `${path} (units[].sameFiles) is on no node. Correct the path.` }]
         : [];
-    return others
-      .filter((file) => file.digest !== wanted.digest && isLasting(file))
+    return onStandbys
+      .filter((file) => file.digest !== onPrimary.digest && isLasting(file))
       .map(({ name }) => ({
         subject: `${name}/${path}`,
         message: `${path} on ${name} is not what ${primary.name} has. Deploy the same version to ${name}: the programs would start with the other one there.`,

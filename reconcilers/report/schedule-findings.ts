@@ -12,11 +12,11 @@ import { formatTime } from './quantities.ts';
 export function withBackup(group: GroupFacts): Status {
   const { spec, status, reports } = group;
   const { backup: last, backupSince } = reports;
-  const known = scheduleInForce(spec.backup, status.backups, group);
-  const isNew = last !== undefined && last.time !== known?.last?.time;
+  const recorded = scheduleInForce(spec.backup, status.backups, group);
+  const isNew = last !== undefined && last.time !== recorded?.last?.time;
   const backups = isNew
-    ? { ...known, last, ...(last.problem === undefined ? { lastGoodTime: last.time } : {}) }
-    : known;
+    ? { ...recorded, last, ...(last.problem === undefined ? { lastGoodTime: last.time } : {}) }
+    : recorded;
   if (backupSince === backups?.open?.startTime) return withOutcome(status, 'backups', backups);
   const open = backupSince === undefined ? undefined : { startTime: backupSince };
   return { ...status, backups: withFields(backups ?? {}, { open }) };
@@ -25,32 +25,32 @@ export function withBackup(group: GroupFacts): Status {
 /** Returns the finding for the BackupsGood condition: the last backup failed, or the last good one is too old. */
 export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
-  const again = understudy(group, 'backup');
+  const command = understudy(group, 'backup');
   if (last?.problem !== undefined) {
-    const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${again}`;
+    const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${command}`;
     return { reason: Reason.BackupFailed, ...advice };
   }
   const from = overdueSince(group, lastGoodTime ?? since, group.reports.backupDue);
   if (from === undefined) return undefined;
-  const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${again}`;
+  const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${command}`;
   return { reason: Reason.BackupOverdue, ...advice };
 }
 
 /** Returns the finding for the DrillsPass condition: the last drill failed, or the last good one is too old. */
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   const { last, lastPassTime, since } = group.status.drills ?? {};
-  const again = understudy(group, 'drill', 'switchover');
+  const command = understudy(group, 'drill', 'switchover');
   if (last?.outcome === 'Failed') {
-    const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${again}`;
+    const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${command}`;
     return { reason: Reason.DrillFailed, ...advice };
   }
   const from = overdueSince(group, lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
-  const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${again}`;
+  const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${command}`;
   return { reason: Reason.DrillOverdue, ...advice };
 }
 
-export const misreadTimes = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
+export const scheduleWarnings = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
   misleadingTimes(spec).map(({ path, message }) => ({
     reason: Reason.SettingIgnored,
     subject: path.join('.'),

@@ -16,7 +16,7 @@ type Difference = Omit<Finding, 'reason'>;
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
 /** The primary (name `primary`, Redis state `wanted`, facts `from`) and a standby (`node`, `shown`, `other`). */
-interface Pair {
+interface NodePair {
   readonly spec: GroupFacts['spec'];
   readonly primary: string;
   readonly node: string;
@@ -70,7 +70,7 @@ export function whyNotCompared(
 }
 
 /** Reports different servers or minor versions: the RDB format may change with each, and an older Redis cannot load it. */
-function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
+function versionDifference({ primary, node, wanted, shown }: NodePair): string[] {
   const [one, other] = [releaseOf(wanted.version), releaseOf(shown.version)];
   if (one === undefined || other === undefined) return [];
   const both = `${node} runs ${shown.version} and ${primary} ${wanted.version}.`;
@@ -85,7 +85,7 @@ function versionDifference({ primary, node, wanted, shown }: Pair): string[] {
 }
 
 /** Modules that one node lacks. Skipped for different releases, which bundle different ones and are reported already. */
-function moduleDifferences(pair: Pair): Difference[] {
+function moduleDifferences(pair: NodePair): Difference[] {
   if (versionDifference(pair).length > 0) return [];
   const { primary, node, wanted, shown } = pair;
   const lacking = (name: string, modules: readonly string[]): Difference[] =>
@@ -100,7 +100,7 @@ function moduleDifferences(pair: Pair): Difference[] {
 }
 
 /** Settings in spec.redis.config are left out: the controller keeps them the same everywhere. */
-function configDifferences(pair: Pair): Difference[] {
+function configDifferences(pair: NodePair): Difference[] {
   const { spec, primary, node, wanted, shown } = pair;
   return comparedSettings.flatMap((name) => {
     const [one, other] = [wanted.config[name], shown.config[name]];
@@ -117,17 +117,17 @@ function configDifferences(pair: Pair): Difference[] {
   });
 }
 
-function howToAlign({ spec, from, other }: Pair, name: string, value: string | undefined): Advice {
+function howToAlign({ spec, from, other }: NodePair, name: string, value: string | undefined): Advice {
   const choose = `set spec.redis.config.${name}.`;
   if (value === undefined) return say`Either may be the one that your programs need. To choose, ${choose}`;
   const lacking = [from, other].filter(({ data }) => data?.config[name] !== value);
   if (name === 'databases')
     return say`Set it to ${value} in the redis.conf of ${lacking[0]?.name ?? ''}, and restart Redis while that node is a standby.`;
-  const where =
+  const proviso =
     name === 'maxmemory' ? 'If its machine has the memory' : 'To use the value that takes nothing away';
   const commands = lacking.map(
     (at) =>
-      say`${where}, run on ${at.name}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, value])}`,
+      say`${proviso}, run on ${at.name}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, value])}`,
   );
   return say`${joined(commands, '\n')}\nFor another value, ${choose}`;
 }
@@ -150,10 +150,10 @@ function saferValue(name: string, one: string, other: string): string | undefine
 const quoted = (value: string): string => (/^[\w-]+$/.test(value) ? value : `"${value}"`);
 
 /** Reports ACL users that differ. Skips the user in `spec.redis.auth`, whose password may be in rotation. */
-function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pair): Difference[] {
+function userDifferences({ spec, primary, node, wanted, shown, from, other }: NodePair): Difference[] {
   const [ones, theirs] = [wanted.users, shown.users];
   if (ones === undefined || theirs === undefined) return [];
-  const own = spec.redis.auth?.username ?? 'default';
+  const groupUser = spec.redis.auth?.username ?? 'default';
   const names = [...new Set([...Object.keys(ones), ...Object.keys(theirs)])].sort();
   // Omit the ACL categories: only some probes read them, so the result would flap.
   const [one, another] = [
@@ -163,7 +163,7 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: Pa
   const lacking = [...userGaps(one, another), ...userGaps(another, one)].map(({ user }) => user);
   return names.flatMap((name) => {
     const isAlike = !lacking.includes(name) && isSame(ones[name]?.flags, theirs[name]?.flags);
-    if (name === own || isAlike) return [];
+    if (name === groupUser || isAlike) return [];
     const subject = `${node}/user/${name}`;
     if (ones[name] === undefined)
       return [

@@ -35,26 +35,26 @@ import { turnsAwayAfterRestart } from '../plan/replaced-primary.ts';
 import { unsavedNodes } from '../plan/settings/config-files.ts';
 import { passwordRotation } from '../plan/settings/password-rotation.ts';
 import { settingsOnRecord } from '../plan/settings/removed-settings.ts';
-import type { Decided } from '../plan/snapshot-question.ts';
+import type { QuestionInput } from '../plan/snapshot-question.ts';
 import { withPruningMarks } from '../plan/snapshot-retention.ts';
 import { whyUnverified } from '../primary/stale-primary.ts';
 import { endedCommands, expiredOverrides } from '../requests/expired-overrides.ts';
 import { withoutReturn } from '../transition/failed-attempt.ts';
 import { withWatchdogStops } from '../transition/history.ts';
 import { conditionsOf } from './conditions.ts';
-import { hungOnRecord, unitExits, workingHeartbeats } from './hung-units.ts';
+import { hungUnitsStatus, unitExits, workingHeartbeats } from './hung-units.ts';
 import { neededMembers } from './needed-nodes.ts';
 import { primaryObservation } from './primary-observation.ts';
 
 /** Builds the new status from the stored one and from this pass's facts, verdict and plan. */
-export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decided): Status {
+export function reportStatus(group: GroupFacts, { verdict, plan, asked }: QuestionInput): Status {
   const { conditions, findings, asksForData, record } = conditionsOf(group, verdict, plan);
   const { status, memory } = group;
   const lineage = memory.ledger && { lineage: [...memory.ledger] };
   const demoting = demotionsUnderWay(group, plan.actions);
   const members = neededMembers(group, demoting);
-  const isAtWork = mayNeedAnswer(group, plan);
-  const judged = { ...status, conditions };
+  const isAtWork = mayNeedAcceptance(group, plan);
+  const newStatus = { ...status, conditions };
   const primary = verdict.settled ? nodeOf(group, verdict.current ?? '') : undefined;
   const lags = (status.nodes ?? []).map((node) => node.lagBytes ?? 0);
   const { nameOwners = status.internal?.nameOwners } = group.reports;
@@ -73,12 +73,12 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       replicaLagBytes: reportedLag(Math.max(0, ...lags), group.spec.failover.maxLagBytes),
       conditions,
       findings,
-      heldUnits: group.held.map(onRecord),
-      drainedNodes: group.drained.map(onRecord),
+      heldUnits: group.held.map(toStatusEntry),
+      drainedNodes: group.drained.map(toStatusEntry),
       ...repairsOnRecord(group, plan.repairs),
       unitExits: unitExits(group, primary),
       loadedCode: loadedCodeOnRecord(group),
-      hungUnits: hungOnRecord(group, primary, { actions: plan.actions, change: verdict.change }),
+      hungUnits: hungUnitsStatus(group, primary, { actions: plan.actions, change: verdict.change }),
       heartbeats: workingHeartbeats(group, primary),
       fences: currentFences(group),
       powerFences: fencesOnRecord(group),
@@ -87,14 +87,14 @@ export function reportStatus(group: GroupFacts, { verdict, plan, asked }: Decide
       configNotSaved: unsavedNodes(group, plan.actions),
       preserved: withPruningMarks(comparedSnapshots(group), plan.actions),
       expiredOverrides: [
-        ...expiredOverrides(asked, group.nodes, judged, { asksForData, isAtWork }),
+        ...expiredOverrides(asked, group.nodes, newStatus, { asksForData, isAtWork }),
         ...endedCommands(group),
       ],
     },
   );
 }
 
-const onRecord = ({ name, untilTime: until, bySpec }: InForce) => ({
+const toStatusEntry = ({ name, untilTime: until, bySpec }: InForce) => ({
   name,
   ...(until === undefined ? {} : { until }),
   ...(bySpec ? { bySpec } : {}),
@@ -104,8 +104,8 @@ const onRecord = ({ name, untilTime: until, bySpec }: InForce) => ({
  * Returns 0 for a tolerated lag, and otherwise rounds it down to a power of ten. The exact lag changes with every write, so
  * only the metrics have it.
  */
-function reportedLag(bytes: number, tolerated: number): number {
-  return bytes <= tolerated ? 0 : 10 ** Math.floor(Math.log10(bytes));
+function reportedLag(bytes: number, maxLagBytes: number): number {
+  return bytes <= maxLagBytes ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
 /** Keeps a failed switchover while it is still requested. Drops `back`, the node to revert to, once `to` is not primary. */
@@ -113,18 +113,18 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
   if (currentPrimary === attempt.to) return attempt.back === undefined ? undefined : attempt;
-  const isAsked = attempt.to === group.spec.primary || nodeOf(group, currentPrimary).isDrained;
-  return isAsked ? withoutReturn(attempt) : undefined;
+  const isRequested = attempt.to === group.spec.primary || nodeOf(group, currentPrimary).isDrained;
+  return isRequested ? withoutReturn(attempt) : undefined;
 }
 
 /** How long (ms) an operator's `accept-data-of` stays valid while a node is unreachable. */
-const answerValidMs = 60_000;
+const acceptanceValidMs = 60_000;
 
 /** True if `accept-data-of` is being applied, or may be needed after a pause, a failed snapshot or a node's return. */
-function mayNeedAnswer({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
+function mayNeedAcceptance({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
-    ({ data, memory }) => data === undefined && now - (memory.redisDownSince ?? now) < answerValidMs,
+    ({ data, memory }) => data === undefined && now - (memory.redisDownSince ?? now) < acceptanceValidMs,
   );
 }
 
@@ -192,8 +192,8 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const refusal = refusesAll === true ? { refusesAll } : {};
   const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
   const runId = data?.runId ?? recorded?.lease?.runId;
-  const beside = state === 'absent' || runId === undefined ? {} : { runId };
-  return { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill, ...beside };
+  const runIdField = state === 'absent' || runId === undefined ? {} : { runId };
+  return { state, seconds: leaseSeconds > 0 ? announced : last, ...refusal, ...kill, ...runIdField };
 }
 
 /** Sets `lease.closing`: how the node's watchdog would fence a Redis that rejects its connection. */

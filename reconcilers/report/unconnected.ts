@@ -1,7 +1,7 @@
 import type { Status } from '../../crd/status.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import type { Clocks } from '../facts/time/wall-clock.ts';
-import { reported } from '../findings/reported.ts';
+import { toReportedFinding } from '../findings/reported.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { asCondition } from './conditions.ts';
 import { withGroupSettling } from './downtime/settling.ts';
@@ -12,12 +12,12 @@ export function unconnectedStatus(
   why: Finding,
   at: Clocks & { readonly generation: number },
 ): Status {
-  const others = (status.conditions ?? []).map(({ type }) => type).filter((type) => type !== 'Ready');
+  const otherTypes = (status.conditions ?? []).map(({ type }) => type).filter((type) => type !== 'Ready');
   return withGroupSettling(at, status, {
     ...status,
     observedGeneration: at.generation,
-    findings: [reported({}, { ...why, severity: 'critical', condition: 'Ready' })],
-    conditions: ['Ready', ...others].map((type) =>
+    findings: [toReportedFinding({}, { ...why, severity: 'critical', condition: 'Ready' })],
+    conditions: ['Ready', ...otherTypes].map((type) =>
       asCondition({ ...at, status }, type, { ...why, status: type === 'Ready' ? 'False' : 'Unknown' }),
     ),
   });

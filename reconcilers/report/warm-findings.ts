@@ -36,7 +36,7 @@ function crashLoop(node: NodeFacts, unit: UnitView): Finding | undefined {
   return { reason: Reason.UnitsNotRunning, ...advice };
 }
 
-const whyKept: Readonly<Record<WhyKept, string>> = {
+const whyNotRestarted: Readonly<Record<WhyKept, string>> = {
   rolloutFailed: 'the last rollout failed, so this may be the last copy that works',
   failsOnPrimary: 'it has been failing on the primary, so this may be the last copy that works',
   checkFailed: 'its check fails with the new files',
@@ -48,7 +48,7 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   if (outdated === undefined) return undefined;
   const reason = Reason.ProgramOutdated;
   const fact = `${name} waits on ${node.name} with older code than its files (units[].sameFiles), and a failover would run that code.`;
-  const why = outdated.kept === undefined ? group.whyIdle : whyKept[outdated.kept];
+  const why = outdated.kept === undefined ? group.whyIdle : whyNotRestarted[outdated.kept];
   if (why === undefined)
     return { reason, message: `${fact} The controller restarts it once the files stop changing.` };
   const stop =

@@ -4,10 +4,10 @@ import type { Finding } from '../reasons.ts';
 import { blocker, type Recorded, type Wanted } from './exclusions.ts';
 
 /** A request is accepted within this time (ms) or never: its annotation may stay for years. */
-const requestMs = 60_000;
+const maxRequestAgeMs = 60_000;
 
 export const hasExpired = (at: number, { now, wall }: Clocks): boolean =>
-  Math.abs(onWall(wall, now) - at) > requestMs;
+  Math.abs(onWall(wall, now) - at) > maxRequestAgeMs;
 
 /** What status stores for one kind of request: the running one (`open`), the last finished one and the last refusal. */
 export interface Records<Open = { readonly request?: string | undefined }> {
@@ -19,7 +19,7 @@ export interface Records<Open = { readonly request?: string | undefined }> {
 export const isAnswered = ({ open, last, refused }: Records = {}, request: string): boolean =>
   [open, last, refused].some((one) => one?.request === request);
 
-interface Answering<Known, Open> {
+interface RequestInput<Known, Open> {
   readonly kind: Wanted;
   readonly asked: TimedRequest | undefined;
   readonly known: Known | undefined;
@@ -30,14 +30,14 @@ interface Answering<Known, Open> {
 /** Accepts or refuses the request `asked`, and adds that to the records `known`. */
 export function withAnswer<Known extends Records>(
   group: Recorded,
-  { kind, asked, known, begin }: Answering<Known, NonNullable<Known['open']>>,
+  { kind, asked, known, begin }: RequestInput<Known, NonNullable<Known['open']>>,
 ): Known | undefined {
   // Each request is decided only once, so a refused one never begins later.
   if (asked === undefined || hasExpired(asked.at, group) || isAnswered(known, asked.request)) return known;
   const { request } = asked;
-  const answer = blocker(group, kind) ?? begin(request);
-  if (answer === undefined) return known;
+  const outcome = blocker(group, kind) ?? begin(request);
+  if (outcome === undefined) return known;
   const { refused: _earlier, ...others } = known ?? {};
-  if (!('reason' in answer)) return { ...others, open: answer } as Known;
-  return { ...others, refused: { request, reason: answer.reason, message: answer.message } } as Known;
+  if (!('reason' in outcome)) return { ...others, open: outcome } as Known;
+  return { ...others, refused: { request, reason: outcome.reason, message: outcome.message } } as Known;
 }

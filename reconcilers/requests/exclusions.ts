@@ -20,13 +20,13 @@ interface Work {
 }
 
 /** A password change that stalls this long (ms) stops blocking other work: its command or a node may be gone for good. */
-const stalledMs = 60_000;
+const maxStallMs = 60_000;
 
 function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, clocks: Clocks): boolean {
   if (newPassword?.step === 'Adding' || newPassword?.step === 'Removing') return true;
   const addedAt = newPassword?.step === 'Added' ? newPassword.stepTime : undefined;
   const since = addedAt ?? (rotation?.formerUntil === undefined ? rotation?.startTime : undefined);
-  return since !== undefined && clocks.now - pastInstantOf(clocks, since) <= stalledMs;
+  return since !== undefined && clocks.now - pastInstantOf(clocks, since) <= maxStallMs;
 }
 
 const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>

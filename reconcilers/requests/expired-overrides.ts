@@ -10,7 +10,7 @@ import {
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { endedCommand, type InForce } from '../facts/in-force.ts';
+import { expiredOverrideKey, type InForce } from '../facts/in-force.ts';
 import type { Overrides, Situation } from '../facts/situation.ts';
 import { withFields } from '../fields.ts';
 import { Reason } from '../reasons.ts';
@@ -41,7 +41,7 @@ function isDataGone({ memory, observation }: Situation, node: string): boolean {
 }
 
 /** Why `accept-data-of` may still be needed: a finding asks for it, or the controller is still applying it (`isAtWork`). */
-interface Need {
+interface AcceptanceNeed {
   readonly asksForData: boolean;
   readonly isAtWork: boolean;
 }
@@ -51,14 +51,14 @@ export function expiredOverrides(
   { acceptDataOf, confirmedFenced }: Overrides,
   nodes: readonly Pick<NodeFacts, 'name' | 'host' | 'data'>[],
   status: Status,
-  { asksForData, isAtWork }: Need,
+  { asksForData, isAtWork }: AcceptanceNeed,
 ): string[] {
   const { conditions = [], expiredOverrides: before = [], currentPrimary, transition } = status;
   // A primary that returns with its last writes makes it needless to give them up, even if only its replicas reach it.
-  const isHeard = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
-  const isBack = (isTrue(status, 'PrimaryAvailable') || isHeard) && transition === undefined;
+  const isHeardByReplicas = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
+  const isPrimaryBack = (isTrue(status, 'PrimaryAvailable') || isHeardByReplicas) && transition === undefined;
   // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (seed 330163).
-  const isNeedless = isBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
+  const isNeedless = isPrimaryBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {
     const key = acceptKey(acceptDataOf);
@@ -84,7 +84,7 @@ export function endedCommands({
   const ended = (annotation: string, current: readonly InForce[], name: string, until?: number): string[] =>
     until === undefined || current.some((one) => one.name === name)
       ? []
-      : [endedCommand(annotation, name, until)];
+      : [expiredOverrideKey(annotation, name, until)];
   return [
     ...holds
       .filter(({ unit }) => spec.units.some(({ name }) => name === unit))
@@ -95,5 +95,7 @@ export function endedCommands({
   ];
 }
 
-const acceptKey = (answer: NodeAtEpoch): string => `${acceptDataOfAnnotation}=${formatNodeAtEpoch(answer)}`;
-const confirmKey = (answer: NodeAtEpoch): string => `${confirmFencedAnnotation}=${formatNodeAtEpoch(answer)}`;
+const acceptKey = (override: NodeAtEpoch): string =>
+  `${acceptDataOfAnnotation}=${formatNodeAtEpoch(override)}`;
+const confirmKey = (override: NodeAtEpoch): string =>
+  `${confirmFencedAnnotation}=${formatNodeAtEpoch(override)}`;

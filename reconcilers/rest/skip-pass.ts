@@ -120,8 +120,8 @@ function restAfter(situation: Situation, decision: Decision, before: Rest | unde
   if (!isUnchanged) return rest;
   const { quietUntil } = before;
   if (quietUntil >= now + renewalMs || now < lookedAheadAt + renewalMs) return { ...rest, quietUntil };
-  const then = now + lookAheadMs;
-  return { ...rest, lookedAheadAt: now, quietUntil: isQuietAt(then, rest) ? then : quietUntil };
+  const horizon = now + lookAheadMs;
+  return { ...rest, lookedAheadAt: now, quietUntil: isQuietAt(horizon, rest) ? horizon : quietUntil };
 }
 
 /**
@@ -131,13 +131,13 @@ function restAfter(situation: Situation, decision: Decision, before: Rest | unde
 function isQuietAt(now: number, { situation, decision }: Rest): boolean {
   const observation = { ...situation.observation, begunAt: now };
   const later = { ...situation, observation, memory: decision.memory, now };
-  const ahead = reconcile(later);
+  const forecast = reconcile(later);
   return (
-    isAtRest(later, ahead) &&
-    isSame(ahead.verdict, decision.verdict) &&
-    isSame(ahead.plan, decision.plan) &&
-    isSame(ahead.status.findings, decision.status.findings) &&
-    hasSameMemory(decision.memory, ahead.memory)
+    isAtRest(later, forecast) &&
+    isSame(forecast.verdict, decision.verdict) &&
+    isSame(forecast.plan, decision.plan) &&
+    isSame(forecast.status.findings, decision.status.findings) &&
+    hasSameMemory(decision.memory, forecast.memory)
   );
 }
 
@@ -176,7 +176,7 @@ function isWithinLimits({ spec, status, observation: { nodes } }: Situation): bo
   if (!primary.replicas.every(({ lagSeconds }) => isRecent(lagSeconds))) return false;
   return nodes.every((node) => {
     const { redis } = node;
-    if (redis.state !== 'answers' || !hasRoom(node, redis.usedMemoryBytes)) return false;
+    if (redis.state !== 'answers' || !hasDiskSpace(node, redis.usedMemoryBytes)) return false;
     if (redis.role === 'primary') return redis === primary;
     return isRecent(redis.lastIoSeconds) && isInSync(redis, primary, spec.failover);
   });
@@ -185,20 +185,20 @@ function isWithinLimits({ spec, status, observation: { nodes } }: Situation): bo
 /** Primary and replica exchange a PING and an acknowledgement every second. */
 const isRecent = (seconds: number | undefined): boolean => seconds === 0 || seconds === 1;
 
-function hasRoom({ host }: NodeObservation, bytes: number): boolean {
+function hasDiskSpace({ host }: NodeObservation, bytes: number): boolean {
   if (host.state !== 'answers') return host.state === 'none';
   return host.freeDiskBytes === undefined || host.freeDiskBytes >= bytes;
 }
 
-const numbers = (...names: readonly string[]) => names.map((name) => [name, 'number'] as const);
-const anything = (...names: readonly string[]) => names.map((name) => [name, 'anything'] as const);
+const anyNumber = (...names: readonly string[]) => names.map((name) => [name, 'number'] as const);
+const anyValue = (...names: readonly string[]) => names.map((name) => [name, 'anything'] as const);
 
 /**
  * Probe fields that may differ at rest. Each matters only through a limit that `isWithinLimits` checks, or through `Memory`.
  * A field that is not listed must be equal, so a new one is safe.
  */
-const progress: Tolerance = new Map([
-  ...numbers(
+const movingFields: Tolerance = new Map([
+  ...anyNumber(
     'begunAt',
     'askedAt',
     'redisAt',
@@ -213,20 +213,20 @@ const progress: Tolerance = new Map([
     'aofBytes',
     'unsavedChanges',
   ),
-  ...numbers('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
-  ...numbers('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
+  ...anyNumber('lastIoSeconds', 'lagSeconds', 'freeDiskBytes', 'cpuSeconds', 'endedSeconds'),
+  ...anyNumber('startedSeconds', 'uptimeSeconds', 'stoppedByWatchdogSeconds'),
 ]);
 
 /** Adds the gauges that only a complete probe reads. They have their own limits, but start timers only through `Memory`. */
-const progressAndGauges: Tolerance = new Map([
-  ...progress,
-  ...numbers('usedMemoryBytes', 'uncountedMemoryBytes', 'clients'),
+const movingAndGauges: Tolerance = new Map([
+  ...movingFields,
+  ...anyNumber('usedMemoryBytes', 'uncountedMemoryBytes', 'clients'),
 ]);
 
 /** Fields of `Memory` that every probe refreshes. Decisions read them only after a node has failed. */
-const refreshed: Tolerance = new Map([
-  ...numbers('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
-  ...anything(
+const refreshedMemory: Tolerance = new Map([
+  ...anyNumber('redisHeardAt', 'hostHeardAt', 'until', 'upSince'),
+  ...anyValue(
     'lastSeen',
     'pace',
     'previousView',
@@ -246,7 +246,7 @@ function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): bo
     if (!isSame(before[name as keyof Situation], after[name as keyof Situation])) return false;
   }
   if (Object.keys(before).length !== Object.keys(after).length) return false;
-  return isSame(before.observation, after.observation, also === undefined ? progress : progressAndGauges);
+  return isSame(before.observation, after.observation, also === undefined ? movingFields : movingAndGauges);
 }
 
-const hasSameMemory = (before: Memory, after: Memory): boolean => isSame(before, after, refreshed);
+const hasSameMemory = (before: Memory, after: Memory): boolean => isSame(before, after, refreshedMemory);

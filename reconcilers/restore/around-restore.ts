@@ -31,25 +31,25 @@ export function verdictOf(group: GroupFacts): PrimaryVerdict {
 /** Suggests `accept-data-of` for sidelined nodes: if the primary is gone for good, their data is better than none. */
 function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
   const { blocked, current = '' } = verdict;
-  const others = group.nodes.filter(
+  const sidelinedNodes = group.nodes.filter(
     ({ name, data }) => data !== undefined && isSidelined(group.status, name),
   );
-  if (blocked === undefined || others.length === 0) return verdict;
+  if (blocked === undefined || sidelinedNodes.length === 0) return verdict;
   const { data, host, off } = nodeOf(group, current);
   if (data !== undefined || host.state === 'answers') return verdict;
-  const choices = others.map(
+  const choices = sidelinedNodes.map(
     ({ name }) =>
       say`\nTo continue with whatever a restore has left on ${name}, run: ${acceptDataOf(group, name)}`,
   );
   const backup = group.status.internal?.onlyCopy?.backup;
-  const saved =
+  const backupNote =
     backup === undefined
       ? ''
       : `\nThe backup ${backup} has the data of ${current}, apart from its last writes.`;
   const advice =
     off === undefined
-      ? say`${blocked}${saved}\nIf ${current} is gone for good, power it off and run: ${confirmOff(group, current)}`
-      : { ...say`${blocked}${saved}${joined(choices)}`, asksForData: true };
+      ? say`${blocked}${backupNote}\nIf ${current} is gone for good, power it off and run: ${confirmOff(group, current)}`
+      : { ...say`${blocked}${backupNote}${joined(choices)}`, asksForData: true };
   return { ...verdict, blocked: { ...blocked, ...advice } };
 }
 
@@ -61,15 +61,15 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const isServing = verdict.settled && verdict.change === undefined;
   if (!isServing) return planFor(withoutSidelined(group), verdict);
   if (open === undefined || !isLoadingAhead(open))
-    return withExpectedStart(group, withClosedRestart(group, planFor(group, verdict)));
+    return withExpectedStart(group, withUnsavedConfig(group, planFor(group, verdict)));
   // A standby loads the backup while the primary still serves, so plan as if that standby were gone.
   const others = withoutSidelined(group);
   const { name, primary } = nodeOf(group, open.original.node);
   const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
-  const plan = withClosedRestart(group, planFor(hasStandby ? others : withoutReplicas(others), verdict));
+  const plan = withUnsavedConfig(group, planFor(hasStandby ? others : withoutReplicas(others), verdict));
   // Loading detaches the standby. If it is the last replica, `min-replicas-to-write` must be lifted first.
-  const mayLeave = hasStandby || (primary !== undefined && !hasWriteFence(primary));
-  return mayLeave ? { ...plan, actions: [...plan.actions, ...loadBackup(group, open)] } : plan;
+  const mayLoad = hasStandby || (primary !== undefined && !hasWriteFence(primary));
+  return mayLoad ? { ...plan, actions: [...plan.actions, ...loadBackup(group, open)] } : plan;
 }
 
 const withoutReplicas = (group: GroupFacts): GroupFacts => ({
@@ -78,7 +78,7 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
 });
 
 /** Lets the only copy accept writes, but does not save that or its role to disk, because it may restart with older data. */
-function withClosedRestart({ status }: GroupFacts, plan: Plan): Plan {
+function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
   const inMemoryOnly = (action: Effect): Effect =>

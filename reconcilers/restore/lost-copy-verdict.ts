@@ -13,7 +13,7 @@ import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** Returns a verdict that blocks the group and lists the ways to recover. Each may lose writes, so an operator picks. */
 export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdict {
-  const advice = isOriginal(copy) ? beforeCommit(group, copy) : afterCommit(group, copy);
+  const advice = isOriginal(copy) ? originalLostAdvice(group, copy) : restoredLostAdvice(group, copy);
   const blocked: Finding = {
     reason: Reason.RestoreInProgress,
     severity: 'critical',
@@ -23,18 +23,18 @@ export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdi
   return { current: copy.node, settled: false, blocked };
 }
 
-const loadCommand = (group: GroupFacts, id: string, to: string | undefined) =>
+const restoreCommand = (group: GroupFacts, id: string, to: string | undefined) =>
   understudy(group, 'restore', id, ...optionsOf({ to }));
 
-function afterCommit(group: GroupFacts, { node, backup, before, directory }: OnlyCopy): Advice {
+function restoredLostAdvice(group: GroupFacts, { node, backup, before, directory }: OnlyCopy): Advice {
   const undo =
     backup === before
       ? ''
-      : say`\nTo return to the data from before the restore, run: ${loadCommand(group, before, directory)}`;
-  return say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed. Each choice may give up the writes since the restore.\nTo load ${backup} again, run: ${loadCommand(group, backup, directory)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
+      : say`\nTo return to the data from before the restore, run: ${restoreCommand(group, before, directory)}`;
+  return say`Redis on ${node} stopped before a replica had the restored data. Every node may now hold older data, so the group stays closed. Each choice may give up the writes since the restore.\nTo load ${backup} again, run: ${restoreCommand(group, backup, directory)}${undo}\nTo continue with whatever ${node} loads from its disk, which may be the replaced data, run: ${acceptDataOf(group, node)}`;
 }
 
-function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy): Advice {
+function originalLostAdvice(group: GroupFacts, { node, backup, directory }: OnlyCopy): Advice {
   const holder = nodeOf(group, node);
   const others = group.nodes.filter(({ name, data }) => name !== node && data !== undefined);
   const state =
@@ -42,8 +42,10 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
       ? 'The group stays closed until it is back with all its data, or you choose.'
       : 'It is back, but may lack writes, so the group stays closed until you choose.';
   const snapshots = others.flatMap(({ name, data }) => {
-    const kept = data && copyHolding(group, data);
-    return kept === undefined ? [] : ` The snapshot ${keptId(kept)} has the data that ${name} had received.`;
+    const snapshot = data && copyHolding(group, data);
+    return snapshot === undefined
+      ? []
+      : ` The snapshot ${keptId(snapshot)} has the data that ${name} had received.`;
   });
   // As in `restorePlan`, starting this Redis does not depend on the other nodes, hence the empty lists.
   const start = startAdvice(group, holder, redisToStart(group, holder, []), []) ?? '';
@@ -57,7 +59,7 @@ function beforeCommit(group: GroupFacts, { node, backup, directory }: OnlyCopy):
     holder.data === undefined && holder.host.state === 'silent' && holder.off === undefined;
   const lines = [
     say`Redis on ${node} was lost while a restore had taken its standby. ${state} The backup ${backup} has the data from before the restore, but may lack the last writes.${snapshots.join('')}${start}`,
-    say`To load that backup, run: ${loadCommand(group, backup, directory)}`,
+    say`To load that backup, run: ${restoreCommand(group, backup, directory)}`,
     say`To continue with whatever ${node} loads from its disk, which may be much older, run: ${acceptDataOf(group, node)}`,
     ...(isUnreachable
       ? [say`If ${node} is gone for good, power it off and run: ${confirmOff(group, node)}`]

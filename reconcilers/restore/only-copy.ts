@@ -10,13 +10,13 @@ import { verdictOn } from '../lineage/verdict.ts';
 
 /** Records the original primary as the only copy while its standby is used to restore. `upTo` is its last position. */
 export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | undefined {
-  const known = group.status.internal?.onlyCopy;
+  const recordedCopy = group.status.internal?.onlyCopy;
   const { original, ahead, directory } = restore;
   // `ahead` is the backup of the current data that is taken before the standby begins to load.
-  if (ahead === undefined) return known;
+  if (ahead === undefined) return recordedCopy;
   const { node, replicationId } = original;
   const probes = [
-    known?.upTo,
+    recordedCopy?.upTo,
     entryOf(ledgerOf(group), replicationId)?.last,
     nodeOf(group, node).memory.lastSeen,
   ];
@@ -24,11 +24,11 @@ export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | 
     .flatMap((probe) => (probe?.replicationId === replicationId ? [probe] : []))
     .sort((one, other) => other.offset - one.offset);
   const backup = restore.before ?? ahead;
-  const upTo = latest === undefined ? { replicationId, offset: endOfHistory } : upToOf(latest);
+  const upTo = latest === undefined ? { replicationId, offset: endOfHistory } : positionOf(latest);
   return { ...original, backup, before: backup, upTo, ...(directory !== undefined && { directory }) };
 }
 
-const upToOf = (probe: UpTo): UpTo =>
+const positionOf = (probe: UpTo): UpTo =>
   Object.fromEntries(
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;

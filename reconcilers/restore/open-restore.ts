@@ -16,26 +16,28 @@ import { withResult } from './undo.ts';
 
 type Placement = Pick<Restore, 'original' | 'to' | 'members' | 'bytes' | 'fromEpoch' | 'before'>;
 
-const refused = (message: string): RestoreFailure => ({ kind: 'Refused', message });
+const refusal = (message: string): RestoreFailure => ({ kind: 'Refused', message });
 
 /** Chooses the node that loads the backup (`to`), or returns why no restore may begin. `wanted` is the value of `--node`. */
 export function placement(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
   const { spec, status, nodes } = group;
-  if (spec.paused) return refused('The group is paused.');
+  if (spec.paused) return refusal('The group is paused.');
   // Hide `status.restores`: this check runs again after the Prepare step, and the restore must not block itself.
-  const running = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
-  if (running !== undefined) return refused(running.message);
-  if (nodes.some(({ data }) => data?.otherAgent === true)) return refused('A Sentinel monitors the group.');
+  const otherWork = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
+  if (otherWork !== undefined) return refusal(otherWork.message);
+  if (nodes.some(({ data }) => data?.otherAgent === true)) return refusal('A Sentinel monitors the group.');
   const lost = lostCopy(group);
-  const placed = lost === undefined ? onStandby(group, wanted) : afterLostCopy(group, lost, wanted);
-  if ('kind' in placed) return placed;
-  const unchecked = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
-  if (unchecked !== undefined)
-    return refused(`The host of ${unchecked.name} is unreachable, so its programs cannot be proved stopped.`);
-  return placed;
+  const choice = lost === undefined ? pickStandby(group, wanted) : pickAfterLostCopy(group, lost, wanted);
+  if ('kind' in choice) return choice;
+  const unreachable = nodes.find((node) => mayRunPrograms(group, node) && node.activeUnits === undefined);
+  if (unreachable !== undefined)
+    return refusal(
+      `The host of ${unreachable.name} is unreachable, so its programs cannot be proved stopped.`,
+    );
+  return choice;
 }
 
-function onStandby(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
+function pickStandby(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
   const { status, nodes } = group;
   const { name: from, primary } = nodeOf(group, status.currentPrimary ?? '');
   const replicas = nodes.filter(({ inSyncWith }) => inSyncWith === from);
@@ -44,7 +46,7 @@ function onStandby(group: GroupFacts, wanted: string | undefined): Placement | R
     .map(({ name }) => name);
   const to = standbys.find((name) => name === (wanted ?? name));
   if (primary === undefined || to === undefined)
-    return refused(
+    return refusal(
       `A restore needs a standby that is in sync and not drained${wanted === undefined ? '' : `, and ${wanted} is not one`}. Such standbys now: ${standbys.join(', ') || 'none'}.`,
     );
   return {
@@ -57,7 +59,7 @@ function onStandby(group: GroupFacts, wanted: string | undefined): Placement | R
 }
 
 /** Chooses the node after an earlier restore left the primary without a replica, and that primary crashed. */
-function afterLostCopy(
+function pickAfterLostCopy(
   group: GroupFacts,
   lost: OnlyCopy,
   wanted: string | undefined,
@@ -69,7 +71,7 @@ function afterLostCopy(
     .map(({ name }) => name);
   const to = members.find((name) => name === (wanted ?? name));
   if (to === undefined)
-    return refused(
+    return refusal(
       `Redis on ${wanted ?? 'the other nodes'} is unreachable, and must load the backup. To overwrite what ${node} has instead, add --node ${node}.`,
     );
   const original = { node, runId, replicationId };
@@ -86,7 +88,7 @@ export function withRequestedRestore(group: GroupFacts): Status {
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
   const known = status.restores;
-  // Refuse a second restore in `refused`, not in `last`: the CLI of the running restore waits for its result there.
+  // Refuse a second restore in `refusal`, not in `last`: the CLI of the running restore waits for its result there.
   if (known?.open !== undefined) {
     const restores = withAnswer(group, {
       kind: 'restore',
@@ -100,17 +102,17 @@ export function withRequestedRestore(group: GroupFacts): Status {
   // A wrong clock may have dated the last request far ahead.
   const isOlder = at <= lastAt && !hasExpired(lastAt, group);
   if (hasExpired(at, group) || isOlder || isAnswered(known, request)) return status;
-  const placed = placement(group, node);
-  if ('kind' in placed && hasRecentTimeout(group)) return status;
+  const choice = placement(group, node);
+  if ('kind' in choice && hasRecentTimeout(group)) return status;
   const time = stamp(wall, now);
-  if ('kind' in placed)
-    return { ...status, restores: withResult(known, { request, completionTime: time, failure: placed }) };
+  if ('kind' in choice)
+    return { ...status, restores: withResult(known, { request, completionTime: time, failure: choice }) };
   const open: Restore = {
     request,
     ...(backup === undefined ? {} : { backup }),
     ...(directory === undefined ? {} : { directory }),
     ...(supplier === undefined ? {} : { supplied: true, wantsAhead: true }),
-    ...placed,
+    ...choice,
     startTime: time,
     step: 'Prepare',
     stepTime: time,

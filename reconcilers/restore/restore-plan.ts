@@ -9,7 +9,7 @@ import { acceptDataOf } from '../facts/operator-command.ts';
 import type { Plan } from '../plan/plan.ts';
 import { preserveStep } from '../plan/preserve.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
-import { assignments } from '../plan/redis-starts.ts';
+import { standbyAssignments } from '../plan/redis-starts.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { redisToStart } from '../primary/remedy.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -17,8 +17,8 @@ import { hasSavedRole, holderOf, isLongGone, jobOf, membersOf } from './holders.
 import { sidelinedIn } from './sidelined.ts';
 
 /** Delays (ms) until the next pass. They are short, because clients wait for every step. */
-const stepMs = 50;
-const waitMs = 200;
+const fastPollMs = 50;
+const slowPollMs = 200;
 
 export function restoreStepText({ step, backup, before, to, failure }: Restore): string {
   const isRollback = failure !== undefined;
@@ -39,10 +39,10 @@ export function restoreStepText({ step, backup, before, to, failure }: Restore):
 export const restoreVerdict = (group: GroupFacts, restore: Restore): PrimaryVerdict => ({
   current: restore.original.node,
   settled: false,
-  blocked: finding(group, restore),
+  blocked: progressFinding(group, restore),
 });
 
-function finding(group: GroupFacts, restore: Restore): Finding {
+function progressFinding(group: GroupFacts, restore: Restore): Finding {
   const reason = Reason.RestoreInProgress;
   const state = group.whyIdle === undefined ? 'running' : `waiting, because ${group.whyIdle}`;
   const message = `A restore is ${state} (${restoreStepText(restore)}). Programs and writes resume when it ends.`;
@@ -67,19 +67,19 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
     // A restore left the primary without a replica, and it has failed. Stop all writes and programs, and save what is left.
     const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
-      actions: [...nodes.flatMap(closeWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
-      retryInMs: waitMs,
+      actions: [...nodes.flatMap(refuseWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
+      retryInMs: slowPollMs,
     };
   }
-  const retryInMs = restore.step === 'Load' ? waitMs : stepMs;
+  const retryInMs = restore.step === 'Load' ? slowPollMs : fastPollMs;
   return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
 }
 
 /** Returns the next actions to snapshot writes that the backup may lack. undefined: not needed, done or impossible. */
 function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
-  const keeps = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
-  if (keeps === undefined || keeps !== node.data?.replicationId) return undefined;
+  const unsavedId = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
+  if (unsavedId === undefined || unsavedId !== node.data?.replicationId) return undefined;
   const { finding, action } = preserveStep(group, node, status.currentPrimary ?? '') ?? {};
   if (finding?.reason !== Reason.PreservingData) return undefined;
   return action === undefined ? [] : [action];
@@ -87,7 +87,7 @@ function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined
 
 /** Starts Redis. It may load old data, so its host is first told to keep it from accepting writes, controller or not. */
 const redisStarts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
-  nodes.flatMap((node) => assignments([node])[0] ?? redisToStart(group, node, []) ?? []);
+  nodes.flatMap((node) => standbyAssignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
 function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   const members = membersOf(group, restore);
@@ -95,10 +95,10 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   switch (restore.step) {
     case 'StopPrograms':
       // Programs may write while they shut down.
-      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : closeWrites(original);
+      return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : refuseWrites(original);
     case 'Load': {
       const next = preserveSteps(group, nodeOf(group, restore.to)) ?? loadBackup(group, restore);
-      return [...group.nodes.flatMap(closeWrites), ...next, ...redisStarts(group, members)];
+      return [...group.nodes.flatMap(refuseWrites), ...next, ...redisStarts(group, members)];
     }
     case 'Replicate':
       return [...promote(group, restore), ...redisStarts(group, members)];
@@ -109,7 +109,7 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
 }
 
 /** Refuses writes, also in the config file, so that a server that restarts with an old snapshot accepts none either. */
-function closeWrites({ name: node, data }: NodeFacts): Effect[] {
+function refuseWrites({ name: node, data }: NodeFacts): Effect[] {
   if (data === undefined || isClosedToWrites(data)) return [];
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
 }

@@ -27,14 +27,14 @@ import { closeRestore, commitRestore } from './restore-record.ts';
 import { sidelinedIn, withSidelined } from './sidelined.ts';
 import { supplierFault } from './supplier-fault.ts';
 
-const prepareSeconds = 3_600;
-const stepSeconds = 120;
+const maxPrepareSeconds = 3_600;
+const maxStepSeconds = 120;
 /** Delay between attempts to load the previous data, in ms. */
 const retryMs = 30_000;
 
 /** Go to the `next` step, `end` the restore, record the loaded node as primary ('commit'), or keep waiting (undefined). */
-type Move = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
-type Step = (group: GroupFacts, restore: Restore) => Move;
+type StepResult = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
+type Step = (group: GroupFacts, restore: Restore) => StepResult;
 
 /**
  * Advances the running restore by at most one of its `steps` (docs/design/restore.md). `original` is the old primary, `to`
@@ -56,14 +56,14 @@ export function withRestore(group: GroupFacts): Status {
 }
 
 const failed = (message: string): RestoreFailure => ({ kind: 'Failed', message });
-const isClosed = ({ data }: NodeFacts): boolean => data !== undefined && isClosedToWrites(data);
+const refusesWrites = ({ data }: NodeFacts): boolean => data !== undefined && isClosedToWrites(data);
 const elapsedMs = (group: GroupFacts, { stepTime }: Restore): number =>
   observedMs(group, instantOf(group.wall, stepTime));
 
 function timedOut(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
   const { step, bytes } = restore;
   const transfer = step === 'StopPrograms' ? 0 : transferSeconds(bytes);
-  const seconds = step === 'Prepare' ? prepareSeconds : stepSeconds + transfer;
+  const seconds = step === 'Prepare' ? maxPrepareSeconds : maxStepSeconds + transfer;
   if (elapsedMs(group, restore) <= seconds * 1000) return undefined;
   return failed(`The step ${step} timed out after ${seconds} s.`);
 }
@@ -101,7 +101,7 @@ function lostNode(group: GroupFacts, restore: Restore): RestoreFailure | undefin
   return restore.loaded && (state === 'lost' || node.isLeaving) ? failedAfterLoad(restore) : undefined;
 }
 
-const abort = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
+const abort = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): StepResult => ({
   end: { ...restore, failure },
 });
 
@@ -151,7 +151,7 @@ function failedLoad(group: GroupFacts, { to }: Restore): RestoreFailure | undefi
   return isDown ? failed(`Redis on ${to} failed while it loaded the backup.`) : undefined;
 }
 
-const loadAhead: Step = (group, restore) => {
+const loadWhileServing: Step = (group, restore) => {
   const loaded = loadedHolder(group, restore);
   if (loaded !== undefined) return { next: { ...restore, loaded, step: 'StopPrograms' } };
   const failure = failedLoad(group, restore);
@@ -160,19 +160,19 @@ const loadAhead: Step = (group, restore) => {
 
 const stopPrograms: Step = (group, restore) => {
   const isRunning = group.nodes.some((node) => mayRunPrograms(group, node));
-  if (isRunning || !isClosed(nodeOf(group, restore.original.node))) return undefined;
+  if (isRunning || !refusesWrites(nodeOf(group, restore.original.node))) return undefined;
   return { next: { ...restore, step: 'SaveCurrent' } };
 };
 
 /** Fails if the original primary accepts writes again: those after its backup began would be in no backup. */
-function reopened(group: GroupFacts, { original }: Restore): RestoreFailure | undefined {
+function writesResumed(group: GroupFacts, { original }: Restore): RestoreFailure | undefined {
   const { node, state } = holderOf(group, { original });
-  if (state !== 'intact' || isClosed(node)) return undefined;
+  if (state !== 'intact' || refusesWrites(node)) return undefined;
   return failed(`${node.name} was opened to writes meanwhile, and they would be lost.`);
 }
 
 const saveCurrent: Step = (group, restore) => {
-  const failure = reopened(group, restore);
+  const failure = writesResumed(group, restore);
   if (failure !== undefined) return abort(restore, failure);
   const before = jobOf(group, restore)?.backup?.id;
   if (before === undefined) return undefined;
@@ -180,14 +180,14 @@ const saveCurrent: Step = (group, restore) => {
 };
 
 /** Goes back to the original primary. If that has lost its data, the Replicate step has the backup `before` loaded. */
-const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): Move => ({
+const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): StepResult => ({
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });
 
-const loadWhileClosed: Step = (group, restore) => {
+const loadWhileStopped: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const isRollback = restore.failure !== undefined;
-  const objection = isRollback ? undefined : (cancelled(group, restore) ?? reopened(group, restore));
+  const objection = isRollback ? undefined : (cancelled(group, restore) ?? writesResumed(group, restore));
   if (objection !== undefined) return rollBack(restore, objection);
   const loaded = loadedHolder(group, restore);
   if (loaded !== undefined) return { next: { ...restore, loaded, step: 'Replicate' } };
@@ -201,10 +201,10 @@ const loadWhileClosed: Step = (group, restore) => {
 };
 
 /** Continues with the node named by `accept-data-of`: the operator's way out when neither backup can be loaded. */
-function operatorChoice(group: GroupFacts, restore: Restore): Move {
-  const answer = group.overrides.acceptDataOf;
-  if (answer === undefined || answer.epoch <= restore.fromEpoch) return undefined;
-  const { name, data } = nodeOf(group, answer.node);
+function operatorChoice(group: GroupFacts, restore: Restore): StepResult {
+  const acceptance = group.overrides.acceptDataOf;
+  if (acceptance === undefined || acceptance.epoch <= restore.fromEpoch) return undefined;
+  const { name, data } = nodeOf(group, acceptance.node);
   if (data === undefined) return undefined;
   const failure = failed(`No backup could be loaded, and an operator accepted the data of ${name}.`);
   return { next: { ...restore, failure, loaded: holderAt(name, data), step: 'Replicate' } };
@@ -217,15 +217,15 @@ const promote: Step = (group, restore) => {
   if (restore.loaded === undefined) {
     // This is a rollback. If the restore was a retry after a lost primary, end it: the replaced data must not return.
     if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
-    return state === 'lost' ? reload(group, restore) : undefined;
+    return state === 'lost' ? reloadOldData(group, restore) : undefined;
   }
-  const isLate = timedOut(group, restore) !== undefined;
-  if (state === 'lost' || (isLate && node.primary === undefined))
+  const hasTimedOut = timedOut(group, restore) !== undefined;
+  if (state === 'lost' || (hasTimedOut && node.primary === undefined))
     return rollBack(restore, failedAfterLoad(restore));
   if (node.primary === undefined) return undefined;
-  const objection = restore.failure === undefined ? reopened(group, restore) : undefined;
+  const objection = restore.failure === undefined ? writesResumed(group, restore) : undefined;
   if (objection !== undefined) return rollBack(restore, objection);
-  return isLate || hasSavedRole(node) ? 'commit' : undefined;
+  return hasTimedOut || hasSavedRole(node) ? 'commit' : undefined;
 };
 
 /** Waits for the replicas to resync while the programs already run, so that a finished restore means a protected group. */
@@ -234,13 +234,13 @@ const awaitReplicas: Step = (group, restore) => {
   const isReplicated = othersThan(membersOf(group, restore), node).every(
     (other) => other.inSyncWith === node.name || isLongGone(other, group),
   );
-  const isOver = isReplicated || state === 'lost' || group.spec.paused;
-  const isMarked = jobOf(group, restore) !== undefined;
-  return (isOver && isMarked) || timedOut(group, restore) !== undefined ? { end: restore } : undefined;
+  const isResyncOver = isReplicated || state === 'lost' || group.spec.paused;
+  const isJobDone = jobOf(group, restore) !== undefined;
+  return (isResyncOver && isJobDone) || timedOut(group, restore) !== undefined ? { end: restore } : undefined;
 };
 
 /** Picks the next node in turn to load the backup of the old data, which no server has any more. */
-function reload(group: GroupFacts, restore: Restore): Move {
+function reloadOldData(group: GroupFacts, restore: Restore): StepResult {
   const names = membersOf(group, restore).flatMap(({ name, data }) => (data === undefined ? [] : [name]));
   const to = names[(names.indexOf(restore.to) + 1) % names.length];
   return to === undefined ? undefined : { next: { ...restore, to, step: 'Load' } };
@@ -249,7 +249,7 @@ function reload(group: GroupFacts, restore: Restore): Move {
 const steps: Readonly<Record<Restore['step'], Step>> = {
   Prepare: abortable(prepare),
   Load: (group, restore) =>
-    (isLoadingAhead(restore) ? abortable(loadAhead) : loadWhileClosed)(group, restore),
+    (isLoadingAhead(restore) ? abortable(loadWhileServing) : loadWhileStopped)(group, restore),
   StopPrograms: abortable(stopPrograms),
   SaveCurrent: abortable(saveCurrent),
   Replicate: (group, restore) =>

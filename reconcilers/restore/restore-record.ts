@@ -31,24 +31,24 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
     startTime,
     completionTime: stamp(wall, now),
   };
-  const place = directory === undefined ? {} : { directory };
+  const location = directory === undefined ? {} : { directory };
   const isNewUndo = failure === undefined && status.restores?.undo?.backup !== before;
-  const moved: Status = {
+  const committed: Status = {
     ...status,
     epoch,
     currentPrimary: to,
     primaryReplicationId: primary.replicationId,
     primaryLastSeen: memory.lastSeen,
     demoting: [...new Set([...(status.demoting ?? []), from])],
-    restores: { ...status.restores, ...(isNewUndo && { undo: { backup: before, ...place } }) },
+    restores: { ...status.restores, ...(isNewUndo && { undo: { backup: before, ...location } }) },
     ...withRecord(status, record),
   };
-  const others = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
+  const staleMembers = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
     ({ node }) => node !== to,
   );
   // The new primary has no replica yet. Record it as the only copy, with the backups that could replace it.
-  const backups = { backup: failure === undefined ? backup : before, before, ...place };
-  return withSidelined(moved, others, { ...holderAt(to, primary), ...backups });
+  const backups = { backup: failure === undefined ? backup : before, before, ...location };
+  return withSidelined(committed, staleMembers, { ...holderAt(to, primary), ...backups });
 }
 
 /** Ends the restore and records its result. If it ends before `commitRestore`, sidelines the nodes it may have changed. */
@@ -69,14 +69,14 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     ...(directory === undefined ? {} : { directory }),
     ...(failure === undefined ? {} : { failure }),
   };
-  const closed = { ...status, restores: withResult(status.restores, last) };
-  if (sidelinesNone) return closed;
+  const ended = { ...status, restores: withResult(status.restores, last) };
+  if (sidelinesNone) return ended;
   const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
-  const left = [...members, ...sidelinedIn(status)].filter(
+  const staleNodes = [...members, ...sidelinedIn(status)].filter(
     ({ node }) => node !== original.node && !isUntouched(nodeOf(group, node), restore),
   );
   // Raise the epoch, so that the nodes refuse a late command to load or to promote.
-  return withSidelined({ ...closed, epoch: highestEpoch(group) + 1 }, left, onlyCopy);
+  return withSidelined({ ...ended, epoch: highestEpoch(group) + 1 }, staleNodes, onlyCopy);
 }
 
 /** Whether the node is still the replica that it was before the restore. */

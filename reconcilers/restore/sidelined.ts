@@ -31,14 +31,14 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const primary = nodeOf(group, status.currentPrimary ?? '');
   const isLost = lostCopy(group) !== undefined;
   // The restored replication ID proves a complete resync: after a failed one, a replica keeps its own, different ID.
-  const hasData = ({ replica, inSyncWith }: NodeFacts): boolean =>
+  const hasResynced = ({ replica, inSyncWith }: NodeFacts): boolean =>
     onlyCopy === undefined || isOriginal(onlyCopy)
       ? inSyncWith === primary.name && !isLost
       : replica?.replicationId === onlyCopy.replicationId && replica.link !== 'syncing';
   const isChosen = ({ name, data }: NodeFacts): boolean =>
     primary.off !== undefined && data !== undefined && isDataAccepted(group, name);
-  const isReleased = (node: NodeFacts): boolean => hasData(node) || isChosen(node);
-  const left = sidelinedIn(status).flatMap((entry) => {
+  const isReleased = (node: NodeFacts): boolean => hasResynced(node) || isChosen(node);
+  const remaining = sidelinedIn(status).flatMap((entry) => {
     const node = nodes.find(({ name }) => name === entry.node);
     if (node === undefined || node === primary || isReleased(node)) return [];
     // An unfenced primary accepts writes that no backup has. Note its ID in `keeps`: once fenced, it will not show that.
@@ -48,14 +48,14 @@ export function withReleasedNodes(group: GroupFacts): Status {
   });
   const isAccepted = primary.data !== undefined && isDataAccepted(group, primary.name);
   const isGivenUp = isOriginal(onlyCopy) && isLost && isAccepted;
-  const isOver =
+  const hasOnlyCopyEnded =
     onlyCopy?.node !== primary.name ||
     isGivenUp ||
     nodes.some((node) => node !== primary && isReleased(node));
-  if (isOver || onlyCopy === undefined) return withSidelined(status, left, undefined);
+  if (hasOnlyCopyEnded || onlyCopy === undefined) return withSidelined(status, remaining, undefined);
   // A restarted Redis may change its replication ID again when its first replica connects.
-  const accepted = isAccepted || isIntact(group, onlyCopy) ? primary.data : undefined;
-  return withSidelined(status, left, { ...onlyCopy, ...(accepted && holderAt(primary.name, accepted)) });
+  const trusted = isAccepted || isIntact(group, onlyCopy) ? primary.data : undefined;
+  return withSidelined(status, remaining, { ...onlyCopy, ...(trusted && holderAt(primary.name, trusted)) });
 }
 
 /** Hides the Redis of sidelined nodes, so they are neither promoted nor asked about the primary. Their hosts still count. */

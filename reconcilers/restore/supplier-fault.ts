@@ -10,9 +10,9 @@ export function supplierFault(
 ): RestoreFailure | undefined {
   if (supplied !== true) return undefined;
   // An older CLI applies `--undo` (no `wanted` backup) to the last successful restore, even if a later one failed.
-  const isEarlier =
+  const undoesEarlierRestore =
     before === undefined ? failedRestore(status.restores) !== undefined : backup?.id !== before;
-  if (wanted === undefined && isEarlier) {
+  if (wanted === undefined && undoesEarlierRestore) {
     const message = `The last restore failed, and ${backup?.id} would undo an earlier one. If you want that data, restore it by its ID.`;
     return { kind: 'Refused', message };
   }

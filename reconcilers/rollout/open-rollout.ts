@@ -27,15 +27,15 @@ export function plannedSteps(group: GroupFacts): RolloutStep[] {
   const [to] = standbys;
   if (to === undefined) return [];
   const hasChecks = spec.units.some(({ check }) => check !== undefined);
-  const load = (node: string): RolloutStep[] => [
+  const loadSteps = (node: string): RolloutStep[] => [
     { step: 'Load', node },
     ...(hasChecks ? [{ step: 'Check' as const, node }] : []),
   ];
   return [
-    ...standbys.flatMap((node): RolloutStep[] => [{ step: 'Stop', node }, ...load(node)]),
+    ...standbys.flatMap((node): RolloutStep[] => [{ step: 'Stop', node }, ...loadSteps(node)]),
     { step: 'Switchover', node: to },
     // The switchover has stopped the programs there.
-    ...load(from),
+    ...loadSteps(from),
     { step: 'Switchover', node: from },
   ];
 }
@@ -69,7 +69,7 @@ export const ongoingChecks: readonly Check<GroupFacts>[] = [
 ];
 
 /** Ready may be False for these: a drained third node may be off, and the new code may be the fix for a failing program. */
-const tolerated: readonly string[] = [
+const toleratedReasons: readonly string[] = [
   Reason.NodeDrained,
   Reason.ProgramHung,
   Reason.UnitsNotRunning,
@@ -82,11 +82,11 @@ const groupIsReady: Check<GroupFacts> = ({ status }) => {
   const ready = conditionOf(status, 'Ready');
   if (ready === undefined)
     return { reason: Reason.NoPrimaryKnown, message: 'The controller has not observed the group yet.' };
-  if (ready.status === 'True' || tolerated.includes(ready.reason)) return undefined;
+  if (ready.status === 'True' || toleratedReasons.includes(ready.reason)) return undefined;
   return { reason: ready.reason as Reason, message: ready.message };
 };
 
-const hasNodes: Check<GroupFacts> = (group) =>
+const hasUndrainedNodes: Check<GroupFacts> = (group) =>
   primaryOf(group).isDrained || standbysOf(group).length === 0
     ? (operatorRequests(group).find(({ reason }) => reason === Reason.NodeDrained) ?? {
         reason: Reason.NoReplica,
@@ -99,7 +99,7 @@ const standbysCanTakeOver: Check<GroupFacts> = (group) =>
     whyNotTakeOver({ group, node, from: primaryOf(group), planned: true }),
   );
 
-const clientsCanFollow: Check<GroupFacts> = (group) =>
+const clientsCanLogIn: Check<GroupFacts> = (group) =>
   firstAmong(standbysOf(group), (node) => lockedOutClients(group, primaryOf(group), node));
 
 /** The rollout ends with the programs back on this node. */
@@ -113,9 +113,9 @@ export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
     [
       ...ongoingChecks,
       groupIsReady,
-      hasNodes,
+      hasUndrainedNodes,
       standbysCanTakeOver,
-      clientsCanFollow,
+      clientsCanLogIn,
       primaryCanRunUnits,
       gatesWork,
     ],

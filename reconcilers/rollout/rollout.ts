@@ -11,7 +11,7 @@ import { withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
-import { usualStartupSeconds } from '../plan/programs/warm-standby.ts';
+import { defaultStartupSeconds } from '../plan/programs/warm-standby.ts';
 import { whyNotSwitchOver } from '../primary/guards.ts';
 import { Reason } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
@@ -29,8 +29,9 @@ import { ongoingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
  */
 export function withRollout(group: GroupFacts): Status {
   const { status } = group;
-  const known = status.rollouts;
-  const current = known?.open === undefined ? known : advanced(group, { ...known, open: known.open });
+  const recorded = status.rollouts;
+  const current =
+    recorded?.open === undefined ? recorded : advanceRollout(group, { ...recorded, open: recorded.open });
   const asked = group.overrides.rollout;
   const begin = (request: string) => whyNoRollout(group) ?? newRollout(group, request);
   const answered = withAnswer(group, { kind: 'rollout', asked, known: current, begin });
@@ -43,14 +44,14 @@ function newRollout(group: GroupFacts, request: string): Rollout | undefined {
   return first && { request, startTime, steps: [], ...first, stepTime: startTime, next };
 }
 
-type WithOpen = Rollouts & { readonly open: Rollout };
+type Running = Rollouts & { readonly open: Rollout };
 
-function advanced(group: GroupFacts, rollouts: WithOpen): Rollouts {
+function advanceRollout(group: GroupFacts, rollouts: Running): Rollouts {
   const { open } = rollouts;
   const { now, wall } = group;
-  const result = interruption(group, open) ?? judgeStep(group, open);
+  const result = interruption(group, open) ?? evaluateStep(group, open);
   if (result === 'waiting') return rollouts;
-  if (result !== 'done') return ended(rollouts, result, group);
+  if (result !== 'done') return endRollout(rollouts, result, group);
   const steps = [
     ...open.steps,
     { step: open.step, node: open.node, seconds: secondsSince(group, open.stepTime) },
@@ -59,10 +60,10 @@ function advanced(group: GroupFacts, rollouts: WithOpen): Rollouts {
   if (following !== undefined)
     return { ...rollouts, open: { ...open, steps, ...following, stepTime: stamp(wall, now), next } };
   const message = `The programs were restarted in ${formatSeconds(secondsSince(group, open.startTime))}, and ${open.node} is primary again.`;
-  return ended({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, group);
+  return endRollout({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, group);
 }
 
-function ended({ open, ...rollouts }: WithOpen, ending: Ending, { now, wall }: Clocks): Rollouts {
+function endRollout({ open, ...rollouts }: Running, ending: Ending, { now, wall }: Clocks): Rollouts {
   const { request, startTime, steps, step, node } = open;
   return {
     ...rollouts,
@@ -71,7 +72,7 @@ function ended({ open, ...rollouts }: WithOpen, ending: Ending, { now, wall }: C
 }
 
 /** Time limit of a step in ms, on top of the time that the spec gives it. */
-const stepMs = 300_000;
+const stepTimeoutMs = 300_000;
 
 /** `waitsFor` ends the sentence "Timed out waiting for …". */
 type Progress = 'done' | Ending | { readonly waitsFor: string };
@@ -130,7 +131,7 @@ const steps: Readonly<Record<Rollout['step'], Step>> = {
   Load: {
     progress: loadProgress,
     specSeconds: ({ units }) =>
-      Math.max(...units.map(({ heartbeat }) => heartbeat?.startupSeconds ?? usualStartupSeconds)),
+      Math.max(...units.map(({ heartbeat }) => heartbeat?.startupSeconds ?? defaultStartupSeconds)),
   },
   Check: { progress: checkProgress },
   Switchover: {
@@ -139,10 +140,10 @@ const steps: Readonly<Record<Rollout['step'], Step>> = {
   },
 };
 
-function judgeStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Ending {
+function evaluateStep(group: GroupFacts, open: Rollout): 'done' | 'waiting' | Ending {
   const { progress, specSeconds } = steps[open.step];
   const node = nodeOf(group, open.node);
-  const limitMs = stepMs + (specSeconds?.(group.spec) ?? 0) * 1000;
+  const limitMs = stepTimeoutMs + (specSeconds?.(group.spec) ?? 0) * 1000;
   const result = progress(group, node, open);
   const isWaiting = result !== 'done' && 'waitsFor' in result;
   if (!isWaiting) return result;
@@ -172,9 +173,9 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   // With an outdated CRD the API server drops the rollout's record, which then would not survive a controller restart.
   const finding = problem?.reason === Reason.CrdTooOld ? problem : firstFinding(ongoingChecks, group);
   if (finding !== undefined) return stopped(finding.message);
-  const needed = [open, ...open.next].map(({ node }) => node);
-  const removed = needed.find((node) => !group.nodes.some(({ name }) => name === node));
+  const neededNodes = [open, ...open.next].map(({ node }) => node);
+  const removed = neededNodes.find((node) => !group.nodes.some(({ name }) => name === node));
   if (removed !== undefined) return stopped(`${removed} was removed from spec.nodes.`);
-  const drained = group.drained.find(({ name }) => needed.includes(name));
+  const drained = group.drained.find(({ name }) => neededNodes.includes(name));
   return drained === undefined ? undefined : stopped(`${drained.name} was drained.`);
 }

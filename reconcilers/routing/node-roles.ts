@@ -53,12 +53,12 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
     };
   });
   // An unreachable node counts as a primary while a replica is linked to it.
-  const sources = nodes.flatMap(({ view, recorded }) => {
+  const linkedTo = nodes.flatMap(({ view, recorded }) => {
     if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
     return view.role === 'replica' && view.link === 'up' ? [nodeAt(view, spec)] : [];
   });
   return nodes.map((node) =>
-    node.role === 'unknown' && sources.includes(node.name) ? { ...node, role: 'primary' } : node,
+    node.role === 'unknown' && linkedTo.includes(node.name) ? { ...node, role: 'primary' } : node,
   );
 }
 
@@ -69,10 +69,10 @@ function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): bo
       .map(({ reason }) => reason);
     return reasons.includes(Reason.ForeignServer) && !reasons.includes(Reason.PrimaryIsolatedFromController);
   }
-  const hearsIt = ({ redis }: RedisProbe[number]): boolean =>
+  const isLiveReplica = ({ redis }: RedisProbe[number]): boolean =>
     redis.state === 'answers' &&
     redis.role === 'replica' &&
     nodeAt(redis, spec) === node &&
     hears(redis, spec.failover);
-  return probe.some(({ name, redis }) => name === node && 'isForeign' in redis) && !probe.some(hearsIt);
+  return probe.some(({ name, redis }) => name === node && 'isForeign' in redis) && !probe.some(isLiveReplica);
 }

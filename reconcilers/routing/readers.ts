@@ -29,13 +29,13 @@ interface Source {
 export function readersOf(
   { spec, status }: Knowledge,
   roles: readonly NodeRole[],
-  named: string | undefined,
+  primaryName: string | undefined,
   before: readonly Reader[] = [],
 ): readonly Reader[] {
-  const source = roles.find(({ name }) => name === named)?.view;
+  const source = roles.find(({ name }) => name === primaryName)?.view;
   const primary = source?.role === 'primary' ? source : undefined;
   return roles
-    .filter(({ name }) => name !== named)
+    .filter(({ name }) => name !== primaryName)
     .map((node) => {
       const { name, view, recorded } = node;
       const replica = view?.role === 'replica' ? view : undefined;
@@ -43,7 +43,7 @@ export function readersOf(
       const hadData = recorded?.inSync === true || before.some((one) => one.name === name && one.hasData);
       const options = { spec, primary, hadData };
       const holdsData =
-        view === undefined ? unseenHasData(node, options) : replica && hasData(replica, options);
+        view === undefined ? unreachableHasData(node, options) : replica && hasData(replica, options);
       return {
         name,
         hasData: holdsData === true && !isSidelined(status, name) && recorded?.integrity?.fault === undefined,
@@ -68,7 +68,7 @@ function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): bool
 }
 
 /** For a replica that this controller cannot reach, status or the primary's list of replicas decides. */
-function unseenHasData({ name, recorded }: NodeRole, { spec, primary, hadData }: Source): boolean {
+function unreachableHasData({ name, recorded }: NodeRole, { spec, primary, hadData }: Source): boolean {
   // Status has a lag only for a replica with the primary's replication ID.
   if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;
   const isAttached = primary?.replicas.some(

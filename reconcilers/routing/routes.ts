@@ -37,40 +37,41 @@ export interface Routes {
  * Decides which nodes clients are sent to. `before` is the previous result. A primary stays until it is known not to be one,
  * or a failover is decided. Its health is ignored: a client loses nothing by trying a node that has no successor.
  */
-export function routesOf(known: Knowledge, before?: Routes): Routes {
-  const { spec, status, probe } = known;
-  const roles = rolesOf(known);
+export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
+  const { spec, status, probe } = knowledge;
+  const roles = rolesOf(knowledge);
   const hasRival = recordedRival(status) !== undefined;
-  const isBlind = probe === undefined && (hasRival || status.currentPrimary === undefined);
+  const knowsNothing = probe === undefined && (hasRival || status.currentPrimary === undefined);
   // Trust the observed Redis roles over status whenever they may have changed without status showing it.
   const goesByRoles =
-    known.isStale === true ||
+    knowledge.isStale === true ||
     hasRival ||
     spec.paused ||
     status.currentPrimary === undefined ||
     roles.some(({ view }) => view?.otherAgent === true);
   // safeguard: route-by-role
-  const found =
-    promotedTarget(status, roles, before) ?? standingPrimary(status, roles, { goesByRoles, before });
-  const isKnown = !isBlind && !(known.isStale === true && isFencedAlone(roles, found));
+  const candidate =
+    promotedTarget(status, roles, before) ?? incumbentPrimary(status, roles, { goesByRoles, before });
+  const isKnown = !knowsNothing && !(knowledge.isStale === true && isFencedAlone(roles, candidate));
   const isMember = (node: string | undefined): boolean =>
     !roles.some(({ name, isForeign }) => name === node && isForeign);
   const ifSafe = (node: string | undefined): string | undefined =>
     isKnown && isMember(node) && !hasLostOnlyCopy(status, roles, node) ? node : undefined;
-  const primary = ifSafe(found);
+  const primary = ifSafe(candidate);
   return {
     spec,
     epoch: epochOf(status),
     primary,
-    outgoing: found === undefined ? ifSafe(unreachablePrimary(known, roles)) : undefined,
+    outgoing: candidate === undefined ? ifSafe(unreachablePrimary(knowledge, roles)) : undefined,
     isKnown,
-    isInDoubt: isBlind || hasExited(roles, primary) || (probe === undefined && isMoving(status, primary)),
+    isInDoubt:
+      knowsNothing || hasExited(roles, primary) || (probe === undefined && isMoving(status, primary)),
     writeObstacle: writeObstacle(
       roles.find(({ name }) => name === primary),
       status,
     ),
     extraPrimaries: extraPrimaries(roles, primary, before),
-    readers: readersOf(known, roles, primary, before?.readers).filter(({ name }) => isMember(name)),
+    readers: readersOf(knowledge, roles, primary, before?.readers).filter(({ name }) => isMember(name)),
   };
 }
 
@@ -110,7 +111,7 @@ function promotedTarget(
 }
 
 /** Returns the last known primary or, if the observed roles show that exactly one other node has replaced it, that node. */
-function standingPrimary(
+function incumbentPrimary(
   status: Status,
   roles: readonly NodeRole[],
   { goesByRoles, before }: { readonly goesByRoles: boolean; readonly before: Routes | undefined },
@@ -119,16 +120,16 @@ function standingPrimary(
   const isReplaced = transition !== undefined && !isPlanned(transition) && transition.to !== currentPrimary;
   const isNewer = goesByRoles && before !== undefined && before.epoch >= epochOf(status);
   const last = (isNewer ? before.primary : undefined) ?? (isReplaced ? undefined : currentPrimary);
-  const named = roles.find(({ name }) => name === last);
-  const stands = named !== undefined && named.role !== 'replica';
-  if (!goesByRoles && (stands || isReplaced)) return last;
-  if (named?.role === 'primary') return last;
+  const lastNode = roles.find(({ name }) => name === last);
+  const mayBePrimary = lastNode !== undefined && lastNode.role !== 'replica';
+  if (!goesByRoles && (mayBePrimary || isReplaced)) return last;
+  if (lastNode?.role === 'primary') return last;
   const [other, second] = roles.filter(
     ({ name, role, isFenced }) =>
-      role === 'primary' && !(stands && (isFenced || before?.extraPrimaries.includes(name))),
+      role === 'primary' && !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),
   );
   if (other !== undefined && second === undefined) return other.name;
-  return stands ? last : undefined;
+  return mayBePrimary ? last : undefined;
 }
 
 const roleOf = (roles: readonly NodeRole[], node: string | undefined): NodeRole['role'] | undefined =>
@@ -138,9 +139,9 @@ const isMoving = ({ transition }: Status, primary: string | undefined): boolean 
   transition !== undefined && transition.to !== primary;
 
 function extraPrimaries(roles: readonly NodeRole[], primary: string | undefined, before?: Routes): string[] {
-  const isBeside = roleOf(roles, primary) === 'primary';
+  const isPrimaryUp = roleOf(roles, primary) === 'primary';
   const isExtra = ({ name, role }: NodeRole): boolean =>
-    before?.extraPrimaries.includes(name) ? role !== 'replica' : role === 'primary' && isBeside;
+    before?.extraPrimaries.includes(name) ? role !== 'replica' : role === 'primary' && isPrimaryUp;
   return roles.filter((node) => node.name !== primary && isExtra(node)).map(({ name }) => name);
 }
 

@@ -32,12 +32,12 @@ export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts)
     open.from !== undefined && isPlanned(open) && nodeOf(group, open.from).follows === primary;
   const demoted = isDemoted && open.from !== undefined ? [open.from] : [];
   const release = handedOver ? [] : demoted;
-  const unwritten = [...demoted, primary].filter(
+  const unsavedNodes = [...demoted, primary].filter(
     (node) => !persisted.includes(node) && !release.includes(node),
   );
   return {
     release: release.map((node) => ({ kind: 'repoint', node, to: primary, wasPrimary: true })),
-    persist: unwritten.map((node) => ({ kind: 'persistRole', node })),
+    persist: unsavedNodes.map((node) => ({ kind: 'persistRole', node })),
   };
 }
 
@@ -91,9 +91,9 @@ export function closeTransition(group: GroupFacts): Status {
     ...(disconnectedSubscribers === undefined ? {} : { disconnectedSubscribers }),
     ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
-  const isKept = failedAttempt !== undefined && failedAttempt.to !== open.to;
-  const kept = isKept ? { failedAttempt: withoutReturn(failedAttempt) } : {};
-  return { ...rest, ...kept, ...withRecord(rest, record) };
+  const keepsAttempt = failedAttempt !== undefined && failedAttempt.to !== open.to;
+  const attemptField = keepsAttempt ? { failedAttempt: withoutReturn(failedAttempt) } : {};
+  return { ...rest, ...attemptField, ...withRecord(rest, record) };
 }
 
 /** Whether writes were still stopped when the change began. A standby promoted by hand may have accepted some before. */

@@ -6,7 +6,7 @@ import { stamp } from '../facts/time/wall-clock.ts';
 import { type Advice, Reason } from '../reasons.ts';
 
 const firstRetryMs = 5_000;
-export const longestRetryMs = 300_000;
+export const maxRetryMs = 300_000;
 
 /** Refusals by a Redis server (controller/adapters/redis/refusals.ts) or by the handover that last until a person acts. */
 const permanentRefusals: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
@@ -29,10 +29,10 @@ export function withFailedAttempt(
 ): Status {
   const { transition, ...rest } = status;
   if (transition === undefined) return status;
-  const before = status.failedAttempt?.to === transition.to ? status.failedAttempt.count : 0;
+  const earlierCount = status.failedAttempt?.to === transition.to ? status.failedAttempt.count : 0;
   const attempt = {
     to: transition.to,
-    count: before + 1,
+    count: earlierCount + 1,
     reason,
     message,
     ...(remedies && { remedies: [...remedies] }),
@@ -47,7 +47,7 @@ export function withFailedAttempt(
       // Equal times mean "no automatic retry". An older controller would not know a new field for that.
       failedAttempt: { ...attempt, retryTime: attempt.time },
     };
-  const retryTime = stamp(wall, now + backoffMs(before + 1, firstRetryMs, longestRetryMs));
+  const retryTime = stamp(wall, now + backoffMs(earlierCount + 1, firstRetryMs, maxRetryMs));
   return { ...rest, failedAttempt: { ...attempt, fromEpoch: transition.fromEpoch, retryTime } };
 }
 

@@ -21,7 +21,7 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
 }
 
 /** Clocks of a node and of the controller may drift apart by this much (ms), and by a thousandth of the time since. */
-const driftMs = 10_000;
+const maxDriftMs = 10_000;
 
 export const isWatchdogStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
 
@@ -37,14 +37,14 @@ export function withWatchdogStops({
 }: Pick<GroupFacts, 'status' | 'nodes' | 'now' | 'wall'>): Pick<Status, 'history'> {
   let { history = [] } = status;
   for (const { name, host } of nodes) {
-    const ago = host.state === 'answers' ? host.stoppedByWatchdogSeconds : undefined;
-    if (ago === undefined) continue;
-    const at = now - ago * 1000;
+    const secondsAgo = host.state === 'answers' ? host.stoppedByWatchdogSeconds : undefined;
+    if (secondsAgo === undefined) continue;
+    const at = now - secondsAgo * 1000;
     const isKnown = history.some(
       (record) =>
         isWatchdogStop(record) &&
         record.to === name &&
-        Math.abs(instantOf(wall, record.startTime) - at) < driftMs + ago,
+        Math.abs(instantOf(wall, record.startTime) - at) < maxDriftMs + secondsAgo,
     );
     if (isKnown) continue;
     const time = { startTime: stamp(wall, at), completionTime: stamp(wall, at) };

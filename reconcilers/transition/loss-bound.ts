@@ -17,9 +17,9 @@ const streamEndedCauses: readonly string[] = [
 ];
 
 /** A connected replica is taken to lag by at most this (ms). */
-const lagMs = 1_000;
+const maxLagMs = 1_000;
 
-const roundedUp = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
+const toSecondsCeil = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
 
 /** Returns the time span of writes that neither the new primary nor the old one's last probe shows, if it can be known. */
 export function unreplicatedSeconds(
@@ -38,10 +38,10 @@ export function unreplicatedSeconds(
     wroteUntil(old, group) -
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
   const unheardMs = old.data === undefined ? unreplicatedMs(successor, old, group) : unseenMs;
-  const milliseconds = Math.min(unseenMs, unheardMs + lagMs);
-  if (streamEndedCauses.includes(cause) && unheardMs <= 2 * lagMs && wasIdle(probe, successor, group))
+  const milliseconds = Math.min(unseenMs, unheardMs + maxLagMs);
+  if (streamEndedCauses.includes(cause) && unheardMs <= 2 * maxLagMs && wasIdle(probe, successor, group))
     return 0;
-  return Number.isFinite(milliseconds) ? roundedUp(Math.max(1, milliseconds)) : undefined;
+  return Number.isFinite(milliseconds) ? toSecondsCeil(Math.max(1, milliseconds)) : undefined;
 }
 
 /** Returns the last probe of the stream that the successor replicated. A probe after a restart misses its last writes. */
@@ -68,5 +68,5 @@ export function totalUnreplicated(
   const laterMs = streamEndedCauses.includes(cause)
     ? 0
     : wroteUntil(nodeOf(group, from), group) - instantOf(group.wall, startTime);
-  return { unreplicatedSeconds: roundedUp(Math.round(before * 1000) + Math.max(0, laterMs)) };
+  return { unreplicatedSeconds: toSecondsCeil(Math.round(before * 1000) + Math.max(0, laterMs)) };
 }

@@ -16,19 +16,19 @@ type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
 /** Returns what a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
 function knownLoss(group: GroupFacts, change: Failover): Loss {
   const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
-  const known = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
+  const recordedLoss = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
   const successor = nodeOf(group, to).data;
-  if (successor === undefined || lastSeen === undefined) return known;
-  if (mayHaveCaughtUp(ledgerOf(group), successor, lastSeen)) return known;
+  if (successor === undefined || lastSeen === undefined) return recordedLoss;
+  if (mayHaveCaughtUp(ledgerOf(group), successor, lastSeen)) return recordedLoss;
   const { data, memory } = nodeOf(group, from);
   const returned = hasReturned(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
   const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
   // Only key counts could be compared, not replication IDs or files, so the loss is unknown rather than zero.
-  if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return known;
+  if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return recordedLoss;
   const isBetter = lostBytes === undefined || bytes > lostBytes || (isExact && !lostBytesExact);
   // safeguard: counted-loss
-  return isBetter ? { lostBytes: bytes, lostBytesExact: isExact } : known;
+  return isBetter ? { lostBytes: bytes, lostBytesExact: isExact } : recordedLoss;
 }
 
 /** True if the old primary is back with its own data. Once it has rejoined, its data says nothing about this failover. */
@@ -45,13 +45,13 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const recorded = lastSeenOnRecord(group.status, from);
   const seen = lastSeen ?? recorded;
   if (kind !== 'Failover' || seen === undefined || data === undefined) return {};
-  const lost = (probe: LastSeen | undefined): number =>
+  const lostBytesSince = (probe: LastSeen | undefined): number =>
     knownLoss(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
     // Writes that the old primary has accepted since its restart.
-    nodeOf(group, from).primary === undefined ? 0 : lost(seen),
+    nodeOf(group, from).primary === undefined ? 0 : lostBytesSince(seen),
     // Also count from the position in status: `lastSeen` may be of another ID, or of a replica that lost writes itself.
-    lost(
+    lostBytesSince(
       recorded?.replicationId === lastSeen?.replicationId
         ? lastSeenAheadOf(group.status, from, seen)
         : recorded,
@@ -114,6 +114,8 @@ function snapshotOf(
   { from = '' }: Failover,
 ): Pick<TransitionRecord, 'preserved' | 'preservedBytes'> {
   const { data } = nodeOf(group, from);
-  const kept = data && copyHolding(group, data);
-  return kept === undefined ? {} : { preserved: `${kept.node}:${kept.path}`, preservedBytes: kept.bytes };
+  const snapshot = data && copyHolding(group, data);
+  return snapshot === undefined
+    ? {}
+    : { preserved: `${snapshot.node}:${snapshot.path}`, preservedBytes: snapshot.bytes };
 }

@@ -10,30 +10,31 @@ import { hasNoPosition, hasOnlyItsDisk } from '../lineage/history.ts';
 import type { Change } from './change.ts';
 import { unreplicatedSeconds } from './loss-bound.ts';
 import { lossAtOpening } from './lost-writes.ts';
-import { latestObservation, ofAnotherNode } from './progress.ts';
+import { latestObservation, withoutNodeFields } from './progress.ts';
 
 /** True if this controller process has already stored this change in `status.transition`, and need not store it again. */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
   const { status } = group;
   const open = status.transition;
   // A change from another node is another change, even if it has the same target.
-  const same = open?.to === change.to && open.kind === change.kind && (open.from ?? open.to) === change.from;
+  const isSame =
+    open?.to === change.to && open.kind === change.kind && (open.from ?? open.to) === change.from;
   // Under an epoch that the nodes refuse, the change would wait until this process ends.
   const isRefused = highestEpoch(group) > epochOf(status);
-  return same && group.progress !== undefined && !isRefused && !isAnswered(group, change);
+  return isSame && group.progress !== undefined && !isRefused && !isJustAccepted(group, change);
 }
 
 /** True if `accept-data-of` names the target in this epoch. That allows one change, which continues in the next epoch. */
-function isAnswered(
+function isJustAccepted(
   { overrides, status }: Pick<GroupFacts, 'overrides' | 'status'>,
   change: Change,
 ): boolean {
-  const answer = overrides.acceptDataOf;
-  return answer?.node === change.to && answer.epoch === status.transition?.epoch;
+  const acceptance = overrides.acceptDataOf;
+  return acceptance?.node === change.to && acceptance.epoch === status.transition?.epoch;
 }
 
 /** Builds `status.transition`, stored before the first irreversible step of a change of primary. The epoch is always new. */
-export function openTransition(group: GroupFacts, change: Change, first: TransitionStep): Transition {
+export function openTransition(group: GroupFacts, change: Change, firstStep: TransitionStep): Transition {
   const { status, now, wall } = group;
   const earlier = status.transition;
   const open = earlier?.to === change.to && earlier.from === change.from ? earlier : undefined;
@@ -45,10 +46,10 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
   const seen = latestObservation(group, change.from, restarted ? endedHistories(group, old.name)[0] : last);
   // A controller that started later has seen only the restarted primary, not the lost data. So fall back on the position in
   // status, and then on the position of its replicas.
-  const before = earlier?.from === change.from ? earlier.lastSeen : undefined;
+  const stored = earlier?.from === change.from ? earlier.lastSeen : undefined;
   const lastSeen =
-    seen ?? before ?? (restarted ? ofAnotherNode(heldByReplicas(group, old.name)[0]) : undefined);
-  const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change, seen ?? before);
+    seen ?? stored ?? (restarted ? withoutNodeFields(heldByReplicas(group, old.name)[0]) : undefined);
+  const unreplicated = open?.unreplicatedSeconds ?? unreplicatedSeconds(group, change, seen ?? stored);
   const differences = open?.userDifferences ?? userDifferences(old, nodeOf(group, change.to));
   return {
     kind: change.kind,
@@ -56,7 +57,7 @@ export function openTransition(group: GroupFacts, change: Change, first: Transit
     to: change.to,
     epoch: highestEpoch(group) + 1 /* safeguard: new-epoch */,
     fromEpoch: open?.fromEpoch ?? epochBeforeQuestion(status, change.to),
-    step: first,
+    step: firstStep,
     cause: open?.kind === change.kind ? open.cause : change.cause,
     // A planned change that became a failover is a new decision.
     startTime: open?.kind === change.kind ? open.startTime : stamp(wall, now),

@@ -45,8 +45,8 @@ export function withProgress(memory: Memory, open: Transition | undefined, now: 
 }
 
 function advance(before: Progress, action: Effect, outcome: Outcome, now: number): Progress {
-  const failed = action.kind === 'fence' && outcome.kind !== 'done' && !isAliveThere(outcome);
-  const progress = failed ? { ...before, failedFences: (before.failedFences ?? 0) + 1 } : before;
+  const fenceFailed = action.kind === 'fence' && outcome.kind !== 'done' && !isAliveThere(outcome);
+  const progress = fenceFailed ? { ...before, failedFences: (before.failedFences ?? 0) + 1 } : before;
   if (outcome.kind === 'unknown')
     return { ...progress, unknowns: progress.unknowns + 1, doubt: outcome.message };
   if (outcome.kind === 'refused') {
@@ -138,16 +138,16 @@ function handoverFigures({
 }
 
 /** Lets one node's replication position stand in for another's: drops the AOF size and write fence, which are per node. */
-export const ofAnotherNode = (probe: LastSeen | undefined): LastSeen | undefined =>
+export const withoutNodeFields = (probe: LastSeen | undefined): LastSeen | undefined =>
   probe && withFields(probe, { aofBytes: undefined, refusesAlone: undefined });
 
 /** Returns the replication position that the running change handed to the node. It may die before a probe sees it there. */
-export function handedTo(
+export function positionHandedTo(
   { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
   name: string,
 ): LastSeen | undefined {
   const { transition: open } = status;
-  return open?.to === name && progress?.handedOver === true ? ofAnotherNode(open.lastSeen) : undefined;
+  return open?.to === name && progress?.handedOver === true ? withoutNodeFields(open.lastSeen) : undefined;
 }
 
 /** Returns the node's latest position as primary: from the handover, or `seen`, which may date from long before. */
@@ -156,7 +156,7 @@ export function latestObservation(
   name: string,
   seen: LastSeen | undefined,
 ): LastSeen | undefined {
-  const handed = handedTo(group, name);
-  if (handed === undefined || seen === undefined) return handed ?? seen;
-  return instantOf(group.wall, handed.time) > instantOf(group.wall, seen.time) ? handed : seen;
+  const atHandover = positionHandedTo(group, name);
+  if (atHandover === undefined || seen === undefined) return atHandover ?? seen;
+  return instantOf(group.wall, atHandover.time) > instantOf(group.wall, seen.time) ? atHandover : seen;
 }

@@ -25,17 +25,22 @@ interface Loss {
 export function lossFound(
   group: GroupFacts,
   current: NodeFacts,
-  dropped?: Transition,
+  cancelled?: Transition,
 ): Pick<TransitionRecord, 'lastSeen' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'> {
   const { name, primary: view } = current;
   if (view === undefined) return {};
-  const recorded = probesOfRecorded(group);
-  const isItself = group.status.currentPrimary === name;
-  const own = [...uncountedStreams(group, name), ...(isBackFrom(current, dropped) ? [dropped.lastSeen] : [])];
+  const recorded = positionsOfRecordedPrimary(group);
+  const isSameNode = group.status.currentPrimary === name;
+  const positions = [
+    ...uncountedStreams(group, name),
+    ...(isBackWithNewId(current, cancelled) ? [cancelled.lastSeen] : []),
+  ];
   const losses = [
-    ...recorded.map((seen) => lossSince(group, seen, view, isItself ? seen.offset : replicatedOffset(seen))),
-    ...own.map((seen) => lossSince(group, seen, view, seen.offset)),
-    ...(dropped === undefined ? [] : writesOfFailedTarget(group, view, dropped)),
+    ...recorded.map((seen) =>
+      lossSince(group, seen, view, isSameNode ? seen.offset : replicatedOffset(seen)),
+    ),
+    ...positions.map((seen) => lossSince(group, seen, view, seen.offset)),
+    ...(cancelled === undefined ? [] : writesOfFailedTarget(group, view, cancelled)),
   ];
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
   if (greatest === undefined || greatest.lostBytes === 0) return {};
@@ -45,12 +50,12 @@ export function lossFound(
 /** Returns the positions seen on the node's replicas, except the old primary's stream, which the failover already counts. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
-  const held = heldByReplicas(group, name);
-  if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return held;
+  const onReplicas = heldByReplicas(group, name);
+  if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
   // Exclude nothing: this node's stream branched from the same replication ID, and a restart may have lost part of it.
-  if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return held;
+  if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
   const { data, recorded } = nodeOf(group, from);
-  return held.filter(
+  return onReplicas.filter(
     ({ replicationId: id }) =>
       id !== data?.replicationId ||
       recorded?.inSync !== undefined ||
@@ -58,7 +63,7 @@ function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   );
 }
 
-function probesOfRecorded(group: GroupFacts): LastSeen[] {
+function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
   const { status, memory } = group;
   const { currentPrimary: name = '', primaryReplicationId } = status;
   const latest = memory.nodes[name]?.lastSeen;
@@ -86,13 +91,13 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, kep
 }
 
 /** True if the failover away from the node was cancelled, and the node is back with another replication ID. */
-function isBackFrom(
+function isBackWithNewId(
   { name, primary }: NodeFacts,
-  dropped: Transition | undefined,
-): dropped is Transition & { lastSeen: LastSeen } {
-  if (dropped?.from !== name || isPlanned(dropped)) return false;
+  cancelled: Transition | undefined,
+): cancelled is Transition & { lastSeen: LastSeen } {
+  if (cancelled?.from !== name || isPlanned(cancelled)) return false;
   // Do not compare with the ID in status: it may be the new one already, as it is while the group is paused.
-  return dropped.lastSeen !== undefined && dropped.lastSeen.replicationId !== primary?.replicationId;
+  return cancelled.lastSeen !== undefined && cancelled.lastSeen.replicationId !== primary?.replicationId;
 }
 
 /** Counts lost keys. Bytes can mislead: the offset grows only from the first replica on, so 5 GB may be at offset 28. */
@@ -122,47 +127,47 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
 export function lossByRestart(
   group: GroupFacts,
   current: NodeFacts,
-  dropped?: Transition,
+  cancelled?: Transition,
 ): TransitionRecord | undefined {
   const { status } = group;
   const restarted =
-    current.primary?.replicationId !== status.primaryReplicationId || isBackFrom(current, dropped);
+    current.primary?.replicationId !== status.primaryReplicationId || isBackWithNewId(current, cancelled);
   const { transition: open } = status;
   // A running failover away from this primary counts the loss itself when it finishes. A cancelled one does not, nor does a
   // switchover, which loses nothing by itself.
   const isReplaced =
-    dropped === undefined && open !== undefined && open.to !== current.name && !isPlanned(open);
+    cancelled === undefined && open !== undefined && open.to !== current.name && !isPlanned(open);
   if (status.currentPrimary !== current.name || isReplaced) return undefined;
-  return restarted || isFoundLater(group, current) ? restartRecord(group, current, dropped) : undefined;
+  return restarted || isFoundLater(group, current) ? restartRecord(group, current, cancelled) : undefined;
 }
 
 /** Whether a loss shows only now: the primary restarted while its replica was down, and that is back with more data. */
 function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean {
   const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
-  return uncountedStreams(group, name).some((held) => {
-    const { kind, by } = verdictOn(ledgerOf(group), primary, held);
-    return kind === 'lacksWrites' && by !== 'keys' && !isReported(status, held, primary);
+  return uncountedStreams(group, name).some((onReplicas) => {
+    const { kind, by } = verdictOn(ledgerOf(group), primary, onReplicas);
+    return kind === 'lacksWrites' && by !== 'keys' && !isReported(status, onReplicas, primary);
   });
 }
 
 /** True if `status.lastTransition` covers this loss. A failover also covers what the old primary wrote after a restart. */
-function isReported({ lastTransition }: Status, held: LastSeen, primary: PrimaryView): boolean {
+function isReported({ lastTransition }: Status, onReplicas: LastSeen, primary: PrimaryView): boolean {
   const reported = lastTransition?.lastSeen?.replicationId;
   if (reported === undefined) return false;
-  const isOwn = primary.previousReplicationId === held.replicationId;
+  const isOwnStream = primary.previousReplicationId === onReplicas.replicationId;
   return (
-    reported === held.replicationId ||
-    (!isOwn && reported === held.previousReplicationId && lastTransition?.kind === 'Failover')
+    reported === onReplicas.replicationId ||
+    (!isOwnStream && reported === onReplicas.previousReplicationId && lastTransition?.kind === 'Failover')
   );
 }
 
 export function restartRecord(
   group: GroupFacts,
   node: NodeFacts,
-  dropped?: Transition,
+  cancelled?: Transition,
 ): TransitionRecord | undefined {
-  const loss = lossFound(group, node, dropped);
+  const loss = lossFound(group, node, cancelled);
   if (loss.lostBytes === undefined) return undefined;
   const time = stamp(group.wall, group.now);
   const cause = Reason.PrimaryRestartedStale;

@@ -16,7 +16,7 @@ import { isPlanned } from './change.ts';
 import { type Cause, isPermanent, withFailedAttempt } from './failed-attempt.ts';
 import { switchoverCause } from './switchover-causes.ts';
 
-const toleratedUnknowns = 3;
+const maxUnknownOutcomes = 3;
 
 /**
  * Replaces a switchover or failback that cannot finish with `status.failedAttempt`. Before the roles are swapped it is
@@ -26,12 +26,12 @@ export function withoutFailedChange(group: GroupFacts): Status {
   const { status } = group;
   const open = status.transition;
   if (open === undefined) return status;
-  const whyBack = whyRollBack(group, open);
-  if (whyBack !== undefined)
-    return withFailedAttempt(group, whyBack, isPermanent(whyBack.reason) ? 'asked' : 'later');
-  const why = whyRevert(group, open);
-  if (why === undefined || open.from === undefined) return status;
-  const reverted = withFailedAttempt(group, why, 'asked');
+  const failure = whyRollBack(group, open);
+  if (failure !== undefined)
+    return withFailedAttempt(group, failure, isPermanent(failure.reason) ? 'asked' : 'later');
+  const revertCause = whyRevert(group, open);
+  if (revertCause === undefined || open.from === undefined) return status;
+  const reverted = withFailedAttempt(group, revertCause, 'asked');
   if (reverted.failedAttempt === undefined) return status;
   return {
     ...reverted,
@@ -47,10 +47,10 @@ function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   if (nodeOf(group, open.from).primary === undefined || nodeOf(group, open.to).primary !== undefined)
     return undefined;
   if (progress?.refusal !== undefined) return progress.refusal;
-  if ((progress?.unknowns ?? 0) < toleratedUnknowns) return undefined;
+  if ((progress?.unknowns ?? 0) < maxUnknownOutcomes) return undefined;
   return {
     reason: Reason.OutcomeUnknown,
-    message: `A step was tried ${toleratedUnknowns} times, and its outcome stayed unknown: ${progress?.doubt}`,
+    message: `A step was tried ${maxUnknownOutcomes} times, and its outcome stayed unknown: ${progress?.doubt}`,
   };
 }
 
@@ -124,13 +124,13 @@ function failedTrial(node: NodeFacts, group: TrialFacts): Cause | undefined {
   // Until its start, a unit still shows the crash of an earlier attempt.
   const hasFailed = (run: UnitRun | undefined): boolean =>
     run !== undefined && (run.crashes > 0 || isCrashLoop(run)) && (run.failedAt ?? startedAt) >= startedAt;
-  const ended = unitsOnTrial(group, host.units)
+  const crashed = unitsOnTrial(group, host.units)
     .filter((unit) => !isBehindGate(unit))
     .find(({ name }) => hasFailed(memory.unitRuns?.[name]));
   // safeguard: unit-trial
-  if (ended === undefined) return undefined;
-  const advice = say`${ended.name} did not stay up on ${node.name}. ${unitLog(node, ended.name)}`;
-  const unitResult = resultOfExit(ended);
-  const isKnown = unitResult !== 'success' || ended.state === 'stopped';
-  return { reason: Reason.UnitsNotRunning, ...advice, ...(isKnown && { unitResult }) };
+  if (crashed === undefined) return undefined;
+  const advice = say`${crashed.name} did not stay up on ${node.name}. ${unitLog(node, crashed.name)}`;
+  const unitResult = resultOfExit(crashed);
+  const isResultKnown = unitResult !== 'success' || crashed.state === 'stopped';
+  return { reason: Reason.UnitsNotRunning, ...advice, ...(isResultKnown && { unitResult }) };
 }

@@ -1,7 +1,7 @@
 import type { Reason } from '../reasons.ts';
 
 /** How the planner treats a switchover or failback, depending on its cause. The table below has a row per cause. */
-interface Cause {
+interface CauseTraits {
   /** Who requests the switchover. Each origin resumes its own unfinished one (`begunRequest`). */
   readonly origin:
     | 'operator'
@@ -44,15 +44,15 @@ export const switchoverCauses = {
   ProgramFailed: { ...forced, origin: 'programs', blocksFailback: true },
   // A restart of Redis hides a failing disk until the next save.
   PrimaryRefusesWrites: { ...forced, origin: 'refusal', blocksFailback: true },
-} as const satisfies Partial<Record<Reason, Cause>>;
+} as const satisfies Partial<Record<Reason, CauseTraits>>;
 
 /** A `Request` must have one of these, so a new cause does not compile without its row. */
 export type SwitchoverCause = keyof typeof switchoverCauses;
-export type Origin = Cause['origin'];
+export type Origin = CauseTraits['origin'];
 
 export const isSwitchoverCause = (cause: string | undefined): cause is SwitchoverCause =>
   cause !== undefined && Object.hasOwn(switchoverCauses, cause);
 
 /** The traits of a cause. Empty for a failover, an adoption, or an unknown cause that another version has recorded. */
-export const switchoverCause = (cause: string | undefined): Partial<Cause> =>
+export const switchoverCause = (cause: string | undefined): Partial<CauseTraits> =>
   isSwitchoverCause(cause) ? switchoverCauses[cause] : {};

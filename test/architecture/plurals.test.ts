@@ -6,7 +6,7 @@ import { sourcesOf } from './source-files.ts';
 const nouns = 'keys|bytes|writes|databases|subscribers|attempts|rules|users|rows|programs|backups|snapshots';
 /** A limit is a constant, and never 1. */
 const fixedPlural = new RegExp(
-  `\\$\\{(?!most|longest)[^{}]*\\} (?:more |lost |acknowledged )?(?:${nouns})\\b(?!/s)`,
+  `\\$\\{(?!max)[^{}]*\\} (?:more |lost |acknowledged )?(?:${nouns})\\b(?!/s)`,
   'g',
 );
 const ownChoice = /=== 1 \? ['`]/g;

@@ -20,7 +20,7 @@ export interface HandoverContender extends Contender {
 /** One that replaces a dead primary by itself. */
 export interface CrashContender extends Contender {
   /**
-   * Resolves when it says that `pair.replica` has taken over from the primary killed at `killedAt` (monotonic ms).
+   * Resolves when it says that `pair.replica` has taken over from the primary killed at `deadlines` (monotonic ms).
    * `detectMs`: from the kill to its own verdict that the primary is dead.
    */
   recovered(killedAt: number): Promise<{ detectMs: number }>;

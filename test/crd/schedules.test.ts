@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { formatProblem, problemsOf, validateFailoverGroup, warningsOf } from '../../crd/parse.ts';
 import { nextOpenTime } from '../../crd/spec/window-spec.ts';
-import { misreadTimes } from '../../reconcilers/report/schedule-findings.ts';
+import { scheduleWarnings } from '../../reconcilers/report/schedule-findings.ts';
 import { goodGroup } from './bad-groups.ts';
 
 function withSections(sections: object) {
@@ -28,7 +28,7 @@ for (const zone of ['BST', 'bst', 'IST', 'CST', 'AST', 'ART', 'EST', 'PST'])
       fields,
     );
     assert.deepEqual(
-      misreadTimes(parsed.group).map(({ subject }) => subject),
+      scheduleWarnings(parsed.group).map(({ subject }) => subject),
       fields,
     );
   });

@@ -53,7 +53,7 @@ export async function backupsIn(store: BackupStore): Promise<readonly Backup[]> 
 }
 
 /** Marks the restore that followed this backup as finished, so `restore --undo` may use the backup. */
-export async function noteRestored(
+export async function markRestored(
   store: BackupStore,
   { id, before = '' }: Pick<Backup, 'id' | 'before'>,
 ): Promise<void> {
@@ -81,9 +81,9 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expiredBackups(backups, keep)) await removeBackup(store, backup);
   // This clock may be ahead, so partial files that were begun after the previous backup are kept.
-  const abandoned = stampOf(Date.now() - abandonedMs);
-  const previous = backups[1]?.id.slice(0, abandoned.length) ?? abandoned;
-  const [cutoff = abandoned] = [previous, abandoned].sort();
+  const abandonedStamp = stampOf(Date.now() - abandonedMs);
+  const previousStamp = backups[1]?.id.slice(0, abandonedStamp.length) ?? abandonedStamp;
+  const [cutoff = abandonedStamp] = [previousStamp, abandonedStamp].sort();
   for (const name of await store.names())
     if (/^\d{8}T\d{6}Z-.+\.part$/.test(name) && name < cutoff) await store.remove(name);
 }

@@ -11,7 +11,7 @@ export class DirectoryStore implements BackupStore {
   readonly place: string;
   readonly #isShared: boolean;
 
-  /** `isShared`: the controller's service also uses the folder, and may run as another user than this process. */
+  /** `isStoreShared`: the controller's service also uses the folder, and may run as another user than this process. */
   constructor(directory: string, { isShared = false } = {}) {
     this.#isShared = isShared;
     this.place = directory;
@@ -39,7 +39,7 @@ export class DirectoryStore implements BackupStore {
       } finally {
         await file.close();
       }
-      await putInPlace(part, target);
+      await linkOrRename(part, target);
     } catch (cause) {
       throw failureAt(target, cause);
     } finally {
@@ -75,7 +75,7 @@ export class DirectoryStore implements BackupStore {
 }
 
 /** Gives `part` its final name by a hard link, which never overwrites a file. Renames it on a share without hard links. */
-async function putInPlace(part: string, target: string): Promise<void> {
+async function linkOrRename(part: string, target: string): Promise<void> {
   try {
     await link(part, target);
   } catch (cause) {

@@ -27,7 +27,7 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
     context.signal?.throwIfAborted();
     const snapshot = context.status.preserved?.find((one) => keptId(one) === id);
     const message =
-      snapshot === undefined ? 'Status no longer lists it.' : await remove(snapshot, nodes, context);
+      snapshot === undefined ? 'Status no longer lists it.' : await removeSnapshot(snapshot, nodes, context);
     if (message === undefined) dismissed.push(id);
     else failed.push({ id, message });
   }
@@ -35,7 +35,7 @@ export async function dismissSnapshots(context: Context, ids: readonly string[])
 }
 
 /** Deletes one snapshot. Returns an error message, or undefined on success. */
-async function remove(
+async function removeSnapshot(
   snapshot: PreservedSnapshot,
   nodes: readonly Node[],
   context: Context,

@@ -11,7 +11,7 @@ import { failureAt } from './failures.ts';
 import { inStore, type StoreOptions, storeOf } from './in-store.ts';
 import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
-import { undoOf } from './undo.ts';
+import { undoBackupOf } from './undo.ts';
 
 /** The data that `diff` or `restore` reads: a backup, or a preserved snapshot (an RDB saved before a full resync). */
 export interface Copy extends Dataset {
@@ -39,20 +39,20 @@ export async function knownBackups(
   return inStore(options, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
 }
 
-/** Resolves an ID, `latest` (backup), `kept` (newest preserved snapshot) or undefined (`--undo`). Throws UnderstudyError. */
+/** Resolves an ID, `latest` (backup), `snapshot` (newest preserved snapshot) or undefined (`--undo`). Throws UnderstudyError. */
 export async function findCopy(sources: Sources, status: Status, wanted: string | undefined): Promise<Copy> {
-  if (wanted === undefined) return storedCopy(sources, await undoBackup(sources, status));
+  if (wanted === undefined) return backupAsCopy(sources, await findUndoBackup(sources, status));
   const { preserved = [] } = status;
-  const kept = preserved.find((copy) =>
+  const snapshot = preserved.find((copy) =>
     wanted === 'kept' ? !isDamagedFiles(copy) : keptId(copy) === wanted,
   );
-  if (kept !== undefined) return preservedCopy(sources, kept);
+  if (snapshot !== undefined) return preservedCopy(sources, snapshot);
   const { backups } = await knownBackups(sources);
   // A backup made before a restore holds the data that the operator wanted to replace.
   const backup = backups.find((one) =>
     wanted === 'latest' ? isRestorable(one) && one.before === undefined : one.id === wanted,
   );
-  if (backup !== undefined) return storedCopy(sources, backup);
+  if (backup !== undefined) return backupAsCopy(sources, backup);
   const ids = [...backups.map(({ id }) => id), ...preserved.map(keptId)];
   const missing =
     wanted === 'kept'
@@ -63,8 +63,8 @@ export async function findCopy(sources: Sources, status: Status, wanted: string 
   throw new UnderstudyError('BadUsage', `${missing}, run: ${storeCommand(sources, sources.to, 'backups')}`);
 }
 
-async function undoBackup(sources: Sources, status: Status): Promise<Backup> {
-  const undo = undoOf(sources, status);
+async function findUndoBackup(sources: Sources, status: Status): Promise<Backup> {
+  const undo = undoBackupOf(sources, status);
   const { backups } = await knownBackups(sources);
   // Prefer the backup that status names. Otherwise take the newest pre-restore backup, but only if it is marked `canUndo`.
   const backup = backups.find((one) =>
@@ -80,9 +80,9 @@ async function undoBackup(sources: Sources, status: Status): Promise<Backup> {
   );
 }
 
-function storedCopy(options: StoreOptions, backup: Backup): Copy {
+function backupAsCopy(options: StoreOptions, backup: Backup): Copy {
   const { id, time, keys = 'unknown', memoryBytes, rdbBytes } = backup;
-  async function* streamed(read: typeof readLaterWrites): AsyncGenerator<Buffer> {
+  async function* streamFromStore(read: typeof readLaterWrites): AsyncGenerator<Buffer> {
     const store = await storeOf(options);
     try {
       yield* read(store, backup);
@@ -96,36 +96,36 @@ function storedCopy(options: StoreOptions, backup: Backup): Copy {
     memoryBytes,
     rdbBytes,
     offset: backup.offset,
-    open: () => streamed(readBackup),
+    open: () => streamFromStore(readBackup),
     ...(hasTwoParts(backup) &&
-      backup.isFirstPart !== true && { laterWrites: () => streamed(readLaterWrites) }),
+      backup.isFirstPart !== true && { laterWrites: () => streamFromStore(readLaterWrites) }),
   };
 }
 
-export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, kept: PreservedSnapshot): Copy {
-  if (isDamagedFiles(kept))
+export function preservedCopy({ nodes }: Pick<Sources, 'nodes'>, snapshot: PreservedSnapshot): Copy {
+  if (isDamagedFiles(snapshot))
     throw new UnderstudyError(
       'NotSupported',
-      `${keptId(kept)} holds damaged files, which Redis cannot load. They are in ${kept.path} on ${kept.node}.`,
+      `${keptId(snapshot)} holds damaged files, which Redis cannot load. They are in ${snapshot.path} on ${snapshot.node}.`,
     );
-  const holder = holderOf(nodes, kept);
+  const holder = holderOf(nodes, snapshot);
   const read = holder?.readCopy?.bind(holder);
-  const place = placeOf(kept);
+  const place = placeOf(snapshot);
   if (read === undefined)
     throw new UnderstudyError(
       'NotSupported',
-      `${kept.path} is on ${place}, which this command cannot reach.`,
+      `${snapshot.path} is on ${place}, which this command cannot reach.`,
     );
   return {
-    id: keptId(kept),
-    about: `${formatBytes(kept.bytes)}, set aside on ${place}`,
-    memoryBytes: kept.bytes * memoryPerFileByte,
-    rdbBytes: kept.bytes,
+    id: keptId(snapshot),
+    about: `${formatBytes(snapshot.bytes)}, set aside on ${place}`,
+    memoryBytes: snapshot.bytes * memoryPerFileByte,
+    rdbBytes: snapshot.bytes,
     async *open() {
       try {
-        yield* await read(kept.path);
+        yield* await read(snapshot.path);
       } catch (cause) {
-        throw failureAt(`${kept.path} on ${place} cannot be read`, cause);
+        throw failureAt(`${snapshot.path} on ${place} cannot be read`, cause);
       }
     },
   };

@@ -54,8 +54,8 @@ export async function storeOf({
   const { name, namespace } = group.metadata;
   const folder = join(namespace === undefined ? name : `${namespace}.${name}`, subfolder ?? '');
   if (target?.directory !== undefined) {
-    const own = group.spec.backup?.to.directory;
-    const isShared = own !== undefined && resolve(own) === resolve(target.directory);
+    const specDirectory = group.spec.backup?.to.directory;
+    const isShared = specDirectory !== undefined && resolve(specDirectory) === resolve(target.directory);
     return new DirectoryStore(`${target.directory}/${folder}`, { isShared });
   }
   if (target?.ssh !== undefined) {
@@ -69,7 +69,7 @@ export async function storeOf({
       'Nobody says where backups are kept. Set spec.backup.to, or give a folder: --to /srv/backups',
     );
   const { endpoint, region, ...sources } = target.s3;
-  const read = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {
+  const readCredential = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {
     const at = { field: `spec.backup.to.s3.${field}`, namespace };
     return (await secrets.read(sources[field], at)).current.reveal().trim();
   };
@@ -78,8 +78,8 @@ export async function storeOf({
     {
       endpoint,
       region,
-      accessKeyId: await read('accessKeyIdFrom'),
-      secretAccessKey: await read('secretAccessKeyFrom'),
+      accessKeyId: await readCredential('accessKeyIdFrom'),
+      secretAccessKey: await readCredential('secretAccessKeyFrom'),
       prefix: `${folder}/`,
     },
     isProbe === true ? { idleMs: 3_000, firstRetryMs: 100 } : {},

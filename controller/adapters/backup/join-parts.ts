@@ -24,11 +24,11 @@ export async function joinParts(options: JoinOptions, parts: Backup): Promise<vo
   const [data, manifest] = [dataName(parts.id), manifestName(parts.id)];
   await writeIfAbsent(store, manifest, async () => {
     await writeIfAbsent(store, data, () => storeJoined(options, parts));
-    const whole = await manifestOfWhole(options, parts).catch(async (cause: unknown) => {
+    const joinedManifest = await manifestOfJoined(options, parts).catch(async (cause: unknown) => {
       if (cause instanceof Damaged && !(await hasFile(store, manifest))) await store.remove(data);
       throw cause;
     });
-    await store.write(manifest, oneChunk(manifestText(whole)));
+    await store.write(manifest, oneChunk(manifestText(joinedManifest)));
   });
   // A failure is ignored: a restore must work with credentials that cannot delete.
   await removeParts(store, parts.id).catch(() => undefined);
@@ -69,7 +69,7 @@ async function storeJoined({ store, signal }: JoinOptions, parts: Backup): Promi
 }
 
 /** Reads the joined file back and builds its manifest. Throws Damaged. */
-async function manifestOfWhole({ store, signal }: JoinOptions, parts: Backup): Promise<Manifest> {
+async function manifestOfJoined({ store, signal }: JoinOptions, parts: Backup): Promise<Manifest> {
   const { id, canUndo: _, ...first } = parts;
   const [hash, reader] = [createHash('sha256'), new RdbReader()];
   let bytes = 0;

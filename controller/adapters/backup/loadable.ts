@@ -5,7 +5,7 @@ import type { RdbSummary } from './rdb/read-rdb.ts';
 import { limitOf, modulesOf } from './server-facts.ts';
 
 /** The first release that reads each RDB version. Redis and Valkey both read every version up to 11. */
-const firstReaders: Readonly<Record<number, string>> = {
+const minReleases: Readonly<Record<number, string>> = {
   10: '7.0',
   11: '7.2',
   12: '7.4',
@@ -27,10 +27,10 @@ const builtInModules = ['vectorset', 'lua'];
 /** Returns why a server such as "Redis 7.0.15" cannot read this RDB version, or undefined if it can. */
 function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): string | undefined {
   const [product, release = ''] = server.split(' ');
-  const first = version < 10 ? '0' : (firstReaders[version] ?? writer.split('.').slice(0, 2).join('.'));
+  const minRelease = version < 10 ? '0' : (minReleases[version] ?? writer.split('.').slice(0, 2).join('.'));
   const isSameProduct = version <= lastSharedVersion || product === flavor;
-  if (isSameProduct && release.localeCompare(first, 'en', { numeric: true }) >= 0) return undefined;
-  return `runs ${server}, but RDB version ${version} needs ${flavor} ${first} or later`;
+  if (isSameProduct && release.localeCompare(minRelease, 'en', { numeric: true }) >= 0) return undefined;
+  return `runs ${server}, but RDB version ${version} needs ${flavor} ${minRelease} or later`;
 }
 
 /** Returns why the node cannot load this RDB (version, `databases`, modules), or undefined. Throws UnderstudyError. */

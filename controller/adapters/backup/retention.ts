@@ -26,9 +26,9 @@ export function expiredBackups(backups: readonly Backup[], keep: number): Backup
   const isRegular = (one: Backup): boolean => one.before === undefined && isRestorable(one);
   for (const backup of backups) {
     const hasRoom = !isFull('verified') && !isFull(kindOf(backup));
-    const precedesDrop =
+    const precedesShrink =
       isRegular(backup) && retained.filter(isRegular).every((newer) => hasShrunk(backup, newer));
-    if (hasRoom || precedesDrop) retained.push(backup);
+    if (hasRoom || precedesShrink) retained.push(backup);
   }
   return backups.filter((backup) => !retained.includes(backup));
 }

@@ -11,7 +11,7 @@ import { failureAt } from './failures.ts';
 
 /** The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts. */
 const partBytes = 16 * 1_048_576;
-const retries = 3;
+const maxRetries = 3;
 const fileType = 'application/octet-stream';
 
 export interface S3Options {
@@ -45,8 +45,8 @@ export class S3Store implements BackupStore {
   }
 
   async names(): Promise<readonly string[]> {
-    const found = await this.#retry(() => this.#bucket.listObjects('/', this.#prefix));
-    return (found ?? []).map(({ Key: key }) => key.slice(key.lastIndexOf('/') + 1));
+    const objects = await this.#retry(() => this.#bucket.listObjects('/', this.#prefix));
+    return (objects ?? []).map(({ Key: key }) => key.slice(key.lastIndexOf('/') + 1));
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
@@ -80,9 +80,9 @@ export class S3Store implements BackupStore {
         this.#retry(async () =>
           this.#bucket.uploadPart(key, upload, part, number, {}, undefined, await checksumOf(part)),
         );
-      const sent = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
-      for await (const part of parts) sent.push(await send(part, sent.length + 1));
-      await this.#retry(() => this.#bucket.completeMultipartUpload(key, upload, sent));
+      const sentParts = [await send(first.value ?? Buffer.alloc(0), 1), await send(second.value, 2)];
+      for await (const part of parts) sentParts.push(await send(part, sentParts.length + 1));
+      await this.#retry(() => this.#bucket.completeMultipartUpload(key, upload, sentParts));
     } catch (cause) {
       await this.#bucket.abortMultipartUpload(key, upload).catch(() => undefined);
       throw cause;
@@ -121,11 +121,11 @@ export class S3Store implements BackupStore {
           const chunk = Buffer.from(bytes);
           if (position === 0 && isErrorDocument(chunk.toString()))
             throw new S3Refusal(status, chunk.toString());
-          const fresh = chunk.subarray(delivered - position);
+          const newBytes = chunk.subarray(delivered - position);
           position += chunk.length;
-          if (fresh.length === 0) continue;
+          if (newBytes.length === 0) continue;
           [delivered, failures] = [position, 1];
-          yield fresh;
+          yield newBytes;
         }
         return;
       } catch (cause) {
@@ -144,7 +144,7 @@ export class S3Store implements BackupStore {
 
   /** Waits for the next attempt, or throws UnderstudyError. */
   async #backOff(cause: unknown, failures: number, name = ''): Promise<void> {
-    if (failures > retries || (cause instanceof S3Refusal && !cause.isTransient))
+    if (failures > maxRetries || (cause instanceof S3Refusal && !cause.isTransient))
       throw failureAt(this.place + name, cause instanceof TypeError ? rootCause(cause) : cause);
     await delay(backoffMs(failures, this.#firstRetryMs, Number.POSITIVE_INFINITY), undefined, {
       signal: this.#closed.signal,
@@ -169,11 +169,11 @@ class S3Refusal extends Error {
   readonly status: number;
   readonly s3Code: string;
 
-  constructor(status: number, body: string, keys: readonly string[] = []) {
+  constructor(status: number, body: string, secrets: readonly string[] = []) {
     const field = (name: string, text = body): string =>
       terminalText(new RegExp(`<${name}>([^<]{0,300})`).exec(text)?.[1] ?? '');
     super(
-      [`status ${status}`, field('Code'), field('Message', redactReply(body, keys))]
+      [`status ${status}`, field('Code'), field('Message', redactReply(body, secrets))]
         .filter(Boolean)
         .join(', '),
     );
@@ -196,7 +196,7 @@ const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
 const s3Fetch =
-  (idleMs: number, keys: readonly string[], closed: AbortSignal): typeof fetch =>
+  (idleMs: number, secrets: readonly string[], closed: AbortSignal): typeof fetch =>
   async (url, init = {}) => {
     // The parts of an unfinished upload are billed, so even a closed store tries briefly to delete them.
     const isCleanup = closed.aborted && init.method === 'DELETE' && String(url).includes('uploadId=');
@@ -205,7 +205,7 @@ const s3Fetch =
     const isDownload = init.method === 'GET' && !String(url).includes('?');
     if (response.ok && isDownload) return response;
     const body = await response.text();
-    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body, keys);
+    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body, secrets);
     if (body.includes('<ListAllMyBucketsResult')) throw new S3Refusal(404, noBucket);
     return new Response(body === '' ? null : body, response);
   };

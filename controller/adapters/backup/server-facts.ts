@@ -2,13 +2,13 @@ import type { DirectClient } from '../../ports/direct-client.ts';
 
 /** Returns the number of keys in each non-empty database, from INFO keyspace. */
 export async function keyspaceOf(client: DirectClient): Promise<ReadonlyMap<number, number>> {
-  const found = String(await client.callBuffer('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm);
-  return new Map([...found].map(([, database, keys]) => [Number(database), Number(keys)]));
+  const matches = String(await client.callBuffer('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)/gm);
+  return new Map([...matches].map(([, database, keys]) => [Number(database), Number(keys)]));
 }
 
 export async function modulesOf(client: DirectClient): Promise<string[]> {
-  const found = String(await client.callBuffer('INFO', 'modules')).matchAll(/^module:name=([^,]+)/gm);
-  return [...found].map(([, name = '']) => name);
+  const matches = String(await client.callBuffer('INFO', 'modules')).matchAll(/^module:name=([^,]+)/gm);
+  return [...matches].map(([, name = '']) => name);
 }
 
 /** Reads a numeric setting with CONFIG GET. Returns Infinity if the server does not reveal it. */

@@ -7,9 +7,9 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 export const foldersOnPath = (): string[] => (process.env.PATH ?? '').split(delimiter);
 
 export const findProgram = (folders: readonly string[], names: readonly string[]): string | undefined =>
-  folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isProgram);
+  folders.flatMap((folder) => names.map((name) => join(folder, name))).find(isExecutable);
 
-function isProgram(file: string): boolean {
+function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return true;
@@ -22,8 +22,8 @@ function isProgram(file: string): boolean {
 export function serverProgram(): string {
   // Services often have a short PATH.
   const folders = [...foldersOnPath(), '/usr/local/bin', '/usr/bin'];
-  const found = findProgram(folders, ['redis-server', 'valkey-server']);
-  if (found !== undefined) return found;
+  const path = findProgram(folders, ['redis-server', 'valkey-server']);
+  if (path !== undefined) return path;
   throw new UnderstudyError(
     'BackupFailed',
     'This machine has no redis-server to load it with. Run here: apt-get install redis-server && systemctl disable --now redis-server',

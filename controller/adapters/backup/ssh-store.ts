@@ -21,7 +21,7 @@ export class SshStore implements BackupStore {
   readonly #login: SshLogin;
   readonly #directory: string;
   #session: SshSession | undefined;
-  #files: SFTPWrapper | undefined;
+  #sftp: SFTPWrapper | undefined;
   #isClosed = false;
 
   constructor(login: SshLogin, directory: string) {
@@ -31,9 +31,9 @@ export class SshStore implements BackupStore {
   }
 
   async names(): Promise<readonly string[]> {
-    const files = await this.#open();
+    const sftp = await this.#open();
     try {
-      return (await withTimeout(promisify(files.readdir.bind(files))(this.#directory))).map(
+      return (await withTimeout(promisify(sftp.readdir.bind(sftp))(this.#directory))).map(
         ({ filename }) => filename,
       );
     } catch (cause) {
@@ -43,16 +43,16 @@ export class SshStore implements BackupStore {
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
-    const files = await this.#open();
+    const sftp = await this.#open();
     const target = posix.join(this.#directory, name);
     const part = `${target}.${randomUUID().slice(0, 8)}.part`;
     try {
-      await this.#makeFolder(files);
-      await upload(files, part, content);
+      await this.#makeFolder(sftp);
+      await upload(sftp, part, content);
       // Unlike a POSIX rename, SFTP's refuses to replace a file.
-      await this.#request((end) => files.rename(part, target, end));
+      await this.#request((end) => sftp.rename(part, target, end));
     } catch (cause) {
-      files.unlink(part, () => undefined);
+      sftp.unlink(part, () => undefined);
       throw failureAt(this.place, cause);
     }
   }
@@ -62,8 +62,8 @@ export class SshStore implements BackupStore {
   }
 
   async remove(name: string): Promise<void> {
-    const files = await this.#open();
-    await this.#request((end) => files.unlink(posix.join(this.#directory, name), end));
+    const sftp = await this.#open();
+    await this.#request((end) => sftp.unlink(posix.join(this.#directory, name), end));
   }
 
   close(): void {
@@ -74,26 +74,26 @@ export class SshStore implements BackupStore {
   async #open(): Promise<SFTPWrapper> {
     if (this.#isClosed)
       throw new UnderstudyError('BackupFailed', `The connection to ${this.place} was closed.`);
-    if (this.#files !== undefined && this.#session?.isOpen === true) return this.#files;
+    if (this.#sftp !== undefined && this.#session?.isOpen === true) return this.#sftp;
     const session = await openSession(this.#login, connectMs);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
     this.#session = session;
     try {
-      this.#files = await withTimeout(session.files());
+      this.#sftp = await withTimeout(session.files());
     } catch (cause) {
       throw failureAt(this.place, cause);
     }
-    return this.#files;
+    return this.#sftp;
   }
 
-  async #makeFolder(files: SFTPWrapper): Promise<void> {
+  async #makeFolder(sftp: SFTPWrapper): Promise<void> {
     const parts = this.#directory.split('/').filter(Boolean);
     const paths = parts.map((_, depth) => `/${parts.slice(0, depth + 1).join('/')}`);
-    const exists = await succeeds(this.#request((end) => files.stat(this.#directory, end)));
+    const exists = await succeeds(this.#request((end) => sftp.stat(this.#directory, end)));
     // Errors are ignored: most of these folders exist already, and SFTP has no error code for that.
     if (!exists)
       for (const path of paths)
-        await this.#request((end) => files.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
+        await this.#request((end) => sftp.mkdir(path, { mode: 0o700 }, end)).catch(() => undefined);
   }
 
   async #request(begin: (end: (cause?: Error | null) => void) => void): Promise<void> {
@@ -145,13 +145,9 @@ function withTimeout<T>(request: Promise<T>): Promise<T> {
 }
 
 /** Writes `content` to a remote file, and makes it read-only. */
-export async function upload(
-  files: SFTPWrapper,
-  path: string,
-  content: AsyncIterable<Buffer>,
-): Promise<void> {
-  const file = await open(files, path, 'w');
-  const write = promisify(files.write.bind(files));
+export async function upload(sftp: SFTPWrapper, path: string, content: AsyncIterable<Buffer>): Promise<void> {
+  const file = await open(sftp, path, 'w');
+  const write = promisify(sftp.write.bind(sftp));
   let position = 0;
   const send = (block: Buffer): Promise<void> => {
     position += block.length;
@@ -159,16 +155,16 @@ export async function upload(
   };
   for await (const _written of pipelined(inBlocks(content, blockBytes), send));
   await withTimeout(
-    Promise.all([promisify(files.fchmod.bind(files))(file, 0o400), promisify(files.close.bind(files))(file)]),
+    Promise.all([promisify(sftp.fchmod.bind(sftp))(file, 0o400), promisify(sftp.close.bind(sftp))(file)]),
   );
 }
 
-export async function* download(files: SFTPWrapper, path: string): AsyncGenerator<Buffer> {
+export async function* download(sftp: SFTPWrapper, path: string): AsyncGenerator<Buffer> {
   const [file, { size }] = await Promise.all([
-    open(files, path, 'r'),
-    withTimeout(promisify(files.stat.bind(files))(path)),
+    open(sftp, path, 'r'),
+    withTimeout(promisify(sftp.stat.bind(sftp))(path)),
   ]);
-  const read = promisify(files.read.bind(files));
+  const read = promisify(sftp.read.bind(sftp));
   const blockAt = async (position: number): Promise<Buffer> => {
     const block = Buffer.allocUnsafe(Math.min(blockBytes, size - position));
     // A server may return less than was requested.
@@ -185,11 +181,11 @@ export async function* download(files: SFTPWrapper, path: string): AsyncGenerato
       blockAt,
     );
   } finally {
-    files.close(file, () => undefined);
+    sftp.close(file, () => undefined);
   }
 }
 
-const open = (files: SFTPWrapper, path: string, flag: 'r' | 'w'): Promise<Buffer> =>
+const open = (sftp: SFTPWrapper, path: string, flag: 'r' | 'w'): Promise<Buffer> =>
   withTimeout(
-    promisify<string, typeof flag, object, Buffer>(files.open.bind(files))(path, flag, { mode: 0o600 }),
+    promisify<string, typeof flag, object, Buffer>(sftp.open.bind(sftp))(path, flag, { mode: 0o600 }),
   );

@@ -23,7 +23,7 @@ import {
 } from './manifest.ts';
 import { RdbReader, type RdbSummary } from './rdb/read-rdb.ts';
 import { hasShrunk } from './retention.ts';
-import { verify } from './verify-backup.ts';
+import { verifyBackup } from './verify-backup.ts';
 
 export interface BackupOptions {
   readonly group: string;
@@ -50,13 +50,13 @@ export interface BackupOptions {
 /** Copies a standby's data to the store, verifies it and applies retention. Throws UnderstudyError. */
 export async function takeBackup(options: BackupOptions): Promise<Backup> {
   const { group, store, before, signal, say, isFirstPart = false } = options;
-  const { node, view } = await sourceOf(options);
+  const { node, view } = await chooseSource(options);
   if (node.snapshot === undefined)
     throw new UnderstudyError('NotSupported', `${node.name} gives no copies of its data.`);
   const at = await awaitUnusedSecond(store);
   const id = `${stampOf(at)}-${node.name}`;
   // List in parallel with the upload, as stopped programs may be waiting. An unreadable manifest must not prevent a backup.
-  const earlier = backupsIn(store).catch(() => []);
+  const earlierBackups = backupsIn(store).catch(() => []);
   const format = isFirstPart ? 2 : 1;
   const files = filesOf({ id, format });
   say?.(`copying the data of ${node.name} to ${store.place}`);
@@ -72,7 +72,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
     format,
     group,
     node: node.name,
-    ...timeFields(wholeSecond(at), await earlier),
+    ...timeFields(wholeSecond(at), await earlierBackups),
     replicationId,
     offset,
     server: view.version ?? 'Redis',
@@ -81,7 +81,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
     bytes,
     sha256,
     ...(before === undefined ? {} : { before }),
-    ...(await verify({ memoryBytes, open }, summary, { isUrgent, loads: options.loads, signal })),
+    ...(await verifyBackup({ memoryBytes, open }, summary, { isUrgent, loads: options.loads, signal })),
   };
   await store.write(files.manifest, oneChunk(manifestText(manifest)));
   const backup = { ...manifest, id };
@@ -166,17 +166,17 @@ interface Source {
 }
 
 /** Chooses the node to back up: `from` if given, otherwise a replica whose link is up, or else the primary. */
-async function sourceOf({ nodes, from }: BackupOptions): Promise<Source> {
+async function chooseSource({ nodes, from }: BackupOptions): Promise<Source> {
   const probes = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),
   );
-  const answering = probes.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
-  const found =
+  const reachable = probes.flatMap(({ node, view }) => (view.state === 'answers' ? [{ node, view }] : []));
+  const source =
     from === undefined
-      ? (answering.find(({ view }) => view.role === 'replica' && view.link === 'up') ??
-        answering.find(({ view }) => view.role === 'primary'))
-      : answering.find(({ node }) => node.name === from);
-  if (found !== undefined) return found;
+      ? (reachable.find(({ view }) => view.role === 'replica' && view.link === 'up') ??
+        reachable.find(({ view }) => view.role === 'primary'))
+      : reachable.find(({ node }) => node.name === from);
+  if (source !== undefined) return source;
   throw new UnderstudyError(
     'BackupFailed',
     `No Redis ${from === undefined ? 'of the group' : `on ${from}`} answers.`,

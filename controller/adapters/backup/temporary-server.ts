@@ -26,7 +26,7 @@ export interface LoadOptions {
 }
 
 const pollMs = 50;
-const logCharacters = 8_000;
+const maxLogLength = 8_000;
 const minDatabases = 256;
 
 /**
@@ -74,7 +74,7 @@ export async function withTemporaryServer<T>(
     hasExited = true;
   });
   child.stdout?.on('data', (chunk: Buffer) => {
-    log = `${log}${chunk}`.slice(-logCharacters);
+    log = `${log}${chunk}`.slice(-maxLogLength);
   });
   child.stdin?.on('error', () => undefined);
   const redis = new Redis({
@@ -85,7 +85,7 @@ export async function withTemporaryServer<T>(
     retryStrategy: () => null,
   }).on('error', () => undefined);
   try {
-    if (file === undefined) await feed(child.stdio[3] as Duplex, data, signal);
+    if (file === undefined) await pipeRdb(child.stdio[3] as Duplex, data, signal);
     while (!(await hasLoaded(redis))) {
       if (hasExited) throw loadFailure(program, log);
       await delay(pollMs, undefined, { signal });
@@ -117,7 +117,7 @@ function programFor(bytes: number): string {
 }
 
 /** Pipes the RDB to the server. Stops early if the server has exited; its log then has the reason. */
-async function feed(input: Duplex, data: Dataset, signal: AbortSignal | undefined): Promise<void> {
+async function pipeRdb(input: Duplex, data: Dataset, signal: AbortSignal | undefined): Promise<void> {
   const close = (): void => void input.destroy();
   input.on('error', () => undefined);
   signal?.addEventListener('abort', close);

@@ -10,13 +10,13 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 export const isClosedByRestore = (status: Status): boolean =>
   conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 
-interface Undo {
+interface UndoBackup {
   readonly backup: string;
   readonly directory?: string | undefined;
 }
 
 /** Returns that backup, or undefined if status has none. Throws UnderstudyError if the last restore replaced nothing. */
-export function undoOf(target: Target, status: Status): Undo | undefined {
+export function undoBackupOf(target: Target, status: Status): UndoBackup | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;
   // A running restore (`open`) may have overwritten the data once it has backed it up (`before`). So may a failed one that
   // left the primary unavailable. `onlyCopy` is set while a restore has left the data on one node, and names that backup.

@@ -20,7 +20,7 @@ interface Options {
  * Verifies a stored backup: reads it back, into a temporary Redis if possible. It passes if its checksums match and either
  * the RDB parser or that Redis read every key. It is not compared with live data, which changes meanwhile.
  */
-export async function verify(
+export async function verifyBackup(
   stored: Dataset,
   { keys, databases }: RdbSummary,
   { isUrgent, loads, signal }: Options,
@@ -34,20 +34,20 @@ export async function verify(
     withTemporaryServer({ ...stored, open: () => failOnStall(open()) }, keyspaceOf, { databases, signal });
   try {
     // The key counts by database, or a text that says why the backup was not loaded.
-    const loaded = isUrgent
+    const loadResult = isUrgent
       ? 'It was made during a restore.'
       : await loads(load, signal).catch((cause: unknown) => {
           if (cause instanceof Damaged) throw cause;
           return failureAt('It cannot be loaded', cause).message;
         });
-    if (typeof loaded !== 'string')
-      return { keys: keys ?? [...loaded.values()].reduce((sum, count) => sum + count, 0) };
+    if (typeof loadResult !== 'string')
+      return { keys: keys ?? [...loadResult.values()].reduce((sum, count) => sum + count, 0) };
     signal?.throwIfAborted();
     if (!isReadBack) await byteCount(open());
-    if (keys !== undefined) return { keys, notLoaded: loaded };
+    if (keys !== undefined) return { keys, notLoaded: loadResult };
     return {
       damaged: false,
-      problem: `Its checksums match, but its format is new to this version of Understudy. ${loaded}`,
+      problem: `Its checksums match, but its format is new to this version of Understudy. ${loadResult}`,
     };
   } catch (cause) {
     const problem = failureAt('It cannot be read back', cause).message;

@@ -22,10 +22,10 @@ export async function stampOf(file: string): Promise<Stamp | 'missing' | { reado
  * Synchronous `stampOf`: a round trip to the thread pool costs far more than the call. Use it only for the folders of the
  * controller's locks, which are checked synchronously anyway.
  */
-export function stampNow(file: string): Stamp | 'missing' | { readonly fault: string } {
+export function stampOfSync(file: string): Stamp | 'missing' | { readonly fault: string } {
   try {
-    const found = statSync(file, { bigint: true, throwIfNoEntry: false });
-    return found === undefined ? 'missing' : { inode: found.ino, modified: found.mtimeNs, size: found.size };
+    const stats = statSync(file, { bigint: true, throwIfNoEntry: false });
+    return stats === undefined ? 'missing' : { inode: stats.ino, modified: stats.mtimeNs, size: stats.size };
   } catch (error) {
     return isMissing(error) ? 'missing' : { fault: (error as Error).message };
   }

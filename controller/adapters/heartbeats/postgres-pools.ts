@@ -10,9 +10,9 @@ import { connectPostgres } from '../postgres/connect.ts';
 import { sqlStateOf } from '../postgres/sql-state.ts';
 import { Deadline } from '../time/deadline.ts';
 
-const maxConnections = 4;
+const maxConnectionsPerPool = 4;
 /** Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the reason. */
-const limitMs = 5_000;
+const timeoutMs = 5_000;
 const stateCacheMs = 1_000;
 
 /** Runs the programs' heartbeat queries in PostgreSQL, read-only. All groups share one small pool per connection string. */
@@ -43,48 +43,48 @@ export class PostgresPools {
 
   async #read(connection: string, query: string, inCluster: boolean): Promise<Reply<Liveness>> {
     const pool = this.#pool(connection, inCluster);
-    const client = await pool.then(clientOf).catch((cause: unknown) => {
+    const client = await pool.then(acquireClient).catch((cause: unknown) => {
       this.#discard(connection, pool);
       throw cause;
     });
-    let fault: Error | undefined;
+    let rollbackError: Error | undefined;
     try {
       // Read the server's state first, so that the row is no staler than the reported replication lag.
       const state = await this.#stateOf(pool, client);
       if (state.hindrance !== undefined) this.#discard(connection, pool);
       await client.query('BEGIN READ ONLY');
-      await client.query(`SET LOCAL statement_timeout = ${limitMs - 200}`);
+      await client.query(`SET LOCAL statement_timeout = ${timeoutMs - 200}`);
       // The extended protocol refuses a text with several statements, which could end the read-only transaction.
       const { rows } = await client.query({ text: query, rowMode: 'array', queryMode: 'extended' } as {
         text: string;
         rowMode: 'array';
       });
-      const reply = livenessIn(rows[0] as readonly unknown[] | undefined);
+      const reply = parseHeartbeatRow(rows[0] as readonly unknown[] | undefined);
       return reply.kind === 'done' ? { ...reply, value: { ...reply.value, ...state } } : reply;
     } finally {
       await client.query('ROLLBACK').catch((cause: Error) => {
-        fault = cause;
+        rollbackError = cause;
       });
       // A connection that cannot roll back is closed.
-      client.release(fault);
-      if (fault !== undefined) this.#discard(connection, pool);
+      client.release(rollbackError);
+      if (rollbackError !== undefined) this.#discard(connection, pool);
     }
   }
 
   #stateOf(pool: Promise<Pool>, client: PoolClient): Promise<ServerState> {
-    const known = this.#states.get(pool);
-    if (known !== undefined && performance.now() - known.at < stateCacheMs) return known.state;
+    const cached = this.#states.get(pool);
+    if (cached !== undefined && performance.now() - cached.at < stateCacheMs) return cached.state;
     const state = serverState(client);
     this.#states.set(pool, { at: performance.now(), state });
     return state;
   }
 
   #pool(connection: string, inCluster: boolean): Promise<Pool> {
-    const known = this.#pools.get(connection);
-    if (known !== undefined) return known;
-    const made: Promise<Pool> = this.#open(connection, inCluster, () => this.#discard(connection, made));
-    this.#pools.set(connection, made);
-    return made;
+    const cached = this.#pools.get(connection);
+    if (cached !== undefined) return cached;
+    const pool: Promise<Pool> = this.#open(connection, inCluster, () => this.#discard(connection, pool));
+    this.#pools.set(connection, pool);
+    return pool;
   }
 
   /** Closes a pool, so that the next query chooses host and transport again: either may have changed. */
@@ -97,11 +97,11 @@ export class PostgresPools {
   /** Imports `pg` lazily, so that only a process that needs it loads it. */
   async #open(connection: string, inCluster: boolean, onLost: () => void): Promise<Pool> {
     const { default: pg } = await import('pg');
-    const { client, config } = await connectPostgres(connection, limitMs, { onlyReads: true, inCluster });
+    const { client, config } = await connectPostgres(connection, timeoutMs, { onlyReads: true, inCluster });
     void client.end().catch(() => undefined);
     const pool = new pg.Pool({
       ...config,
-      max: maxConnections,
+      max: maxConnectionsPerPool,
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
     });
@@ -115,9 +115,9 @@ export class PostgresPools {
   }
 }
 
-async function clientOf(pool: Pool): Promise<PoolClient> {
+async function acquireClient(pool: Pool): Promise<PoolClient> {
   const connecting = pool.connect();
-  const client = await new Deadline(limitMs).ignoreStalls().race(connecting, undefined);
+  const client = await new Deadline(timeoutMs).ignoreStalls().race(connecting, undefined);
   if (client !== undefined) return client;
   connecting.then((unused) => unused.release()).catch(() => undefined);
   throw new Error('timeout exceeded when trying to connect');
@@ -130,9 +130,9 @@ async function endWhenDrained(pool: Pool): Promise<void> {
 }
 
 /** Ten years. A larger value must be a Unix time, not an age. */
-const longestAgeSeconds = 315_360_000;
+const maxAgeSeconds = 315_360_000;
 
-function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
+function parseHeartbeatRow(row: readonly unknown[] | undefined): Reply<Liveness> {
   if (row === undefined) return unreadable('the query gives no row. Is the name of the program in it right?');
   const [age, node] = row;
   // The driver returns the type numeric as a string, so that no digit is lost.
@@ -140,7 +140,7 @@ function livenessIn(row: readonly unknown[] | undefined): Reply<Liveness> {
   const ageSeconds = isNumber ? Number(age) : Number.NaN;
   if (!Number.isFinite(ageSeconds))
     return unreadable('the first column of the query is no number of seconds.');
-  if (Math.abs(ageSeconds) > longestAgeSeconds)
+  if (Math.abs(ageSeconds) > maxAgeSeconds)
     return unreadable('the first column of the query is a time, not an age. Subtract it from now().');
   // Accept only a plausible node name: it is shown to operators, next to commands.
   const from = typeof node === 'string' && /^[A-Za-z0-9][A-Za-z0-9.-]{0,62}$/.test(node) ? { node } : {};
@@ -154,7 +154,7 @@ const oneLine = (text: string): string => remoteText(text).slice(0, maxErrorLeng
 type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
 /** A standby that has had changes to replay for this long (s) is stalled. */
-const longestReplaySeconds = 10;
+const maxReplaySeconds = 10;
 
 /** Finds what blocks writes for all roles. Ignores our own role, which is often read-only. Needs no privileges. */
 const serverQuery = `SELECT pg_is_in_recovery() AS "isStandby",
@@ -209,7 +209,7 @@ function standbyState(standby: Standby | undefined): ServerState {
   if (!isReceiving) return stalled('is not connected to its primary');
   if (isPaused) return stalled('has paused its replay');
   const never = Number.POSITIVE_INFINITY;
-  if (isBehind === true && (sinceCommit ?? never) > longestReplaySeconds)
+  if (isBehind === true && (sinceCommit ?? never) > maxReplaySeconds)
     return stalled('has not replayed what it received');
   const lagSeconds = Math.min(sinceCommit ?? never, isBehind === true ? never : (sinceHeard ?? never));
   return lagSeconds === never ? unknown : { lagSeconds: Math.max(0, lagSeconds) };

@@ -36,7 +36,7 @@ export interface Term extends Leadership {
 }
 
 /** How long (ms) a release may delay a shutdown. */
-const releaseMs = 2_000;
+const maxReleaseMs = 2_000;
 
 type TermWork = (term: Term) => Promise<void>;
 
@@ -53,9 +53,9 @@ export class Election<Fault> {
   readonly #options: ElectionOptions<Fault>;
   readonly #times: ElectionTimes;
   /** The lease as last seen, and when it was seen to change. */
-  #seen: SeenLease | undefined;
+  #lastSeen: SeenLease | undefined;
   #changedAt = 0;
-  #following = '';
+  #reportedLeader = '';
   /** Resolved, and replaced, whenever the watch reports a change to the lease. */
   #changed = Promise.withResolvers<void>();
 
@@ -111,7 +111,7 @@ export class Election<Fault> {
 
   /** Time until the lease expires, by our own clock, counted from the last change that was seen. */
   #expiresInMs(): number {
-    const holder = this.#seen?.record.holderIdentity ?? '';
+    const holder = this.#lastSeen?.record.holderIdentity ?? '';
     return holder === '' ? 0 : Math.max(0, this.#times.leaseMs - (performance.now() - this.#changedAt));
   }
 
@@ -122,15 +122,15 @@ export class Election<Fault> {
       const before = last ?? (await this.#lease.read(timeoutMs));
       if (before !== undefined) this.#observe(before);
       // A deleted lease still counts until it expires: its holder may not know that it is gone.
-      const holder = (before ?? this.#seen)?.record.holderIdentity ?? '';
-      const own = holder === identity;
-      if (!own && this.#expiresInMs() > 0) {
+      const holder = (before ?? this.#lastSeen)?.record.holderIdentity ?? '';
+      const isOurs = holder === identity;
+      if (!isOurs && this.#expiresInMs() > 0) {
         this.#emitFollowing(holder);
         return 'taken';
       }
       // Counted from before the write is sent, so that our lease ends before the other contenders think so.
       const since = new Stopwatch();
-      const written = await this.#lease.write(this.#nextRecord(before?.record, own), before, timeoutMs);
+      const written = await this.#lease.write(this.#nextRecord(before?.record, isOurs), before, timeoutMs);
       if (written === 'conflict') return 'taken';
       this.#observe(written);
       return { seen: written, since };
@@ -141,14 +141,14 @@ export class Election<Fault> {
     }
   }
 
-  #nextRecord(before: LeaseRecord | undefined, own: boolean): LeaseRecord {
+  #nextRecord(before: LeaseRecord | undefined, isOurs: boolean): LeaseRecord {
     const now = microTime();
     return {
       holderIdentity: this.#options.identity,
       leaseDurationSeconds: this.#times.leaseMs / 1000,
       renewTime: now,
-      acquireTime: own && before !== undefined ? before.acquireTime : now,
-      leaseTransitions: before === undefined ? 0 : before.leaseTransitions + (own ? 0 : 1),
+      acquireTime: isOurs && before !== undefined ? before.acquireTime : now,
+      leaseTransitions: before === undefined ? 0 : before.leaseTransitions + (isOurs ? 0 : 1),
     };
   }
 
@@ -167,7 +167,7 @@ export class Election<Fault> {
       },
       leftMs: () => (end.signal.aborted ? 0 : Math.max(0, this.#times.leaseMs - held.since.elapsedMs)),
     };
-    this.#following = '';
+    this.#reportedLeader = '';
     emit({ kind: 'leading' });
     const leading = work(term).finally(() => end.abort());
     // `leading` is awaited below. Without this line, an earlier failure would be an unhandled rejection.
@@ -204,7 +204,7 @@ export class Election<Fault> {
       const next: OwnLease | 'taken' | 'failed' | 'lost' = mustReread
         ? await this.#readAndRenew(timeoutMs)
         : await this.#tryWrite(timeoutMs, held().seen);
-      if (next === 'lost') return `${this.#seen?.record.holderIdentity || 'nobody'} holds it`;
+      if (next === 'lost') return `${this.#lastSeen?.record.holderIdentity || 'nobody'} holds it`;
       // A failed write may have taken effect, so the lease is read before the next one.
       mustReread = typeof next === 'string';
       if (typeof next === 'object') renewed(next);
@@ -233,7 +233,7 @@ export class Election<Fault> {
       ...(successor === '' ? { leaseDurationSeconds: 1 } : {}),
       renewTime: microTime(),
     };
-    const timeoutMs = Math.min(this.#times.attemptMs, releaseMs);
+    const timeoutMs = Math.min(this.#times.attemptMs, maxReleaseMs);
     if ((await this.#lease.write(record, last, timeoutMs)) !== 'conflict') return;
     // A renewal that timed out may have taken effect.
     const current = await this.#lease.read(timeoutMs);
@@ -242,14 +242,14 @@ export class Election<Fault> {
   }
 
   #observe(lease: SeenLease): void {
-    if (JSON.stringify(lease.record) !== JSON.stringify(this.#seen?.record))
+    if (JSON.stringify(lease.record) !== JSON.stringify(this.#lastSeen?.record))
       this.#changedAt = performance.now();
-    this.#seen = lease;
+    this.#lastSeen = lease;
   }
 
   #emitFollowing(leader: string): void {
-    if (this.#following === leader) return;
-    this.#following = leader;
+    if (this.#reportedLeader === leader) return;
+    this.#reportedLeader = leader;
     this.#options.emit({ kind: 'following', leader });
   }
 }

@@ -9,7 +9,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 export class LastObservations {
   readonly #now: () => number;
   /** By replica: its primary's address (`of`) and the last contact (`at`), which INFO omits once the link is down. */
-  readonly #heard = new Map<string, { readonly of: string; readonly at: number }>();
+  readonly #lastContacts = new Map<string, { readonly of: string; readonly at: number }>();
 
   /** `now` is monotonic. The probes and each period as leader use separate clocks, so only ages are carried over. */
   constructor(now: () => number = () => performance.now()) {
@@ -21,14 +21,14 @@ export class LastObservations {
       if (redis.state !== 'answers' || redis.role !== 'replica') continue;
       if (redis.link === 'down' || redis.lastIoSeconds === undefined) continue;
       const ageMs = now - (begunAt ?? now) + redis.lastIoSeconds * 1000;
-      this.#heard.set(name, { of: addressOf(redis), at: this.#now() - ageMs });
+      this.#lastContacts.set(name, { of: addressOf(redis), at: this.#now() - ageMs });
     }
   }
 
   /** Returns the `Memory` that a new leader starts with. `now` is the time on that leader's clock. */
   memory(now: number): Memory {
     let memory = emptyMemory;
-    for (const [name, { of, at }] of this.#heard)
+    for (const [name, { of, at }] of this.#lastContacts)
       memory = withNodeMemory(memory, name, { heard: { of, at: now - (this.#now() - at) } });
     return memory;
   }

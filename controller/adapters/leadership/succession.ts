@@ -115,21 +115,21 @@ const rules: readonly Rule[] = [
 /** Decides when the leader should hand its leadership to a better placed controller. Safety never depends on this. */
 export class Succession {
   /** Since when (ms) each rule has held for each peer. */
-  #since = new Map<string, number>();
+  #heldSince = new Map<string, number>();
 
   /** Returns the peer to hand over to, if a rule has held long enough. Call it several times a second. */
   decide(view: LeaderView): HandOver | undefined {
     const { peers, now } = view;
-    const holding = rules.flatMap((rule) =>
+    const matches = rules.flatMap((rule) =>
       peers
         .filter((peer) => now - peer.heardAt < maxReportAgeMs && rule.holds(view, peer))
         .map((peer) => {
           const key = `${peer.identity} ${rule.why}`;
-          return { rule, peer, key, since: this.#since.get(key) ?? now };
+          return { rule, peer, key, since: this.#heldSince.get(key) ?? now };
         }),
     );
-    this.#since = new Map(holding.map(({ key, since }) => [key, since]));
-    const due = holding.find(({ rule, peer, since }) => peer.heardAt >= since + rule.holdMs);
+    this.#heldSince = new Map(matches.map(({ key, since }) => [key, since]));
+    const due = matches.find(({ rule, peer, since }) => peer.heardAt >= since + rule.holdMs);
     return due && { to: due.peer, why: due.rule.why };
   }
 }

@@ -4,8 +4,8 @@ import type { Clock } from '../../ports/clock.ts';
 import { Deadline } from '../time/deadline.ts';
 import { type Delivery, failed } from './delivery.ts';
 
-const firstPauseMs = 1_000;
-const longestPauseMs = 60_000;
+const firstBackoffMs = 1_000;
+const maxBackoffMs = 60_000;
 /** A sink that fails for less than this (ms) is not reported: it may only be restarting. */
 const graceMs = 60_000;
 /** Overall timeout of one attempt, in ms: some servers never finish their response. */
@@ -18,7 +18,7 @@ export class Attempts {
   #failingSince: number | undefined;
   #problem = '';
   #nextAt = 0;
-  #isTried = false;
+  #hasAttempted = false;
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
@@ -28,24 +28,24 @@ export class Attempts {
     return this.#clock.now() >= this.#nextAt;
   }
 
-  async make(attempt: () => Promise<Delivery>): Promise<Delivery> {
+  async run(attempt: () => Promise<Delivery>): Promise<Delivery> {
     const timedOut = failed(`it did not come to an end within ${timeoutMs / 1000} s.`);
     const delivery = await new Deadline(timeoutMs).race(attempt(), timedOut);
-    this.#note(delivery);
+    this.#recordResult(delivery);
     return delivery;
   }
 
   /** The sink's health for status; undefined before the first attempt. A failure shows only after `graceMs`. */
   get report(): Pick<SinkReport, 'failing'> | undefined {
-    if (!this.#isTried) return undefined;
+    if (!this.#hasAttempted) return undefined;
     const since = this.#failingSince;
     return since === undefined || this.#clock.now() - since < graceMs
       ? {}
       : { failing: { since, problem: this.#problem } };
   }
 
-  #note(delivery: Delivery): void {
-    this.#isTried = true;
+  #recordResult(delivery: Delivery): void {
+    this.#hasAttempted = true;
     if (delivery.kind === 'delivered') {
       this.#failures = 0;
       this.#failingSince = undefined;
@@ -53,7 +53,7 @@ export class Attempts {
       return;
     }
     const now = this.#clock.now();
-    const pause = backoffMs(this.#failures + 1, firstPauseMs, longestPauseMs);
+    const pause = backoffMs(this.#failures + 1, firstBackoffMs, maxBackoffMs);
     this.#failures += 1;
     this.#failingSince ??= now;
     this.#problem = delivery.problem;

@@ -23,11 +23,11 @@ async function addressesOf(name: string, resolver: () => Resolver): Promise<Look
   if (await isInHostsFile(name)) return lookup(name, { all: true });
   const dns = resolver();
   const [ipv4, ipv6] = await Promise.allSettled([dns.resolve4(name), dns.resolve6(name)]);
-  const found = [
+  const addresses = [
     ...(ipv4.status === 'fulfilled' ? ipv4.value.map((address) => ({ address, family: 4 })) : []),
     ...(ipv6.status === 'fulfilled' ? ipv6.value.map((address) => ({ address, family: 6 })) : []),
   ];
-  if (found.length > 0 && name.includes('.')) return found;
+  if (addresses.length > 0 && name.includes('.')) return addresses;
   if (ipv4.status === 'rejected' && ipv4.reason?.code === 'ETIMEOUT') throw ipv4.reason;
   // DNS did not time out, so the system's lookup is quick too. It also knows search domains and mDNS.
   return lookup(name, { all: true });

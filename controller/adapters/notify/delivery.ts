@@ -33,7 +33,7 @@ export async function tryDelivery(verb: string, work: () => Promise<Delivery>): 
 
 const untrusted =
   'its certificate is signed by nobody that this machine trusts; name your CA in the environment of the controller: NODE_EXTRA_CA_CERTS=/path/to/ca.pem';
-const notTls = 'it speaks no TLS there; is the port right, or should the URL begin with http or smtp?';
+const notTlsAdvice = 'it speaks no TLS there; is the port right, or should the URL begin with http or smtp?';
 
 const meanings: Readonly<Record<string, string>> = {
   DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
@@ -42,8 +42,8 @@ const meanings: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: untrusted,
   CERT_HAS_EXPIRED: 'its certificate has expired',
   ERR_TLS_CERT_ALTNAME_INVALID: 'its certificate is for another name',
-  EPROTO: notTls,
-  ERR_SSL_WRONG_VERSION_NUMBER: notTls,
+  EPROTO: notTlsAdvice,
+  ERR_SSL_WRONG_VERSION_NUMBER: notTlsAdvice,
   ERR_PROXY_TUNNEL: 'the proxy did not open a tunnel to it',
   ENOTFOUND: 'its name is not known (DNS)',
   ECONNREFUSED: 'nothing listens there',
@@ -58,6 +58,6 @@ export function whyNoAnswer(cause: unknown, limitMs = 10_000): string {
   const inner = cause instanceof Error ? (cause.cause ?? cause) : cause;
   const { code, message = '' } = (inner ?? {}) as { code?: unknown; message?: string };
   if (typeof code !== 'string' || !/^[A-Z0-9_]+$/.test(code)) return 'it cannot be reached';
-  const known = /wrong version number/i.test(message) ? notTls : meanings[code];
-  return known === undefined ? `it cannot be reached (${code})` : `${known} (${code})`;
+  const meaning = /wrong version number/i.test(message) ? notTlsAdvice : meanings[code];
+  return meaning === undefined ? `it cannot be reached (${code})` : `${meaning} (${code})`;
 }

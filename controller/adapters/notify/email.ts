@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { hostname as ownName } from 'node:os';
 import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
-import { longestOutbox } from '../../../reconcilers/notices/with-notices.ts';
+import { maxOutboxLength } from '../../../reconcilers/notices/with-notices.ts';
 import { loginOf, redactReply } from '../../ports/secret.ts';
 import { systemAuthorities } from '../tls/certificate-chain.ts';
 import { connectOptions } from './connection.ts';
@@ -12,7 +12,7 @@ import { emojiOf, type Message, subjectOf } from './message.ts';
 type EmailSpec = NonNullable<SinkSpec['email']>;
 
 /** Timeout for connecting and for each reply, in ms. */
-const limitMs = 15_000;
+const timeoutMs = 15_000;
 
 /** Parses an SMTP URL. undefined if it is invalid, has an unknown option, or is cut short by an unescaped password. */
 export function smtpUrl(text: string): URL | undefined {
@@ -48,18 +48,18 @@ export class Mailer {
         `email.smtpFrom: what stands there is no URL such as smtps://user:password@mail.example.org. Its only option is ?requireTLS=true. In a user name or password, special characters are written as in a URL: @ as %40, # as %23, / as %2F, % as %25.`,
       );
     const { to: all, from = senderOf(url) } = this.#spec;
-    const reached = this.#acceptedBy.get(message.id) ?? [];
+    const alreadySent = this.#acceptedBy.get(message.id) ?? [];
     const transport = await transportTo(url);
     try {
-      const to = all.filter((one) => !reached.includes(one));
+      const to = all.filter((one) => !alreadySent.includes(one));
       const { response, accepted, rejectedErrors = [] } = await transport.sendMail(mail(message, to, from));
       if (rejectedErrors.length === 0) {
         this.#acceptedBy.delete(message.id);
         return { kind: 'delivered', detail: withoutLogin(response, url) };
       }
-      this.#acceptedBy.set(message.id, [...reached, ...accepted.map(String)]);
+      this.#acceptedBy.set(message.id, [...alreadySent, ...accepted.map(String)]);
       // Forget the oldest messages, beyond the number that the outbox in status can hold.
-      for (const id of [...this.#acceptedBy.keys()].slice(0, -longestOutbox)) this.#acceptedBy.delete(id);
+      for (const id of [...this.#acceptedBy.keys()].slice(0, -maxOutboxLength)) this.#acceptedBy.delete(id);
       return partialFailure(rejectedErrors as readonly Refusal[]);
     } catch (cause) {
       return smtpFailure(cause, url);
@@ -89,7 +89,7 @@ async function socketTo(
 ): Promise<Socket> {
   const socket = connect({ host: hostOf(url), port, ...connectOptions });
   try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(limitMs) });
+    await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
     return socket;
   } catch (cause) {
     socket.destroy();
@@ -119,9 +119,9 @@ async function transportTo(url: URL) {
     ...(username === ''
       ? {}
       : { auth: { user: decodeURIComponent(username), pass: decodeURIComponent(password) } }),
-    connectionTimeout: 2 * limitMs,
-    greetingTimeout: limitMs,
-    socketTimeout: limitMs,
+    connectionTimeout: 2 * timeoutMs,
+    greetingTimeout: timeoutMs,
+    socketTimeout: timeoutMs,
     disableFileAccess: true,
     disableUrlAccess: true,
   });
@@ -158,7 +158,7 @@ function smtpFailure(cause: unknown, url: URL): Delivery {
   const detail = message && withoutLogin(message, url).slice(0, 300);
   if (responseCode === undefined)
     return failed(
-      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, limitMs)}.`,
+      `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, timeoutMs)}.`,
       detail,
     );
   if (code === 'ETLS')

@@ -13,7 +13,7 @@ export interface HttpRequest {
   readonly secrets?: readonly string[];
 }
 
-const limitMs = 10_000;
+const timeoutMs = 10_000;
 const maxDetailLength = 300;
 /** Far more is read than shown, so that a secret is whole when it is masked. */
 const maxReplyLength = 65_536;
@@ -36,14 +36,14 @@ export async function send(
 ): Promise<Delivery> {
   try {
     // Load the system's CA certificates only if Node's do not suffice: that takes tens of milliseconds.
-    const answer = await exchange(request).catch((cause) =>
+    const response = await exchange(request).catch((cause) =>
       isUntrusted(cause) ? exchange(request, { ca: systemAuthorities() }) : Promise.reject(cause),
     );
-    const delivery = review(deliveryOf(answer));
+    const delivery = review(deliveryOf(response));
     if (delivery.detail === undefined) return delivery;
     return { ...delivery, detail: withoutSecrets(delivery.detail, request).slice(0, maxDetailLength) };
   } catch (cause) {
-    return failed(`${whyNoAnswer(cause, limitMs)}.`);
+    return failed(`${whyNoAnswer(cause, timeoutMs)}.`);
   }
 }
 
@@ -54,7 +54,7 @@ function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: Htt
   return redactReply(detail, [...urlParts, token, ...loginOf(url), ...secrets]);
 }
 
-interface Answer {
+interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly detail: string;
@@ -64,14 +64,14 @@ interface Answer {
 async function exchange(
   { method = 'POST', url, headers = {}, body = '' }: HttpRequest,
   trust: { readonly ca?: string[] } = {},
-): Promise<Answer> {
+): Promise<HttpResponse> {
   // An import of node:http would load undici: 9 MB.
   const { request } =
     url.protocol === 'https:'
       ? process.getBuiltinModule('node:https')
       : process.getBuiltinModule('node:http');
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  const signal = AbortSignal.timeout(limitMs);
+  const signal = AbortSignal.timeout(timeoutMs);
   const length = method === 'GET' ? {} : { 'content-length': Buffer.byteLength(body) };
   const outgoing = request(url, {
     method,
@@ -91,7 +91,7 @@ async function exchange(
   return { status, headers: replyHeaders, detail: text.trim() };
 }
 
-function deliveryOf({ status, headers, detail }: Answer): Delivery {
+function deliveryOf({ status, headers, detail }: HttpResponse): Delivery {
   if (status >= 200 && status < 300 && /^<(!doctype html|html)/i.test(detail))
     return failed(
       'it answered with a web page, as a login page or a proxy does: the URL may be wrong.',

@@ -31,7 +31,7 @@ export class MessageSink implements Sink {
   /** IDs of delivered messages that are still in the outbox. */
   readonly #delivered = new Set<number>();
   readonly #refusals = new Map<number, number>();
-  #waiting: readonly Notice[] = [];
+  #outbox: readonly Notice[] = [];
   #isSending = false;
   #repeatedAt = Number.NEGATIVE_INFINITY;
 
@@ -43,9 +43,9 @@ export class MessageSink implements Sink {
 
   offer({ key, status }: OnRecord): void {
     const { outbox = [], troubles = [] } = status.notices ?? {};
-    this.#waiting = outbox.filter(({ to }) => to.includes(this.#context.name));
-    for (const known of [this.#delivered, this.#refusals])
-      for (const id of known.keys()) if (!this.#waiting.some((one) => one.id === id)) known.delete(id);
+    this.#outbox = outbox.filter(({ to }) => to.includes(this.#context.name));
+    for (const tracked of [this.#delivered, this.#refusals])
+      for (const id of tracked.keys()) if (!this.#outbox.some((one) => one.id === id)) tracked.delete(id);
     if (!this.#isSending) void this.#sendWaiting(key);
     if (this.#service.repeat !== undefined) this.#repeat(key, troubles);
   }
@@ -80,7 +80,7 @@ export class MessageSink implements Sink {
   }
 
   stop(): void {
-    this.#waiting = [];
+    this.#outbox = [];
   }
 
   get report(): SinkReport | undefined {
@@ -93,7 +93,7 @@ export class MessageSink implements Sink {
     this.#isSending = true;
     for (let next = this.#next(); next !== undefined && this.#attempts.isDue; next = this.#next()) {
       const [{ id }, message] = [next, messageOf(group, next)];
-      const delivery = await this.#attempts.make(() => this.send(message));
+      const delivery = await this.#attempts.run(() => this.send(message));
       if (delivery.kind === 'delivered') this.#delivered.add(id);
       else if (delivery.isRefused === true) this.#refusals.set(id, (this.#refusals.get(id) ?? 0) + 1);
     }
@@ -101,7 +101,7 @@ export class MessageSink implements Sink {
   }
 
   #next(): Notice | undefined {
-    const undelivered = this.#waiting.filter(({ id }) => !this.#delivered.has(id));
+    const undelivered = this.#outbox.filter(({ id }) => !this.#delivered.has(id));
     return undelivered.find(({ id }) => (this.#refusals.get(id) ?? 0) < maxRefusals) ?? undelivered[0];
   }
 

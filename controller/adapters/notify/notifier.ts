@@ -69,10 +69,10 @@ export class Notifier implements NotifierPort {
 
   /** Returns the running sink, or a new one if its entry in the spec has changed. */
   #ensure({ key, group }: OnRecord, { name, spec, at }: { name: string; spec: SinkSpec; at: number }): Entry {
-    const known = this.#groups.get(key)?.get(name);
-    if (known?.spec === spec) return known;
+    const existing = this.#groups.get(key)?.get(name);
+    if (existing?.spec === spec) return existing;
     const made = JSON.stringify(spec);
-    if (known?.made === made) return { ...known, spec };
+    if (existing?.made === made) return { ...existing, spec };
     const secrets = sinkSecrets(this.#secrets, {
       place: `spec.notify[${at}]`,
       namespace: group.metadata.namespace,

@@ -54,7 +54,7 @@ export class PingSink implements Sink {
     const isDue = clock.now() - this.#calledAt >= everySeconds * 1000;
     if (!isDue || (onlyWhenReady && !isProtected(stored))) return;
     this.#calledAt = clock.now();
-    void this.#attempts.make(() => this.test());
+    void this.#attempts.run(() => this.test());
   }
 
   test(): Promise<Delivery> {

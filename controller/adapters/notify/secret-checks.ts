@@ -8,7 +8,7 @@ import { connectionWarning } from '../postgres/connection-string.ts';
 import { plainLoginWarning, smtpUrl } from './email.ts';
 
 const connectMs = 5_000;
-const unverified =
+const unverifiedAdvice =
   "As in psql, this sslmode does not fully verify the server's certificate, although it is valid. Set sslmode=verify-full.";
 
 /** Reads every secret that the spec names, and reports those that are unreadable or unsafe. */
@@ -18,7 +18,7 @@ export async function checkSecrets(
 ): Promise<readonly Finding[]> {
   const checks = secretSourcesIn(spec).map(async ([field, source]): Promise<readonly Finding[]> => {
     const isPassword = field.startsWith('spec.redis.auth.');
-    const found = (reason: Reason, text: string | undefined): readonly Finding[] => {
+    const finding = (reason: Reason, text: string | undefined): readonly Finding[] => {
       if (text === undefined) return [];
       const message = text.startsWith(field) ? text : `${field}: ${text}`;
       return [{ reason, subject: field, message }];
@@ -26,15 +26,15 @@ export async function checkSecrets(
     try {
       const value = await secrets.read(source, { field, isPassword, namespace });
       const text = value.current.reveal().trim();
-      if (field.endsWith('.smtpFrom')) return found('mail-without-tls', plainLoginWarning(smtpUrl(text)));
+      if (field.endsWith('.smtpFrom')) return finding('mail-without-tls', plainLoginWarning(smtpUrl(text)));
       if (!field.endsWith('.postgres.connectionFrom')) return [];
       const isLax = await skipsVerification(text, connectMs, source.secret !== undefined);
       return [
-        ...found('postgres-unverified', isLax ? unverified : undefined),
-        ...found('SettingIgnored', connectionWarning(text)),
+        ...finding('postgres-unverified', isLax ? unverifiedAdvice : undefined),
+        ...finding('SettingIgnored', connectionWarning(text)),
       ];
     } catch (cause) {
-      if (cause instanceof UnderstudyError) return found('unreadable-secret', cause.message);
+      if (cause instanceof UnderstudyError) return finding('unreadable-secret', cause.message);
       throw cause;
     }
   });

@@ -11,10 +11,10 @@ import { TableSink } from './table-sink.ts';
 
 type Settings = { readonly [Kind in SinkKind]-?: NonNullable<SinkSpec[Kind]> };
 type Define<Kind extends SinkKind, Result> = (settings: Settings[Kind], secrets: SinkSecrets) => Result;
-type Start<Kind extends SinkKind> = (settings: Settings[Kind], context: SinkContext) => Sink;
+type SinkFactory<Kind extends SinkKind> = (settings: Settings[Kind], context: SinkContext) => Sink;
 
 const messageSink =
-  <Kind extends SinkKind>(define: Define<Kind, Service>): Start<Kind> =>
+  <Kind extends SinkKind>(define: Define<Kind, Service>): SinkFactory<Kind> =>
   (settings, context) =>
     new MessageSink(define(settings, context.secrets), context);
 
@@ -23,7 +23,7 @@ const post = ({ id }: Message, request: HttpRequest): Promise<Delivery> =>
   send({ ...request, headers: { 'idempotency-key': id, ...request.headers } });
 
 /** Builds each kind of notification sink in `spec.notify`. The request format of each service follows below. */
-const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
+const sinks: { readonly [Kind in SinkKind]: SinkFactory<Kind> } = {
   webhook: messageSink<'webhook'>(({ urlFrom, secretFrom }, secrets) => ({
     send: async (message) => {
       const secret = secretFrom && (await secrets.text(secretFrom, 'secretFrom'));
@@ -53,8 +53,8 @@ const sinks: { readonly [Kind in SinkKind]: Start<Kind> } = {
       const key = await secrets.text(routingKeyFrom, 'routingKeyFrom');
       const request = (one: Message): HttpRequest => ({ ...toPagerDuty(one, server, key), secrets: [key] });
       const delivery = await post(message, request(message));
-      const old = supersededAlert(message);
-      return delivery.kind === 'failed' || old === undefined ? delivery : send(request(old));
+      const superseded = supersededAlert(message);
+      return delivery.kind === 'failed' || superseded === undefined ? delivery : send(request(superseded));
     },
   })),
   alertmanager: messageSink<'alertmanager'>(({ urlFrom }, secrets) => ({
@@ -130,7 +130,10 @@ function signed(request: HttpRequest, id: string, secret: string): HttpRequest {
   return { ...request, headers: { ...request.headers, ...headers } };
 }
 
-const plainText = (text: string, longest: number) => ({ type: 'plain_text', text: text.slice(0, longest) });
+const plainText = (text: string, maxLength: number) => ({
+  type: 'plain_text',
+  text: text.slice(0, maxLength),
+});
 
 /** Builds a Slack webhook request. Slack shows `blocks`, which are plain text; Mattermost shows `text`. */
 function toSlack(message: Message, url: URL): HttpRequest {
@@ -180,7 +183,7 @@ const tags = { info: 'information_source', warning: 'warning', critical: 'rotati
 /** https://docs.ntfy.sh/publish/#publish-as-json: the request goes to the server's root and names the topic. */
 function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
   const { state, severity, text } = message;
-  const isOver = state === 'resolved';
+  const isResolved = state === 'resolved';
   const [, folder = '/', name = ''] = /^(.*\/)([^/]+)\/?$/.exec(topic.pathname) ?? [];
   const root = new URL(topic);
   root.pathname = folder;
@@ -190,8 +193,8 @@ function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
       topic: decodeURIComponent(name),
       title: subjectOf(message),
       message: text,
-      priority: isOver ? 3 : priorities[severity],
-      tags: [isOver ? 'white_check_mark' : tags[severity]],
+      priority: isResolved ? 3 : priorities[severity],
+      tags: [isResolved ? 'white_check_mark' : tags[severity]],
     },
     token === undefined ? {} : { authorization: `Bearer ${token}` },
   );

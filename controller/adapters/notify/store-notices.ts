@@ -48,7 +48,7 @@ export class StoreNotices {
   readonly #clock: SinkContext['clock'];
   readonly #sink: Sink;
   #outbox: Notice[] = [];
-  #firing: Notice | undefined;
+  #firingNotice: Notice | undefined;
   #lastId = firstId;
   #notifiedAt = 0;
   #reminderId: number | undefined;
@@ -60,24 +60,24 @@ export class StoreNotices {
   }
 
   get isIdle(): boolean {
-    return this.#firing === undefined && this.#outbox.length === 0;
+    return this.#firingNotice === undefined && this.#outbox.length === 0;
   }
 
   update(stored: OnRecord, outage: Outage | undefined): void {
     const { name, afterMs } = this.#recipient;
     if (outage !== undefined && this.#clock.now() - outage.since >= afterMs) {
       const { title, text } = contentOf(outage);
-      if (title !== this.#firing?.title) this.#firing = this.#queue('firing', title, text);
+      if (title !== this.#firingNotice?.title) this.#firingNotice = this.#queue('firing', title, text);
       else if (this.#clock.now() - this.#notifiedAt >= reminderPeriodMs.critical)
         this.#remind(stored, outage);
     }
-    if (outage === undefined && this.#firing !== undefined) {
+    if (outage === undefined && this.#firingNotice !== undefined) {
       this.#queue('resolved', 'Status can be saved again', 'The controller has reached its store again.');
-      this.#firing = undefined;
+      this.#firingNotice = undefined;
     }
     const delivered = this.#sink.report?.delivered ?? [];
     this.#outbox = this.#outbox.filter(({ id }) => !delivered.includes(id)).slice(-maxQueued);
-    const alerts = [this.#firing ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
+    const alerts = [this.#firingNotice ?? []].flat().map(({ kind, severity, title, text, time, alert }) => ({
       subject,
       reason: Reason.StoreUnavailable,
       since: time,
@@ -98,8 +98,8 @@ export class StoreNotices {
     this.#notifiedAt = this.#clock.now();
     // The spec may have been edited during the outage.
     const isWanted = recipientsOf(group.spec.notify ?? []).find((one) => one.name === name)?.wantsReminders;
-    if (this.#firing === undefined || isWanted !== true) return;
-    const { alert, replaces: _closed, ...firing } = this.#firing;
+    if (this.#firingNotice === undefined || isWanted !== true) return;
+    const { alert, replaces: _closed, ...firing } = this.#firingNotice;
     const { title, text } = contentOf(outage);
     this.#outbox = this.#outbox.filter(({ id }) => id !== this.#reminderId);
     this.#lastId += 1;
@@ -120,8 +120,8 @@ export class StoreNotices {
     this.#lastId += 1;
     this.#notifiedAt = this.#clock.now();
     const time = isoTime(Date.now());
-    const sent = this.#firing?.alert;
-    const isUpdate = state === 'firing' && sent !== undefined;
+    const sentAlert = this.#firingNotice?.alert;
+    const isUpdate = state === 'firing' && sentAlert !== undefined;
     const notice: Notice = {
       id: this.#lastId,
       kind,
@@ -131,8 +131,8 @@ export class StoreNotices {
       title,
       text,
       time,
-      alert: isUpdate ? { time, revision: sent.revision + 1 } : (sent ?? { time, revision: 0 }),
-      ...(isUpdate && { replaces: { kind, severity: 'critical', alert: sent } }),
+      alert: isUpdate ? { time, revision: sentAlert.revision + 1 } : (sentAlert ?? { time, revision: 0 }),
+      ...(isUpdate && { replaces: { kind, severity: 'critical', alert: sentAlert } }),
       to: [name],
     };
     this.#outbox.push(notice);

@@ -59,7 +59,7 @@ export class TableSink implements Sink {
 
   async #update(content: TableContent): Promise<void> {
     this.#isWriting = true;
-    const delivery = await this.#attempts.make(() => this.#write(content, false));
+    const delivery = await this.#attempts.run(() => this.#write(content, false));
     if (delivery.kind === 'delivered') this.#lastWritten = JSON.stringify(content);
     this.#isWriting = false;
   }
@@ -91,16 +91,16 @@ type Values = Readonly<Record<string, string | number>>;
 /** Returns the values for each run of the statement: one per program and node, or one per program without $node. */
 function runsOf({ statement, group, epoch, roles }: TableContent): readonly Values[] {
   const programs = roles.filter(({ unit }) => !isAddressUnit(unit) && !isTimer(unit));
-  const each = programs.map(({ unit, node, role }) => ({
+  const runs = programs.map(({ unit, node, role }) => ({
     unit: unit.replace(/\.service$/, ''),
     node,
     role,
     epoch,
     group,
   }));
-  if (namesIn(statement).includes('node')) return each;
+  if (namesIn(statement).includes('node')) return runs;
   // The last entry for a unit wins, and PRIMARY is sorted last.
-  return [...new Map(each.map((values) => [values.unit, values])).values()];
+  return [...new Map(runs.map((values) => [values.unit, values])).values()];
 }
 
 /** Runs the statement for every program in one transaction. `isTrial`: rolls it back at the end. Never rejects. */
@@ -146,15 +146,15 @@ async function transact(
   );
   await client.query(`SET LOCAL lock_timeout = ${lockWaitMs}`);
   let rows = 0;
-  const missing = new Set<string>();
+  const unitsWithoutRow = new Set<string>();
   for (const values of runsOf(content)) {
     const { rowCount } = await client.query({ text, values: names.map((name) => values[name]) });
     rows += rowCount ?? 0;
-    if (rowCount === 0) missing.add(String(values.unit));
+    if (rowCount === 0) unitsWithoutRow.add(String(values.unit));
   }
-  if (isTrial && missing.size > 0)
+  if (isTrial && unitsWithoutRow.size > 0)
     return failed(
-      `the statement changes no row for ${[...missing].join(', ')}: $unit is the name without .service.`,
+      `the statement changes no row for ${[...unitsWithoutRow].join(', ')}: $unit is the name without .service.`,
     );
   await client.query(isTrial ? 'ROLLBACK' : 'COMMIT');
   return { kind: 'delivered', detail: plural(rows, 'row') };

@@ -14,13 +14,13 @@ export interface SinkTest {
 /** Runs `notify test`: sends a test message to every sink, or to the named one. Throws UnderstudyError if there is none. */
 export async function testSinks(
   context: TaskContext,
-  only: string | undefined,
+  sinkName: string | undefined,
 ): Promise<readonly SinkTest[]> {
   const { group, status } = context;
   const [{ notify = [] }, { namespace }] = [group.spec, group.metadata];
   const names = sinkNames(notify);
-  const chosen = [...notify.entries()].filter(([at]) => only === undefined || only === names[at]);
-  if (chosen.length === 0) throw noSinkError(names, only);
+  const chosen = [...notify.entries()].filter(([at]) => sinkName === undefined || sinkName === names[at]);
+  if (chosen.length === 0) throw noSinkError(names, sinkName);
   return Promise.all(
     chosen.map(async ([at, spec]): Promise<SinkTest> => {
       const secrets = sinkSecrets(context.secrets, { place: `spec.notify[${at}]`, namespace });

@@ -5,18 +5,18 @@ import type { ConnectionParameters } from './protection.ts';
 
 /** Returns a subclass of node-postgres's client that enforces require_auth and channel_binding=require, as libpq does. */
 export async function clientClassFor(
-  given: ConnectionParameters,
-  ms: number,
+  parameters: ConnectionParameters,
+  timeoutMs: number,
   inCluster: boolean,
 ): Promise<typeof Client> {
   const { default: pg } = await import('pg');
   return class extends pg.Client {
     constructor(config?: string | ClientConfig) {
       super(config);
-      checkLogin(this.connection, given);
+      checkLogin(this.connection, parameters);
       // Use our own timeouts: after a stall of this process, the library's would discard a reply that has arrived.
       const failLater = (why: string) =>
-        new Deadline(ms).ignoreStalls().onExpiry(() => this.connection.stream.destroy(new Error(why)));
+        new Deadline(timeoutMs).ignoreStalls().onExpiry(() => this.connection.stream.destroy(new Error(why)));
       const cancel = failLater('timeout expired');
       this.connection.once('readyForQuery', cancel).once('end', cancel);
       this.query = new Proxy(this.query, {
@@ -24,7 +24,7 @@ export async function clientClassFor(
       });
       if (!inCluster) return;
       // A Kubernetes group must not inherit these. The library would fill empty ones from our environment and .pgpass.
-      const { options, password = () => Promise.reject(invalidString('has no password.')) } = given;
+      const { options, password = () => Promise.reject(invalidString('has no password.')) } = parameters;
       Object.assign(this, { password });
       Object.assign(Reflect.get(this, 'connectionParameters') as object, { options });
     }

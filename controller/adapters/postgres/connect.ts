@@ -23,7 +23,7 @@ interface Purpose {
 }
 
 /** Parameters that node-postgres takes under the same name. */
-const sameNamed = [
+const passThroughNames = [
   'user',
   'password',
   'options',
@@ -44,7 +44,7 @@ const sessionTests: Readonly<Record<string, string>> = {
 
 /**
  * Connects as psql does, with or without TLS as sslmode allows. Of several hosts it prefers one that accepts writes, unless
- * the string asks for a standby. `limitMs` applies to each attempt.
+ * the string asks for a standby. `timeoutMs` applies to each attempt.
  */
 export async function connectPostgres(
   connectionString: string,
@@ -80,7 +80,7 @@ async function connect(
   const common: Connection['config'] = {
     Client: await clientClassFor(parameters, limitMs, inCluster),
     application_name: parameters.fallback_application_name ?? 'understudy',
-    ...Object.fromEntries(Object.entries(parameters).filter(([name]) => sameNamed.includes(name))),
+    ...Object.fromEntries(Object.entries(parameters).filter(([name]) => passThroughNames.includes(name))),
     database: parameters.dbname,
     enableChannelBinding: ['require', 'prefer'].includes(parameters.channel_binding ?? ''),
   };

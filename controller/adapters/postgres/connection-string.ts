@@ -11,7 +11,7 @@ export const invalidString = (why: string): UnderstudyError =>
   new UnderstudyError('SecretUnavailable', `the connection string ${why}`);
 
 /** libpq's environment variables that restrict a connection, apart from those for sslmode and the TLS files. */
-const variables = {
+const envVariables = {
   channel_binding: 'PGCHANNELBINDING',
   require_auth: 'PGREQUIREAUTH',
   gssencmode: 'PGGSSENCMODE',
@@ -20,8 +20,8 @@ const variables = {
 };
 
 /** Parses a PostgreSQL URI or keyword/value string as libpq does, or a node-postgres socket form. Throws UnderstudyError. */
-export const parseConnectionString = (written: string, inCluster = false): ConnectionParameters =>
-  inCluster ? confineToCluster(parse(written).parameters) : parse(written).parameters;
+export const parseConnectionString = (input: string, inCluster = false): ConnectionParameters =>
+  inCluster ? confineToCluster(parse(input).parameters) : parse(input).parameters;
 
 /** Denies a Kubernetes group the controller's client certificate, user and Unix sockets. A CA file is allowed. */
 function confineToCluster(parameters: ConnectionParameters): ConnectionParameters {
@@ -35,9 +35,9 @@ function confineToCluster(parameters: ConnectionParameters): ConnectionParameter
 }
 
 /** Warns of entries that are ignored or reinterpreted. undefined if there are none, or if parsing fails. */
-export const connectionWarning = (written: string): string | undefined =>
+export const connectionWarning = (input: string): string | undefined =>
   attempt(() =>
-    parse(written)
+    parse(input)
       .warnings.map((one) => `The connection string has ${one}`)
       .join(' '),
   ) || undefined;
@@ -46,28 +46,28 @@ const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
 
 /** Returns the part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the end. */
 function secretPartOf(text: string): string {
-  const plain = decoded(text);
+  const plain = percentDecode(text);
   return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]
     .map((form) => form.exec(plain)?.[1])
     .join(' ');
 }
 
 /** Whether the host, port or database of a URI may really be parts of its password, since an @ follows them. */
-export function mayBeMisread(written: string): boolean {
-  const text = written.trim();
+export function mayBeMisread(input: string): boolean {
+  const text = input.trim();
   const afterLogin = uriForm.exec(text)?.slice(3).join('') ?? '';
   return uriStart.test(text) && /:\/\/[^/?]*:/.test(text) && afterLogin.includes('@');
 }
 
-function parse(written: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
-  const text = written.trim();
+function parse(input: string): { parameters: ConnectionParameters; warnings: readonly string[] } {
+  const text = input.trim();
   if (text.startsWith('/')) {
     const [host, dbname] = text.split(' ');
     return { parameters: { host, dbname }, warnings: [] };
   }
   const isUri = uriStart.test(text);
   const entries = [
-    ...Object.entries(variables)
+    ...Object.entries(envVariables)
       .map(([keyword, name]): Entry => [keyword, process.env[name] ?? ''])
       .filter(hasValue),
     ...(isUri ? fromUri(text) : fromKeywords(text)),
@@ -121,7 +121,7 @@ function fromUri(text: string): readonly Entry[] {
     const [, address, port = ''] = /^\[([^\]]*)\](?::(.*))?$/.exec(server) ?? [];
     return address === undefined ? splitAt(server, ':') : [address, port];
   });
-  const more = query
+  const queryPairs = query
     .split('&')
     .filter(Boolean)
     .map((pair) => splitAt(pair, '='));
@@ -131,18 +131,18 @@ function fromUri(text: string): readonly Entry[] {
     ['password', password],
     ['host', isSocket ? path : servers.map(([host]) => host).join(',')],
     ['port', servers.map(([, port]) => port).join(',')],
-    ['dbname', isSocket ? (more.find(([name]) => name === 'db')?.[1] ?? '') : path.slice(1)],
-    ...more.filter(([name]) => !(isSocket && ['db', 'encoding'].includes(name))),
+    ['dbname', isSocket ? (queryPairs.find(([name]) => name === 'db')?.[1] ?? '') : path.slice(1)],
+    ...queryPairs.filter(([name]) => !(isSocket && ['db', 'encoding'].includes(name))),
   ];
   // URL builders write the spaces in `options` as +.
   return entries.map(([name, value]) => [
-    decoded(name),
-    decoded(name === 'options' ? value.replaceAll('+', ' ') : value),
+    percentDecode(name),
+    percentDecode(name === 'options' ? value.replaceAll('+', ' ') : value),
   ]);
 }
 
 /** Percent-decodes a text. A % that starts no escape stands for itself. */
-const decoded = (text: string): string =>
+const percentDecode = (text: string): string =>
   text.replace(/(?:%[0-9a-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll('%', ''), 'hex').toString());
 
 /** Returns the TLS options to try in turn for the sslmode, as libpq does; false is plain text. Throws UnderstudyError. */
@@ -165,7 +165,7 @@ export async function tlsAttempts(
     maxVersion: tlsVersion(parameters.ssl_max_protocol_version),
     passphrase: parameters.sslpassword,
   };
-  const full: ConnectionOptions = {
+  const verifyFull: ConnectionOptions = {
     ...files,
     checkServerIdentity: (_address, certificate) => checkServerIdentity(host, certificate),
   };
@@ -181,9 +181,9 @@ export async function tlsAttempts(
       return [{ ...files, rejectUnauthorized: false }];
     case 'verify-ca':
       // Anybody can get a certificate from a public CA, so without a CA of its own the name is checked too.
-      return [ca === undefined ? full : anyName];
+      return [ca === undefined ? verifyFull : anyName];
     case 'verify-full':
-      return [full];
+      return [verifyFull];
     default:
       throw invalidString(
         'gets an unknown sslmode from PGSSLMODE. Use disable, allow, prefer, require, verify-ca or verify-full.',
@@ -212,11 +212,11 @@ async function readPem(
   keyword: string,
   defaultName: string,
 ): Promise<string | undefined> {
-  const named = parameters[keyword] ?? process.env[`PG${keyword.toUpperCase()}`];
+  const path = parameters[keyword] ?? process.env[`PG${keyword.toUpperCase()}`];
   try {
-    return await readFile(named ?? `${process.env.HOME ?? ''}/.postgresql/${defaultName}`, 'utf8');
+    return await readFile(path ?? `${process.env.HOME ?? ''}/.postgresql/${defaultName}`, 'utf8');
   } catch (cause) {
-    if (named === undefined) return undefined;
+    if (path === undefined) return undefined;
     throw invalidString(`names an ${keyword} file that cannot be read (${codeOf(cause)}).`);
   }
 }

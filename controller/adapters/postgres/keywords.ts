@@ -90,7 +90,7 @@ export function flawOf(
   if (hasNoServer && /^"?([\w+:]+:\/\/|host=)/.test(value))
     return { what, remedy: 'Keep only what follows the =, without quotes.', isFatal: true };
   const isHost = /^(pg|db_?|postgres_)?(host_?(name)?|server|addr(ess)?)$/i.test(keyword);
-  const meant = isHost ? 'host' : nearest(keyword.slice(0, 40).toLowerCase(), Object.keys(rules));
-  const remedy = meant === undefined ? 'Remove it.' : `It resembles ${meant}.`;
-  return { what, remedy, isFatal: hasNoServer && meant?.startsWith('host') === true };
+  const likelyKeyword = isHost ? 'host' : nearest(keyword.slice(0, 40).toLowerCase(), Object.keys(rules));
+  const remedy = likelyKeyword === undefined ? 'Remove it.' : `It resembles ${likelyKeyword}.`;
+  return { what, remedy, isFatal: hasNoServer && likelyKeyword?.startsWith('host') === true };
 }

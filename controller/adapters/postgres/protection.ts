@@ -41,8 +41,8 @@ function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParamete
   const rank = rankOf(requestedSslMode(all) ?? 'prefer');
   if (rank >= 0) return rank < rankOf(sslmode) ? { sslmode } : {};
   // An invalid mode must not hide what the rest of the string, or the environment, asks for.
-  const hidden = [all.ssl, undefined].map((ssl) => requestedSslMode({ ...all, sslmode: undefined, ssl }));
-  return { sslmode: sslModes[Math.max(...[sslmode, ...hidden].map(rankOf))] };
+  const otherModes = [all.ssl, undefined].map((ssl) => requestedSslMode({ ...all, sslmode: undefined, ssl }));
+  return { sslmode: sslModes[Math.max(...[sslmode, ...otherModes].map(rankOf))] };
 }
 
 /** Like `atLeast`, unless the string turns TLS off: then there is no certificate to verify. */

@@ -46,7 +46,7 @@ interface Scan {
  * controller that the scan missed has claimed, and CLIENT LIST ID is enough to check those that it found.
  */
 export class ControllerList {
-  readonly #held: HeldConnection;
+  readonly #scanConnection: HeldConnection;
   readonly #name: string;
   #tripwire: Connection | undefined;
   #scan: Scan | undefined;
@@ -59,7 +59,7 @@ export class ControllerList {
     this.#name = options.connectionName + tripwireSuffix;
     // The tripwire connects under a neutral name. It takes epoch 0 once we know its ID, so that our own claim spares it.
     const connectionName = options.connectionName.replace(':', '-scan:');
-    this.#held = new HeldConnection({ ...options, connectionName });
+    this.#scanConnection = new HeldConnection({ ...options, connectionName });
   }
 
   /** Runs `first`, then lists the controllers. Returns `scanPending` if it needs a scan; `retryAfterScan` handles that. */
@@ -91,13 +91,13 @@ export class ControllerList {
   }
 
   /** Runs `attempt`, which calls `read`. If that needs a scan, waits up to `scanWaitMs` for it and tries again. */
-  async patiently<T>(attempt: () => Promise<T>): Promise<T> {
-    const patience = new Deadline(scanWaitMs);
+  async retryAfterScan<T>(attempt: () => Promise<T>): Promise<T> {
+    const deadline = new Deadline(scanWaitMs);
     for (;;) {
       const outcome = await attempt();
       if (outcome !== scanPending) return outcome;
-      const isScanned = await patience.race(this.#scanning ?? Promise.resolve(true), 'late');
-      if (isScanned === 'late' || patience.left <= 0) return outcome;
+      const isScanned = await deadline.race(this.#scanning ?? Promise.resolve(true), 'late');
+      if (isScanned === 'late' || deadline.left <= 0) return outcome;
       if (isScanned) continue;
       // The scan failed, perhaps because the server is at maxclients. List the clients on the main connection instead.
       this.#listsInline = true;
@@ -128,7 +128,7 @@ export class ControllerList {
 
   close(): void {
     clearInterval(this.#keepAlive);
-    this.#held.close();
+    this.#scanConnection.close();
   }
 
   #omitOwnTripwire(reply: Reply<readonly ListedClient[]>): Reply<readonly ListedClient[]> {
@@ -139,15 +139,15 @@ export class ControllerList {
   }
 
   #startScan(question: Command): void {
-    this.#scanning ??= this.#layTripwire(question).finally(() => {
+    this.#scanning ??= this.#openTripwire(question).finally(() => {
       this.#scanning = undefined;
     });
   }
 
-  async #layTripwire(question: Command): Promise<boolean> {
+  async #openTripwire(question: Command): Promise<boolean> {
     clearInterval(this.#keepAlive);
     this.#tripwire?.close();
-    const opened = await this.#held.get(new Deadline(scanWaitMs));
+    const opened = await this.#scanConnection.get(new Deadline(scanWaitMs));
     if (opened.kind !== 'open') return false;
     const tripwire = opened.connection;
     this.#tripwire = tripwire;

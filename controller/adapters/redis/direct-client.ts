@@ -13,17 +13,17 @@ const commandMs = 60_000;
 const firstReplyTrips = 6;
 
 /** Opens a plain ioredis client to a node, with the group's credentials or `otherLogin`. It claims no epoch. */
-export function directClient(options: RedisNodeOptions, other?: OtherLogin): DirectClient {
+export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin): DirectClient {
   const { host, port, username, password } = options;
   const tls = tlsOptions(options);
-  const own = {
+  const groupLogin = {
     ...(username === undefined ? {} : { username }),
     ...(password === undefined ? {} : { password: password.reveal() }),
   };
   const client = new Redis({
     host: options.membership?.reachedAt(options) ?? host,
     port,
-    ...(other ?? own),
+    ...(otherLogin ?? groupLogin),
     ...(tls === undefined ? {} : { tls }),
     commandTimeout: commandMs,
     maxRetriesPerRequest: 1,

@@ -30,17 +30,17 @@ interface ConnectionSource {
 export class EpochClaim {
   readonly #source: ConnectionSource;
   readonly #connectionName: string;
-  readonly #read: typeof readAll;
+  readonly #listControllers: typeof readAll;
   #claimed: { readonly epoch: number; readonly connection: Wire } | undefined;
   #maxEpoch = 0;
   /** The address of the other controller that announced `#maxEpoch`. */
-  #rivalAt = '';
+  #rivalAddress = '';
   /** Announcements run one after the other, so that an older one cannot overwrite a newer name. */
   readonly #announcements = new PQueue({ concurrency: 1 });
 
   constructor(source: ConnectionSource, connectionName: string, read: typeof readAll = readAll) {
     this.#source = source;
-    this.#read = read;
+    this.#listControllers = read;
     this.#connectionName = connectionName;
   }
 
@@ -85,25 +85,25 @@ export class EpochClaim {
     // The claim holds while its connection lives: a lower epoch yields to it, and a higher one kills it.
     if (this.#claimed?.connection === connection && this.#claimed.epoch === epoch) return undefined;
     for (;;) {
-      const listed = await this.#read(connection, commands, deadline);
+      const listed = await this.#listControllers(connection, commands, deadline);
       if (listed.kind !== 'done') return listed;
       const others = announcedClaims(listed.value, this.#connectionName).filter(
         ({ clientId }) => clientId !== connection.identity.id,
       );
       this.#maxEpoch = Math.max(this.#maxEpoch, epoch);
       for (const other of others)
-        if (other.epoch > this.#maxEpoch) [this.#maxEpoch, this.#rivalAt] = [other.epoch, other.address];
+        if (other.epoch > this.#maxEpoch) [this.#maxEpoch, this.#rivalAddress] = [other.epoch, other.address];
       if (this.#maxEpoch > epoch) return this.#tooOld(epoch);
-      const lower = others.filter((other) => other.epoch < epoch);
-      if (lower.length === 0) break;
-      commands = lower.map(({ clientId }) => ['client', 'KILL', 'ID', clientId]);
+      const lowerClaims = others.filter((other) => other.epoch < epoch);
+      if (lowerClaims.length === 0) break;
+      commands = lowerClaims.map(({ clientId }) => ['client', 'KILL', 'ID', clientId]);
     }
     this.#claimed = { epoch, connection };
     return undefined;
   }
 
   #tooOld(epoch: number): Failure {
-    const who = this.#rivalAt === '' ? 'another controller' : `the controller at ${this.#rivalAt}`;
+    const who = this.#rivalAddress === '' ? 'another controller' : `the controller at ${this.#rivalAddress}`;
     const message = `Epoch ${epoch} is too old: ${who} has claimed epoch ${this.#maxEpoch} at this node.`;
     return { kind: 'refused', reason: RedisReason.EpochTooOld, message, newerEpoch: this.#maxEpoch };
   }

@@ -18,14 +18,14 @@ export function livenessInKey([time, exists, beat]: readonly Answer[]): Reply<Li
   if ('value' in exists && Number(exists.value) === 0) return { kind: 'done', value: {} };
   if ('error' in beat)
     return wrongType.test(beat.error) ? justNow : unreadable(`Redis refuses to read the key: ${beat.error}`);
-  const at = timeIn(String(beat.value));
+  const at = parseTimestamp(String(beat.value));
   if (at === undefined) return justNow;
   const [seconds = 0, microseconds = 0] = list(time).map(Number);
   return { kind: 'done', value: { ageSeconds: seconds + microseconds / 1e6 - at, stamp: at } };
 }
 
 /** Parses a Unix time (s or ms) or an ISO date into Unix seconds. Returns undefined for any other value. */
-function timeIn(text: string): number | undefined {
+function parseTimestamp(text: string): number | undefined {
   if (/^\d{9,}(\.\d+)?$/.test(text)) return Number(text) >= minUnixMs ? Number(text) / 1000 : Number(text);
   if (!/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text)) return undefined;
   // Without a zone it is taken as UTC, which is what servers write.

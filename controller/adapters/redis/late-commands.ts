@@ -19,11 +19,11 @@ const padding: readonly Command[] = [
 ];
 
 /** On a link faster than this, the extra round trip that the padding may need does not matter. */
-const distantMs = 10;
+const slowLinkMs = 10;
 
 /** Sends the padding once in advance, to grow TCP's congestion window. After idling, only 14 kB fit in one round trip. */
-export function widenTcpWindow(held: HeldConnection): void {
-  if (held.roundTrip.allowanceMs(1) >= distantMs) held.sendBehindNext(padding);
+export function widenTcpWindow(connection: HeldConnection): void {
+  if (connection.roundTrip.allowanceMs(1) >= slowLinkMs) connection.sendBehindNext(padding);
 }
 
 /** True for commands that decide which node accepts writes, or which replica may resync. */
@@ -34,16 +34,16 @@ export const isHarmfulIfLate = ([name, verb, setting]: Command): boolean =>
   (name === 'config' && verb === 'SET' && String(setting).startsWith('min-replicas-'));
 
 /** Runs the commands, with `padding` in front if any is harmful when late. The padding's replies are removed. */
-export async function runWhileOpen(
+export async function runWithPadding(
   connection: Wire,
   commands: readonly Command[],
   timeoutMs: number,
 ): Promise<Answers> {
   if (!commands.some(isHarmfulIfLate)) return connection.run(commands, timeoutMs);
   // Keep CLIENT UNPAUSE ahead of the padding, so that a paused replica applies its pending writes before its role changes.
-  const at = commands[0]?.[1] === 'UNPAUSE' ? 1 : 0;
-  const reply = await connection.run(commands.toSpliced(at, 0, ...padding), timeoutMs);
+  const paddingAt = commands[0]?.[1] === 'UNPAUSE' ? 1 : 0;
+  const reply = await connection.run(commands.toSpliced(paddingAt, 0, ...padding), timeoutMs);
   return reply.kind === 'answered'
-    ? { ...reply, answers: reply.answers.toSpliced(at, padding.length) }
+    ? { ...reply, answers: reply.answers.toSpliced(paddingAt, padding.length) }
     : reply;
 }

@@ -28,7 +28,7 @@ export class NodePassword {
   readonly #isNew: boolean;
   readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
-  #replaced: readonly string[] | undefined;
+  #replacedHashes: readonly string[] | undefined;
 
   constructor({ username, current, former, isRotating, addedHash }: NodePasswordOptions) {
     this.#username = username;
@@ -50,28 +50,28 @@ export class NodePassword {
    * rotations (docs/redis-acl.md), so it is asked only when a rotation is possible. `requirepass` is not enough then: it
    * does not show a second password, such as one left by a rotation that was cancelled halfway.
    */
-  get question(): Command | undefined {
-    if (this.#mayHaveOthers) return this.inventory;
+  get probeCommand(): Command | undefined {
+    if (this.#mayHaveOthers) return this.getUserCommand;
     return this.#username === undefined ? ['config', 'GET', 'requirepass'] : undefined;
   }
 
   /** The command that lists the user's password hashes. */
-  get inventory(): Command {
+  get getUserCommand(): Command {
     return ['acl', 'GETUSER', this.#username ?? 'default'];
   }
 
   /** Tells how far the node is in a rotation. undefined: its passwords are hidden or managed elsewhere, so not rotated. */
   standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
     if (loggedInWithFormer) return 'former';
-    const answer = this.question === undefined ? undefined : answers.at(-1);
+    const answer = this.probeCommand === undefined ? undefined : answers.at(-1);
     if (answer === undefined || 'error' in answer) return undefined;
     if (this.#mayHaveOthers) {
       const hashes = hashesIn(answer);
       if (hashes.length === 0) return undefined;
       if (hashes.every((hash) => hash === hashOf(this.#current))) return 'only';
       // Record the replaced hashes only once: a password that a later request adds is not a previous one.
-      if (this.#isNew) this.#replaced ??= hashes.filter((hash) => hash !== hashOf(this.#current));
-      const previous = [...this.#former.map(hashOf), ...(this.#replaced ?? [])];
+      if (this.#isNew) this.#replacedHashes ??= hashes.filter((hash) => hash !== hashOf(this.#current));
+      const previous = [...this.#former.map(hashOf), ...(this.#replacedHashes ?? [])];
       return previous.some((hash) => hashes.includes(hash)) ? 'both' : 'accepted';
     }
     const requirepass = list(answer)[1] ?? '';
@@ -89,10 +89,10 @@ export class NodePassword {
    * Returns the `user …` line for a config file, with only the group's passwords. Other passwords are the administrator's,
    * who revokes them in the file. During a rotation all are kept, since any of them may be the previous one.
    */
-  directive(aclList: readonly string[], inventory: Answer | undefined): string | undefined {
+  directive(aclList: readonly string[], getUserReply: Answer | undefined): string | undefined {
     const start = `user ${this.#username ?? 'default'} `;
     const listed = aclList.find((line) => line.startsWith(start))?.slice(start.length);
-    const hashes = inventory === undefined ? [hashOf(this.#current)] : hashesIn(inventory);
+    const hashes = getUserReply === undefined ? [hashOf(this.#current)] : hashesIn(getUserReply);
     const rules = listed?.split(' ') ?? hashes.map((hash) => `#${hash}`);
     const ours = [this.#addedHash, ...[this.#current, ...this.#former].map(hashOf)];
     const keepsAll = this.#isRotationRecorded || this.#isNew;
@@ -119,8 +119,8 @@ export class NodePassword {
   }
 
   /** Returns the commands that remove all passwords but the current one. `getUserReply` is the reply to ACL GETUSER. */
-  retireCommands(found: Answer | undefined): Command[] {
-    const others = hashesIn(found).filter((hash) => hash !== hashOf(this.#current));
+  retireCommands(getUserReply: Answer | undefined): Command[] {
+    const others = hashesIn(getUserReply).filter((hash) => hash !== hashOf(this.#current));
     const remove: Command[] =
       others.length === 0
         ? []
@@ -136,8 +136,8 @@ export class NodePassword {
 function hashesIn(answer: Answer | undefined): string[] {
   const flat = answer !== undefined && 'value' in answer && Array.isArray(answer.value) ? answer.value : [];
   const at = flat.indexOf('passwords');
-  const found: unknown = at < 0 ? [] : flat[at + 1];
-  return Array.isArray(found) ? found.map(String) : [];
+  const passwords: unknown = at < 0 ? [] : flat[at + 1];
+  return Array.isArray(passwords) ? passwords.map(String) : [];
 }
 
 function hashOf(secret: Secret): string {

@@ -16,19 +16,19 @@ import { RedisNode } from './redis-node.ts';
 /** Finds the controllers connected to a Redis by their names in CLIENT LIST, `understudy:GROUP[:EPOCH]` in every release. */
 export function presenceAt(redis: RedisNode, options: RedisNodeOptions): PresencePort {
   const isController = options.connectionName.startsWith('understudy:');
-  let known: readonly number[] = [];
+  let knownIds: readonly number[] = [];
 
   /** Lists them for the CLI or a waiting controller. With many clients, skips the full list while a known one is live. */
   async function listAsVisitor(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
-    const brief = await visitor.query([countClients, ...(known.length > 0 ? [listById(known)] : [])]);
+    const brief = await visitor.query([countClients, ...(knownIds.length > 0 ? [listById(knownIds)] : [])]);
     if (brief.kind !== 'done') return undefined;
     const isCrowded = clientCountIn(brief.value[0]) > fewClients;
     const present = describe(controllersIn(brief.value[1]));
     if (isCrowded && present.some(isLive)) return present;
-    const all = await visitor.query([listClients], isCrowded ? longListMs : undefined);
-    if (all.kind !== 'done') return undefined;
-    const found = controllersIn(all.value[0]);
-    known = found.map(({ id }) => id);
+    const fullList = await visitor.query([listClients], isCrowded ? longListMs : undefined);
+    if (fullList.kind !== 'done') return undefined;
+    const found = controllersIn(fullList.value[0]);
+    knownIds = found.map(({ id }) => id);
     return describe(found);
   }
 

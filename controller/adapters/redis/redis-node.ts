@@ -16,11 +16,11 @@ import { GuardProbe } from './guard/guard-probe.ts';
 import { ReplicationLogin } from './guard/guard-users.ts';
 import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { livenessInKey } from './key-liveness.ts';
-import { runWhileOpen, widenTcpWindow } from './late-commands.ts';
+import { runWithPadding, widenTcpWindow } from './late-commands.ts';
 import { LinkAddress } from './membership/link-address.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
-import { positionIn, positionQuestions } from './position.ts';
+import { positionCommands, positionIn } from './position.ts';
 import { BriefProbe } from './probe/brief-probe.ts';
 import { historyOfInfo, parseInfo } from './probe/info.ts';
 import { ServerProbe } from './probe/server-probe.ts';
@@ -53,16 +53,16 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly #lastProbe = new LastProbe();
   readonly #commandTimeoutMs: number;
   readonly #probe: ServerProbe;
-  readonly #writes: WriteTrial | undefined;
+  readonly #writeTrial: WriteTrial | undefined;
   readonly #guard: ResyncGuard;
   readonly #login: ReplicationLogin | undefined;
   readonly password: NodePassword | undefined;
   readonly access: UserAccess;
   readonly #options: RedisNodeOptions;
   readonly #link: LinkAddress;
-  #reached: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
-  #isGuarded = false;
-  #clients = 0;
+  #address: Pick<RedisData, 'ip' | 'isBehindProxy'> | undefined;
+  #hasResyncGuard = false;
+  #clientCount = 0;
 
   constructor(options: RedisNodeOptions) {
     this.#options = options;
@@ -77,7 +77,7 @@ export class RedisNode implements Required<RedisNodePort> {
       },
       list: (commands, timeoutMs) => this.#list(commands, timeoutMs),
     });
-    this.#writes = options.triesWrites === true ? new WriteTrial(options) : undefined;
+    this.#writeTrial = options.triesWrites === true ? new WriteTrial(options) : undefined;
     this.#controllers = new ControllerList(options);
     this.#claim = new EpochClaim(this.#held, options.connectionName, (connection, first, deadline) =>
       this.#controllers.read(connection, first, deadline),
@@ -102,15 +102,15 @@ export class RedisNode implements Required<RedisNodePort> {
 
   /** Probes in one round trip over the persistent connection. If that is lost meanwhile, it reconnects and asks again. */
   async observe(mayRecall = false): Promise<RedisView> {
-    const seen = await this.#link.notedIn(await this.#observe(mayRecall));
+    const probed = await this.#link.annotate(await this.#observe(mayRecall));
     const view =
-      seen.state === 'answers' && this.#reached !== undefined ? { ...seen, ...this.#reached } : seen;
+      probed.state === 'answers' && this.#address !== undefined ? { ...probed, ...this.#address } : probed;
     if (view.state === 'answers') {
-      this.#isGuarded = view.guard?.isOn === true;
-      this.#clients = view.clients ?? 0;
+      this.#hasResyncGuard = view.guard?.isOn === true;
+      this.#clientCount = view.clients ?? 0;
       this.#demotion.note(view);
     }
-    return this.#writes?.notedIn(view) ?? view;
+    return this.#writeTrial?.notedIn(view) ?? view;
   }
 
   async #observe(mayRecall: boolean): Promise<RedisView> {
@@ -128,7 +128,7 @@ export class RedisNode implements Required<RedisNodePort> {
       const commands = this.#probe.commands(connection, mayRecall);
       const reply = await connection.run(commands, timeoutMs);
       if (reply.kind === 'answered') {
-        this.#lastProbe.over(connection);
+        this.#lastProbe.noteConnection(connection);
         const answers = this.#probe.settle(connection, commands, reply.answers);
         if (commands.at(-1) === BriefProbe.question) {
           const view = this.#probe.recalled(answers);
@@ -136,7 +136,7 @@ export class RedisNode implements Required<RedisNodePort> {
           return view;
         }
         const view = this.#probe.view(answers, this.#login, {
-          passwordAsked: this.password?.question !== undefined,
+          passwordAsked: this.password?.probeCommand !== undefined,
           password: this.password?.standing(answers, connection.isFormer),
           certificate: this.#held.certificate,
           changes,
@@ -150,7 +150,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   #noteReached({ resolvedIp: ip, isBehindProxy }: Connection): void {
-    this.#reached = ip === undefined ? undefined : { ip, ...(isBehindProxy && { isBehindProxy }) };
+    this.#address = ip === undefined ? undefined : { ip, ...(isBehindProxy && { isBehindProxy }) };
     if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
   }
 
@@ -177,7 +177,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   claim(epoch: number): Promise<Outcome> {
-    return this.#controllers.patiently(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
+    return this.#controllers.retryAfterScan(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
   /** Lists all controllers' connections, ours included. Waits for a scan of the clients only if `hasArrived`. */
@@ -187,7 +187,7 @@ export class RedisNode implements Required<RedisNodePort> {
     const { connection } = opened;
     const read = () => this.#controllers.read(connection, [], this.#deadline().ignoreStalls());
     if (hasArrived) this.#controllers.forgetUnlessRecent();
-    const reply = await (hasArrived ? this.#controllers.patiently(read) : read());
+    const reply = await (hasArrived ? this.#controllers.retryAfterScan(read) : read());
     if (reply.kind !== 'done') return reply;
     this.#controllers.prepare();
     return { kind: 'done', value: { found: reply.value, ownId: connection.identity.id } };
@@ -198,15 +198,15 @@ export class RedisNode implements Required<RedisNodePort> {
     const deadline = this.#held.roundTrip.deadline(this.#commandTimeoutMs, connectTrips + 1).ignoreStalls();
     const opened = await this.#claim.connected(deadline);
     if (opened.kind !== 'ready') return opened;
-    const own: Command[] = [...positionQuestions, ['info', 'stats']];
-    const reply = await opened.connection.run([...own, ...this.#demotion.questions], deadline.left);
+    const baseCommands: Command[] = [...positionCommands, ['info', 'stats']];
+    const reply = await opened.connection.run([...baseCommands, ...this.#demotion.queries], deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
-    this.#lastProbe.over(opened.connection);
+    this.#lastProbe.noteConnection(opened.connection);
     const answers = reply.kind === 'answered' ? reply.answers : [];
-    this.#demotion.take(answers.slice(own.length));
-    this.#demotion.notePosition(answers.slice(0, own.length));
-    return positionIn(answers.slice(0, own.length));
+    this.#demotion.noteReplies(answers.slice(baseCommands.length));
+    this.#demotion.notePosition(answers.slice(0, baseCommands.length));
+    return positionIn(answers.slice(0, baseCommands.length));
   }
 
   /** Runs read-only commands, which need no claim. An error reply counts as an answer. */
@@ -220,7 +220,7 @@ export class RedisNode implements Required<RedisNodePort> {
   /** Runs commands that list clients. With many clients it uses a separate connection, so that no probe has to wait. */
   async #list(commands: readonly Command[], timeoutMs: number): Promise<readonly Answer[] | undefined> {
     const reply =
-      this.#clients <= fewClients
+      this.#clientCount <= fewClients
         ? await this.query(commands)
         : replyOf(await this.#held.once(commands, timeoutMs));
     return reply.kind === 'done' ? reply.value : undefined;
@@ -232,22 +232,22 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   async pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>> {
-    const own = [...pauseCommands(milliseconds), ...positionQuestions];
-    const reply = await this.#send([...own, ...this.#demotion.questions], 'countsAsProbe');
+    const baseCommands = [...pauseCommands(milliseconds), ...positionCommands];
+    const reply = await this.#send([...baseCommands, ...this.#demotion.queries], 'countsAsProbe');
     if (reply.kind !== 'done') return reply;
-    this.#demotion.take(reply.value.slice(own.length));
-    return positionIn(reply.value.slice(1, own.length));
+    this.#demotion.noteReplies(reply.value.slice(baseCommands.length));
+    return positionIn(reply.value.slice(1, baseCommands.length));
   }
 
   async resumeWrites(heldBy?: 'pause' | 'failover'): Promise<Outcome> {
     const outcome = await this.#change(heldBy === 'failover' ? ['failover', 'ABORT'] : ['client', 'UNPAUSE']);
-    if (outcome.kind === 'done') this.#writes?.forget();
+    if (outcome.kind === 'done') this.#writeTrial?.forget();
     return outcome;
   }
 
   async follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome> {
-    const membership = this.#isGuarded && how === undefined ? this.#options.membership : undefined;
-    const { host, port } = membership?.resolved(this.#options, primary) ?? primary;
+    const membership = this.#hasResyncGuard && how === undefined ? this.#options.membership : undefined;
+    const { host, port } = membership?.replicaOfTarget(this.#options, primary) ?? primary;
     const reply = await this.#changeRole([...this.#demotion.begin(), ['replicaof', host, port]]);
     if (reply.kind !== 'done') return reply;
     return { kind: 'done', ...(reply.value && { detail: { offset: reply.value.offset } }) };
@@ -337,19 +337,19 @@ export class RedisNode implements Required<RedisNodePort> {
     const password = this.password;
     if (password === undefined) return noPassword;
     const opened = await this.#pipeline();
-    const found = opened.kind === 'done' ? await opened.value([password.inventory]) : opened;
-    if (found.kind !== 'done') return found;
-    return this.#changePassword(password.retireCommands(found.value[0]));
+    const reply = opened.kind === 'done' ? await opened.value([password.getUserCommand]) : opened;
+    if (reply.kind !== 'done') return reply;
+    return this.#changePassword(password.retireCommands(reply.value[0]));
   }
 
   async setPasswordHash(hash: string, isAccepted: boolean): Promise<Outcome> {
     const password = this.password;
     if (password === undefined) return noPassword;
-    const found = await this.#send([['config', 'GET', 'aclfile']]);
-    if (found.kind !== 'done') return found;
+    const reply = await this.#send([['config', 'GET', 'aclfile']]);
+    if (reply.kind !== 'done') return reply;
     const outcome = await this.#changePassword(password.hashCommands(hash, isAccepted));
     return outcome.kind === 'done'
-      ? { ...outcome, detail: { aclFile: list(found.value[0])[1] ?? '' } }
+      ? { ...outcome, detail: { aclFile: list(reply.value[0])[1] ?? '' } }
       : outcome;
   }
 
@@ -388,7 +388,7 @@ export class RedisNode implements Required<RedisNodePort> {
   close(): void {
     this.#held.close();
     this.#controllers.close();
-    this.#writes?.close();
+    this.#writeTrial?.close();
   }
 
   #deadline(timeoutMs: number = this.#commandTimeoutMs): Deadline {
@@ -409,7 +409,7 @@ export class RedisNode implements Required<RedisNodePort> {
     if (ready.kind !== 'ready') return ready;
     const run = async (commands: readonly Command[]): ReturnType<Pipeline> => {
       this.#probe.changing();
-      return replyOf(await runWhileOpen(ready.connection, commands, deadline.left));
+      return replyOf(await runWithPadding(ready.connection, commands, deadline.left));
     };
     return { kind: 'done', value: Object.assign(run, { connection: ready.connection }) };
   }
@@ -430,10 +430,10 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#probe.changing();
     const refusal = how === 'onlyAsProbed' ? this.#lastProbe.refusal(ready.connection) : undefined;
     if (refusal !== undefined) return refusal;
-    const reply = await runWhileOpen(ready.connection, commands, deadline.left);
+    const reply = await runWithPadding(ready.connection, commands, deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
-    if (how === 'countsAsProbe') this.#lastProbe.over(ready.connection);
+    if (how === 'countsAsProbe') this.#lastProbe.noteConnection(ready.connection);
     return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
   }
 }

@@ -16,7 +16,7 @@ export function pauseCommands(milliseconds: number | undefined): Command[] {
 export class LastProbe {
   #connection: Wire | undefined;
 
-  over(connection: Wire): void {
+  noteConnection(connection: Wire): void {
     this.#connection = connection;
   }
 

@@ -5,16 +5,16 @@ import { list, type Send, textOf } from './answers.ts';
 import { parseInfo } from './probe/info.ts';
 import { RedisReason } from './refusals.ts';
 
-const busy = refused(
+const busyRefusal = refused(
   RedisReason.SaveBusy,
   'Redis is still writing another snapshot or its append-only file (INFO persistence shows which).',
 );
 
 /** Starts a BGSAVE. Refuses if one is already running, since that snapshot began before this call. */
 export async function startSave(send: Send): Promise<Outcome> {
-  const begun = await send([['bgsave']]);
-  if (begun.kind === 'refused' && /in progress|child process/.test(begun.message)) return busy;
-  return begun.kind === 'done' ? { kind: 'done' } : begun;
+  const reply = await send([['bgsave']]);
+  if (reply.kind === 'refused' && /in progress|child process/.test(reply.message)) return busyRefusal;
+  return reply.kind === 'done' ? { kind: 'done' } : reply;
 }
 
 /** Returns the path of the RDB file. Refuses while BGSAVE runs, or if it has failed. */
@@ -27,7 +27,7 @@ export async function savedFile(send: Send): Promise<Reply<string>> {
   if (reply.kind !== 'done') return reply;
   const [info, ...place] = reply.value;
   const persistence = parseInfo(textOf(info));
-  if (persistence.get('rdb_bgsave_in_progress') === '1') return busy;
+  if (persistence.get('rdb_bgsave_in_progress') === '1') return busyRefusal;
   if (persistence.get('rdb_last_bgsave_status') !== 'ok')
     return refused(RedisReason.SnapshotFailed, `Redis could not write its snapshot. ${snapshotCauses}`);
   const [directory, file] = place.map((answer) => list(answer)[1] ?? '');

@@ -38,30 +38,30 @@ async function directivesOf(
   view: ServerView,
 ): ReturnType<StartRecord['directives']> {
   const { password } = redis;
-  const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.inventory] : [])]);
+  const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.getUserCommand] : [])]);
   if (reply.kind !== 'done') return reply;
   const users = list(reply.value[0]);
   // With the resync guard off, a replica that was down still logs in as the guard's ACL user, so keep those users.
-  const admitted = users.filter((line) => {
+  const enabledGuardUsers = users.filter((line) => {
     const [, name, state] = line.split(' ');
     return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';
   });
   const settings = [...appliedSettings(spec, view.config), ...deviatingSettings(spec, view)].flatMap(
-    ([name, value]) => linesOf(name, value),
+    ([name, value]) => configLinesOf(name, value),
   );
-  const marks = spec.nodes.flatMap(({ name }) => {
+  const groupIdLines = spec.nodes.flatMap(({ name }) => {
     const mark = membership?.markOf(name);
     return mark ? [`# mark ${guardUser(name)} ${mark}`] : [];
   });
-  const own = password?.directive(users, reply.value[1]);
+  const passwordLine = password?.directive(users, reply.value[1]);
   return {
     kind: 'done',
     value: [
       `# ${view.configFile ?? ''}`,
-      ...marks,
+      ...groupIdLines,
       ...settings,
-      ...admitted,
-      ...(own === undefined ? [] : [own]),
+      ...enabledGuardUsers,
+      ...(passwordLine === undefined ? [] : [passwordLine]),
     ],
   };
 }
@@ -76,7 +76,7 @@ const argsPerLine: ReadonlyMap<string, number> = new Map([
   ['shutdown-on-sigterm', Number.POSITIVE_INFINITY],
 ]);
 
-function linesOf(name: string, value: string): string[] {
+function configLinesOf(name: string, value: string): string[] {
   const size = argsPerLine.get(name);
   if (size === undefined || value === '') return [`${name} "${value.replace(/["\\]/g, '\\$&')}"`];
   // Save points add up, unless the earlier ones are cleared.

@@ -9,7 +9,7 @@ import { codeOf, errorText } from '../../ports/error-code.ts';
 import { type GroupNode, settingsOf } from '../../ports/group-nodes.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { answersPlainly } from '../redis/transport/port-checks.ts';
+import { answersWithoutTls } from '../redis/transport/port-checks.ts';
 import { readRedisSecrets } from '../secrets/redis-secrets.ts';
 import { systemAuthorities } from '../tls/certificate-chain.ts';
 import { feedAddress, routeTo } from './rdb-feed.ts';
@@ -56,7 +56,7 @@ export async function feedTls(
   );
   if (speaksTls) return identityOf(options);
   // Behind a tunnel, replication is encrypted although Redis knows nothing of it.
-  if (isLoopback(host) || (await answersPlainly(node.endpoint, AbortSignal.timeout(plainCheckMs))))
+  if (isLoopback(host) || (await answersWithoutTls(node.endpoint, AbortSignal.timeout(plainCheckMs))))
     return undefined;
   throw new UnderstudyError(
     'NotSupported',
@@ -109,8 +109,8 @@ async function localIdentity(
 
 /** Reads only a small regular file: the server names the path, which may be a device or a pipe. */
 async function pemIn(file: string): Promise<Buffer> {
-  const found = await stat(file);
-  return found.isFile() && found.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);
+  const stats = await stat(file);
+  return stats.isFile() && stats.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);
 }
 
 /** Rejects unless an in-memory handshake passes a replica's checks: key, chain, dates and purpose, but not the name. */

@@ -1,7 +1,7 @@
 import { type Grammar, Scanner, Token } from '../backup/rdb/scanner.ts';
 
 /** Commands that change no key, and are dropped. A replayed PUBLISH would reach its subscribers twice. */
-const withoutEffect = /^(PING|REPLCONF|S?PUBLISH)$/i;
+const nonWriteCommands = /^(PING|REPLCONF|S?PUBLISH)$/i;
 const [zero, carriageReturn] = [48, 13];
 const sliceBytes = 65_536;
 
@@ -11,19 +11,19 @@ const sliceBytes = 65_536;
  */
 export async function* onlyWrites(
   stream: AsyncIterable<Buffer>,
-  wasCut = (): boolean => false,
+  wasTruncated = (): boolean => false,
 ): AsyncGenerator<Buffer> {
   const writes: Buffer[] = [];
   let transaction: Buffer[] | undefined;
   let unparsedBytes = 0;
   const scanner = new Scanner(function* (input): Grammar {
     for (;;) {
-      input.record();
+      input.startRecording();
       const name = yield* readCommand(input);
-      const whole = input.recorded();
-      unparsedBytes -= whole.length;
+      const commandBytes = input.stopRecording();
+      unparsedBytes -= commandBytes.length;
       if (/^MULTI$/i.test(name)) transaction = [];
-      if (!withoutEffect.test(name)) (transaction ?? writes).push(whole);
+      if (!nonWriteCommands.test(name)) (transaction ?? writes).push(commandBytes);
       if (transaction === undefined || !/^EXEC$/i.test(name)) continue;
       writes.push(Buffer.concat(transaction));
       transaction = undefined;
@@ -34,7 +34,7 @@ export async function* onlyWrites(
     scanner.feed(chunk);
     yield Buffer.concat(writes.splice(0));
   }
-  if ((unparsedBytes !== 0 || transaction !== undefined) && !wasCut())
+  if ((unparsedBytes !== 0 || transaction !== undefined) && !wasTruncated())
     throw new RangeError('the replication stream ends within a command');
 }
 
@@ -50,8 +50,8 @@ function* readCommand(input: Scanner): Grammar<string> {
   return name ?? '';
 }
 
-function* readLength(sign: string): Grammar<number> {
-  if ((yield Token.byte) !== sign.charCodeAt(0))
+function* readLength(prefix: string): Grammar<number> {
+  if ((yield Token.byte) !== prefix.charCodeAt(0))
     throw new RangeError('the replication stream holds no command');
   let value = 0;
   for (let byte = yield Token.byte; byte !== carriageReturn; byte = yield Token.byte)

@@ -43,8 +43,8 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
     for await (const [name = '', ...args] of requests(socket)) {
       const command = name.toUpperCase();
       if (command === 'AUTH') {
-        const given = digest(withoutMark(args.at(-1) ?? ''));
-        isAuthenticated ||= passwords.some((one) => timingSafeEqual(digest(one.reveal()), given));
+        const givenDigest = digest(withoutMark(args.at(-1) ?? ''));
+        isAuthenticated ||= passwords.some((one) => timingSafeEqual(digest(one.reveal()), givenDigest));
       }
       if (socket.writableNeedDrain) return;
       if (command === 'PING') socket.write('+PONG\r\n');
@@ -101,18 +101,18 @@ async function* fullResync({
   rdb,
   onFailure,
 }: FeedOptions): AsyncGenerator<Buffer | string> {
-  const mark = randomBytes(20).toString('hex');
-  yield `+FULLRESYNC ${replicationId} ${offset}\r\n$EOF:${mark}\r\n`;
+  const eofMarker = randomBytes(20).toString('hex');
+  yield `+FULLRESYNC ${replicationId} ${offset}\r\n$EOF:${eofMarker}\r\n`;
   try {
     yield* rdb();
   } catch (cause) {
     onFailure(cause instanceof Error ? cause : new Error(String(cause)));
     throw cause;
   }
-  yield mark;
+  yield eofMarker;
 }
 
-const routeMs = 10_000;
+const routeTimeoutMs = 10_000;
 
 interface FeedAddress {
   readonly listen: FeedOptions['listen'];
@@ -122,14 +122,14 @@ interface FeedAddress {
 
 /** Chooses where to listen: UNDERSTUDY_RESTORE_ADDRESS (for NAT or a firewall), or else the address that faces the node. */
 export async function feedAddress(node: Endpoint): Promise<FeedAddress> {
-  const fixed = process.env.UNDERSTUDY_RESTORE_ADDRESS;
-  if (fixed) {
-    const [, host, digits] = /^\[?([\w.:-]+?)\]?:(\d+)$/.exec(fixed) ?? [];
+  const configured = process.env.UNDERSTUDY_RESTORE_ADDRESS;
+  if (configured) {
+    const [, host, digits] = /^\[?([\w.:-]+?)\]?:(\d+)$/.exec(configured) ?? [];
     const port = Number(digits);
     if (host !== undefined && port > 0 && port < 65_536) return { host, listen: { port } };
     throw new UnderstudyError(
       'BadUsage',
-      `The controller's UNDERSTUDY_RESTORE_ADDRESS must be HOST:PORT, but is "${fixed}".`,
+      `The controller's UNDERSTUDY_RESTORE_ADDRESS must be HOST:PORT, but is "${configured}".`,
     );
   }
   const { local: host } = await routeTo(node);
@@ -140,7 +140,7 @@ export async function feedAddress(node: Endpoint): Promise<FeedAddress> {
 export async function routeTo(node: Endpoint): Promise<Readonly<Record<'local' | 'remote', string>>> {
   const socket = connect(node);
   try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(routeMs) });
+    await once(socket, 'connect', { signal: AbortSignal.timeout(routeTimeoutMs) });
     return { local: socket.localAddress ?? '127.0.0.1', remote: socket.remoteAddress ?? '' };
   } finally {
     socket.destroy();

@@ -8,7 +8,7 @@ import type { RedisNodePort } from '../../ports/redis-node.ts';
 import type { SecretsPort } from '../../ports/secrets.ts';
 import type { SerialQueue } from '../../ports/task.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { noteRestored } from '../backup/backups.ts';
+import { markRestored } from '../backup/backups.ts';
 import { byteCount, tapped } from '../backup/chunks.ts';
 import { findCopy } from '../backup/find-copy.ts';
 import { inStore } from '../backup/in-store.ts';
@@ -37,9 +37,9 @@ export async function runRestoreJob(context: Job): Promise<void> {
   );
   const job = { ...context, nodes };
   if (step === 'Prepare') await prepare(job);
-  if (step === 'SaveCurrent') await backUp(job);
+  if (step === 'SaveCurrent') await finishUndoBackup(job);
   if (step === 'Load') await serveBackup(job);
-  if (step === 'Replicate') await markUndo(job);
+  if (step === 'Replicate') await recordUndoBackup(job);
 }
 
 const storeOf = ({ group, secrets, nodes, restore, signal }: Job) => ({
@@ -84,8 +84,8 @@ async function backUpAhead(job: Job, before: string): Promise<string> {
   if (canAddTail(first)) {
     const tail = new Tail(retryingNode(options.primary, lifetime), first, lifetime);
     // The tail outlives this step, and is stored even if the restore is cancelled.
-    const place = { ...storeOf(job), signal: job.groupSignal };
-    const stored = inStore(place, (store) => tail.storeIn(store)).catch(() => false);
+    const storeOptions = { ...storeOf(job), signal: job.groupSignal };
+    const stored = inStore(storeOptions, (store) => tail.storeIn(store)).catch(() => false);
     tails.set(lifetime, { tail, stored });
   }
   return first.id;
@@ -108,13 +108,13 @@ const undoOptions = (job: Job) => ({
   signal: job.signal,
 });
 
-async function backUp(job: Job): Promise<void> {
+async function finishUndoBackup(job: Job): Promise<void> {
   const before = job.restore.backup ?? '';
   const { tail, stored } = tails.get(job.lifetime) ?? {};
   tail?.end();
-  const whole = (await stored) === true ? tail?.first : undefined;
+  const completed = (await stored) === true ? tail?.first : undefined;
   const backup =
-    whole ??
+    completed ??
     (await inStore(storeOf(job), (store) =>
       saveCurrent({ ...undoOptions(job), store, before }, job.restore.ahead),
     ));
@@ -157,11 +157,11 @@ async function serveBackup(job: Job): Promise<void> {
   report({ feed: { host, port, replicationId, ...end } });
 }
 
-async function markUndo(job: Job): Promise<void> {
+async function recordUndoBackup(job: Job): Promise<void> {
   const { before: id, backup: before, ahead, failure } = job.restore;
   if (id !== undefined && failure === undefined)
     await inStore(storeOf(job), async (store) => {
-      await noteRestored(store, { id, before });
+      await markRestored(store, { id, before });
       if (ahead !== undefined && ahead !== id) await removeSuperseded(store, ahead);
     });
   job.report({});

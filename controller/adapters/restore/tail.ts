@@ -77,9 +77,9 @@ export class Tail {
       isLast = ended.aborted;
       const view = await primary.redis.observe();
       if (view.state !== 'answers' && view.state !== 'refused' && !isLast) continue;
-      const isSame =
+      const isSamePrimary =
         view.state === 'answers' && view.role === 'primary' && view.replicationId === replicationId;
-      if (!isSame || (view.backlog?.start ?? Infinity) > offset + 1 || primary.snapshot === undefined)
+      if (!isSamePrimary || (view.backlog?.start ?? Infinity) > offset + 1 || primary.snapshot === undefined)
         throw new UnderstudyError('BackupFailed', `The backlog of ${primary.name} no longer has all writes.`);
       const bytes = view.offset - offset;
       const minBytes = checks < maxChecks ? batchBytes : pingBytes + 1;

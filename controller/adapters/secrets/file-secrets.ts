@@ -17,7 +17,7 @@ const pollMs = 900;
 /** New content counts once it has not changed for this long (ms): before that, it may be half written. */
 const settleMs = 250;
 
-interface Watched {
+interface WatchedFile {
   readonly secret: WatchedSecret;
   readonly stop: () => void;
 }
@@ -27,7 +27,7 @@ export class FileSecrets implements SecretsPort {
   readonly loginBackoffs: Map<string, object>;
   readonly #surroundings: SecretSurroundings;
   readonly #passwords: GroupPasswords;
-  readonly #watched = new Map<string, Watched>();
+  readonly #watched = new Map<string, WatchedFile>();
   #listener: () => void = () => undefined;
 
   /** `keepIn`: a folder where passwords are kept for the next process. Absent: they are not kept. */
@@ -73,9 +73,9 @@ export class FileSecrets implements SecretsPort {
   keepOnly(groups: readonly FailoverGroup[]): void {
     const { folder, masker } = this.#surroundings;
     const sources = groups.flatMap(({ spec }) => secretSourcesIn(spec));
-    const named = new Set(sources.map(([, { file = '' }]) => resolve(folder, file)));
+    const filesInUse = new Set(sources.map(([, { file = '' }]) => resolve(folder, file)));
     for (const [file, { stop }] of this.#watched) {
-      if (named.has(file)) continue;
+      if (filesInUse.has(file)) continue;
       stop();
       this.#watched.delete(file);
     }
@@ -99,7 +99,7 @@ export class FileSecrets implements SecretsPort {
     return secret.valueFor(read);
   }
 
-  #watch(file: string, secret: WatchedSecret): Watched {
+  #watch(file: string, secret: WatchedSecret): WatchedFile {
     const path = readablePath(file, this.#surroundings.env);
     const check = (): void => this.#check(file, path);
     watchFile(path, { interval: pollMs, persistent: false }, check);

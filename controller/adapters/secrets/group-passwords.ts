@@ -73,11 +73,11 @@ export class GroupPasswords {
 
   #importLegacy(sourceFile: string): readonly string[] {
     const path = this.#path('password', sourceFile);
-    const kept = parseFile(path, legacySchema);
-    if (path === undefined || kept === undefined) return [];
+    const legacy = parseFile(path, legacySchema);
+    if (path === undefined || legacy === undefined) return [];
     // The legacy file names no group, so delete it before an unrelated group can use the same password file.
     setTimeout(() => void rm(path, { force: true }).catch(() => undefined), legacyTtlMs).unref();
-    return [kept.value ?? [], kept.former ?? [], kept.earlier ?? []].flat();
+    return [legacy.value ?? [], legacy.former ?? [], legacy.earlier ?? []].flat();
   }
 
   #path(prefix: string, key: string): string | undefined {

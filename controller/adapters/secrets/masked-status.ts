@@ -30,7 +30,7 @@ export function withoutSecrets(
   const status = mapStrings(record.status, (text, field) => (prose.has(field) ? masker.mask(text) : text));
   if (status === record.status) return decision;
   // Lifting a write fence may need the write as proof that this controller still leads.
-  const isNeeded = decision.actions.some(opensToWrites) || isWorthWriting(recorded, status, wall);
-  const masked = isNeeded ? [{ ...record, status }] : [];
+  const isWriteNeeded = decision.actions.some(opensToWrites) || isWorthWriting(recorded, status, wall);
+  const masked = isWriteNeeded ? [{ ...record, status }] : [];
   return { ...decision, status, actions: decision.actions.flatMap((one) => (one === record ? masked : one)) };
 }

@@ -25,12 +25,12 @@ export async function readRedisSecrets(
     source === undefined ? {} : secrets.read(source, { ...place, namespace });
   const source = await read(auth?.passwordFrom, { field, isPassword: true, passwordOf: group });
   const { current: password, former = [] } = source;
-  const before = await read(auth?.formerPasswordFrom, {
+  const formerInSpec = await read(auth?.formerPasswordFrom, {
     field: 'spec.redis.auth.formerPasswordFrom',
     isPassword: true,
   });
   const { current: authority } = await read(tls?.caFrom, { field: 'spec.redis.tls.caFrom' });
-  const formerPasswords = [before.current ?? [], former].flat();
+  const formerPasswords = [formerInSpec.current ?? [], former].flat();
   return {
     ...(password === undefined ? {} : { password, source: { ...source, current: password } }),
     formerPasswords,

@@ -44,14 +44,14 @@ export function withoutNewline(text: string): string {
 }
 
 async function fromFile(
-  named: string,
+  pathInSpec: string,
   place: SecretPlace,
   env: SecretSurroundings['env'],
   unitText?: UnitText,
 ): Promise<string> {
   const loadedFrom =
-    unitText === undefined || existsSync(named) ? undefined : await originOf(named, unitText);
-  const file = loadedFrom ?? secretOrigin(named);
+    unitText === undefined || existsSync(pathInSpec) ? undefined : await originOf(pathInSpec, unitText);
+  const file = loadedFrom ?? secretOrigin(pathInSpec);
   let text: string;
   try {
     text = decodeSecret(await readFile(readablePath(file, env)));
@@ -63,9 +63,9 @@ async function fromFile(
   return validated(withoutNewline(text), file, place);
 }
 
-function remedyFor(file: string, code: string, isForPerson: boolean): string {
+function remedyFor(file: string, code: string, isCliCommand: boolean): string {
   const service = serviceOf(file);
-  if (code === 'EACCES' && isForPerson) return 'Run this command as root, or fix its permissions.';
+  if (code === 'EACCES' && isCliCommand) return 'Run this command as root, or fix its permissions.';
   if (code === 'EACCES')
     return 'Fix its permissions. The service reads secrets from /etc/understudy, which needs: systemctl status understudy-secrets';
   return service === undefined || code !== 'ENOENT'
@@ -77,8 +77,8 @@ function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundin
   const value = env[name];
   if (value !== undefined) return validated(value, `$${name}`, place);
   // A name that is not in upper case may be the secret itself.
-  const shown = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
-  const message = `${place.field}: the environment variable ${shown} is not set. Set it for this command and for the controller.`;
+  const shownName = /^[A-Z_]+[A-Z\d_]{0,4}$|^[A-Z\d]+_[A-Z\d_]+$/.test(name) ? name : 'that it names';
+  const message = `${place.field}: the environment variable ${shownName} is not set. Set it for this command and for the controller.`;
   throw new UnderstudyError('SecretUnavailable', message);
 }
 

@@ -34,13 +34,13 @@ export function syncMirror(source: string, target: string): string[] {
 
 function syncFolder(source: string, target: string, parents: readonly string[]): string[] {
   const exists = statSync(source, { throwIfNoEntry: false }) !== undefined;
-  const real = exists ? realpathSync(source) : source;
-  if (parents.includes(real)) return [`${source} links to a folder that contains it, and is skipped`];
+  const realPath = exists ? realpathSync(source) : source;
+  if (parents.includes(realPath)) return [`${source} links to a folder that contains it, and is skipped`];
   const names = new Set([...(exists ? readdirSync(source) : []), ...readdirSync(target)]);
   names.delete('.git');
   return [...names].flatMap((name) => {
     try {
-      return syncEntry(join(source, name), join(target, name), [...parents, real]);
+      return syncEntry(join(source, name), join(target, name), [...parents, realPath]);
     } catch (cause) {
       return [`${join(source, name)} cannot be copied (${codeOf(cause)})`];
     }

@@ -1,17 +1,17 @@
 /** With `ignoreStalls`, the clock is read this often (ms). The part of a gap beyond `maxGapMs` counts as a stall. */
 const stepMs = 100;
-const longestGapMs = 120;
+const maxGapMs = 120;
 
 /** A point in time, on the monotonic clock, by which a whole call must have ended (docs/design/clocks.md#timeouts). */
 export class Deadline {
   #readAt = performance.now();
-  #at: number;
+  #expiresAt: number;
   #ignoresStalls = false;
   readonly #extraMs: (() => number) | undefined;
 
   /** `extraMs`: time on top, which may change while the deadline runs. */
   constructor(milliseconds: number, extraMs?: () => number) {
-    this.#at = this.#readAt + milliseconds;
+    this.#expiresAt = this.#readAt + milliseconds;
     this.#extraMs = extraMs;
   }
 
@@ -24,9 +24,9 @@ export class Deadline {
   /** Milliseconds left; 0 when it has passed. */
   get left(): number {
     const now = performance.now();
-    if (this.#ignoresStalls) this.#at += Math.max(0, now - this.#readAt - longestGapMs);
+    if (this.#ignoresStalls) this.#expiresAt += Math.max(0, now - this.#readAt - maxGapMs);
     this.#readAt = now;
-    return Math.max(0, this.#at + (this.#extraMs?.() ?? 0) - now);
+    return Math.max(0, this.#expiresAt + (this.#extraMs?.() ?? 0) - now);
   }
 
   /** Runs `call` at expiry, unless cancelled. `readsFirst`: after pending I/O, which Node runs after overdue timers. */

@@ -15,9 +15,9 @@ export function monotonicClock(): Clock {
     wallAheadMs: () => {
       const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
       // The process may have been paused between the readings, so the step is only known to lie in this range.
-      const [least, most] = [wall - offset - after, wall - offset - before];
-      const isWithin = (ms: number): boolean => least - minStepMs < ms && ms < most + minStepMs;
-      if (!isWithin(aheadMs)) aheadMs = isWithin(0) ? 0 : Math.round(most);
+      const [min, max] = [wall - offset - after, wall - offset - before];
+      const isWithin = (ms: number): boolean => min - minStepMs < ms && ms < max + minStepMs;
+      if (!isWithin(aheadMs)) aheadMs = isWithin(0) ? 0 : Math.round(max);
       return aheadMs;
     },
     now: () => offset + performance.now(),
@@ -45,7 +45,7 @@ function startAbsenceLog(offset: number): AbsenceLog {
 /** How often (ms) the process notes that it runs. */
 const tickMs = 250;
 /** A longer gap (ms) between two ticks is an absence. A shorter one is ordinary load. */
-const longestGapMs = 750;
+const maxGapMs = 750;
 /** Older absences are forgotten and count as running time, so waits still end in a controller that stalls constantly. */
 const maxAbsences = 32;
 
@@ -60,7 +60,7 @@ class AbsenceLog {
 
   /** Returns the absences so far, oldest first. Every reader ticks, since it may run before the overdue timer does. */
   tick(now: number): readonly Absence[] {
-    if (now - this.#tickedAt > longestGapMs)
+    if (now - this.#tickedAt > maxGapMs)
       this.#absences = [...this.#absences, { from: this.#tickedAt, to: now }].slice(-maxAbsences);
     this.#tickedAt = now;
     return this.#absences;

@@ -22,13 +22,13 @@ const unitSeconds: Readonly<Record<string, number>> = {
 };
 
 /** The cap (s) for a time span in a systemd unit file. `infinity` is read as this value too. */
-const longestSeconds = 3600;
+const maxSeconds = 3600;
 
 /** Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid. */
 export function parseTimeSpan(text: string): number | undefined {
-  if (text === 'infinity') return longestSeconds;
+  if (text === 'infinity') return maxSeconds;
   const seconds = sumOfParts(text);
-  return seconds === undefined ? undefined : Math.min(seconds, longestSeconds);
+  return seconds === undefined ? undefined : Math.min(seconds, maxSeconds);
 }
 
 /** Reads the value of a flag in `unit`: a plain number of them, or a time span. undefined: it is invalid. */
@@ -45,9 +45,9 @@ function sumOfParts(text: string): number | undefined {
   if (text.trim() === '' || text.replace(part, '').trim() !== '') return undefined;
   let seconds = 0;
   for (const [, number = '', unit = ''] of text.matchAll(part)) {
-    const each = Object.hasOwn(unitSeconds, unit) ? unitSeconds[unit] : undefined;
-    if (each === undefined) return undefined;
-    seconds += Number(number) * each;
+    const secondsPerUnit = Object.hasOwn(unitSeconds, unit) ? unitSeconds[unit] : undefined;
+    if (secondsPerUnit === undefined) return undefined;
+    seconds += Number(number) * secondsPerUnit;
   }
   return seconds;
 }

@@ -21,8 +21,8 @@ export function adviceIfStuck(
   { start, restart }: ControllerAdvice,
   { isRunning, isUnresponsive, connections }: Liveness,
 ): ControllerAdvice | undefined {
-  const stuck = (sign: string): ControllerAdvice => ({
-    absent: `The controller is stuck (${sign})`,
+  const stuck = (symptom: string): ControllerAdvice => ({
+    absent: `The controller is stuck (${symptom})`,
     start: isRunning ? restart : say`Its machine may be down. ${start}`,
     restart,
     isStuck: true,

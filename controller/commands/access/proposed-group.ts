@@ -28,10 +28,10 @@ const invalid = (message: string): UnderstudyError => new UnderstudyError('Group
 
 /** Reads the proposed groups in a file or folder. Throws UnderstudyError. */
 export async function readProposed(
-  named: string,
+  givenPath: string,
   choice: GroupChoice,
 ): Promise<{ isFolder: boolean; groups: ProposedGroup[] }> {
-  const path = resolve(named);
+  const path = resolve(givenPath);
   const files = (await isLink(path)) ? undefined : await groupFilesIn(path).catch(() => undefined);
   const groups: ProposedGroup[] = [];
   const names = new GroupNames();
@@ -117,20 +117,20 @@ export function asIfApplied(
   { group, written }: Omit<ProposedGroup, 'file'>,
 ): FailoverGroup {
   const { annotations = {}, managedFields = [] } = live.metadata;
-  const last = lastApplied(annotations);
-  const applies = managedFields.filter(
+  const lastManifest = lastApplied(annotations);
+  const applyEntries = managedFields.filter(
     (entry) => valueAt(entry, 'operation') === 'Apply' || /^helm/.test(String(valueAt(entry, 'manager'))),
   );
-  const stays = (...path: string[]): boolean =>
-    [written, last].every((manifest) => valueAt(manifest, ...path) === undefined) &&
-    applies.every((entry) => valueAt(entry, 'fieldsV1', ...path.map((key) => `f:${key}`)) === undefined);
-  const kept = Object.entries(annotations).filter(([name]) => stays('metadata', 'annotations', name));
+  const isUnmanaged = (...path: string[]): boolean =>
+    [written, lastManifest].every((manifest) => valueAt(manifest, ...path) === undefined) &&
+    applyEntries.every((entry) => valueAt(entry, 'fieldsV1', ...path.map((key) => `f:${key}`)) === undefined);
+  const kept = Object.entries(annotations).filter(([name]) => isUnmanaged('metadata', 'annotations', name));
   return {
     ...group,
     metadata: {
       ...group.metadata,
       annotations: { ...Object.fromEntries(kept), ...group.metadata.annotations },
     },
-    spec: { ...group.spec, paused: (stays('spec', 'paused') ? live : group).spec.paused },
+    spec: { ...group.spec, paused: (isUnmanaged('spec', 'paused') ? live : group).spec.paused },
   };
 }

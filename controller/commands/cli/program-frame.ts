@@ -60,20 +60,20 @@ export function portNumber(text: string): number {
   throw new InvalidArgumentError('must be a number from 1 to 65535.');
 }
 
-const durationWithin =
-  (unit: 's' | 'ms', least: string, most: string, examples: string) =>
+const durationParser =
+  (unit: 's' | 'ms', min: string, max: string, examples: string) =>
   (text: string): number => {
     const read = (one: string): number => parseDuration(one, unit) ?? Number.NaN;
     const value = read(text);
-    if (value >= read(least) && value <= read(most)) return value;
+    if (value >= read(min) && value <= read(max)) return value;
     throw new InvalidArgumentError(
-      `must be a number of ${unit === 's' ? 'seconds' : 'milliseconds'} or a duration such as ${examples}, from ${least} to ${most}.`,
+      `must be a number of ${unit === 's' ? 'seconds' : 'milliseconds'} or a duration such as ${examples}, from ${min} to ${max}.`,
     );
   };
 
-export const milliseconds = durationWithin('ms', '10ms', '1m', '500ms or 2s');
-export const seconds = durationWithin('s', '0', '24h', '90s, 5m or 1h30m');
-const expirySeconds = durationWithin('s', '1s', '9999d', '90s, 1h30m or 3d');
+export const milliseconds = durationParser('ms', '10ms', '1m', '500ms or 2s');
+export const seconds = durationParser('s', '0', '24h', '90s, 5m or 1h30m');
+const expirySeconds = durationParser('s', '1s', '9999d', '90s, 1h30m or 3d');
 /** Parses the value of --for into milliseconds. */
 export const timeSpan = (text: string): number => Math.round(expirySeconds(text) * 1000);
 

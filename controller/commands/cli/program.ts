@@ -87,10 +87,10 @@ export async function runProgram(args: readonly string[], terminal: Terminal): P
 }
 
 function printFailure(terminal: Terminal, json: boolean, error: unknown): ExitCode {
-  const known = error instanceof UnderstudyError;
-  const code = known ? exitCodeOf(error.code) : ExitCode.failed;
+  const isKnownError = error instanceof UnderstudyError;
+  const code = isKnownError ? exitCodeOf(error.code) : ExitCode.failed;
   const message = describeFault(error);
-  if (json) printFailureJson(terminal, code, known ? error.code : 'Unexpected', message);
+  if (json) printFailureJson(terminal, code, isKnownError ? error.code : 'Unexpected', message);
   else terminal.err(`${message}\n`);
   return code;
 }

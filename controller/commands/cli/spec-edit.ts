@@ -29,7 +29,7 @@ type SpecRequest =
   | { readonly kind: 'failback' }
   | { readonly kind: 'paused'; readonly paused: boolean };
 
-export const requested = (access: GroupAccess, request: SpecRequest): CommandOutcome => ({
+export const requestedOutcome = (access: GroupAccess, request: SpecRequest): CommandOutcome => ({
   code: ExitCode.done,
   text: `Requested. To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
   document: { outcome: 'requested', group: access.group.metadata.name, ...request },

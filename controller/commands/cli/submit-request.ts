@@ -15,10 +15,10 @@ import { type CommandOutcome, refused } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
 /** How long the controller may take to start or refuse a request. */
-const answerSeconds = 10;
+const responseSeconds = 10;
 
 /** How long a command waits for a running scheduled backup, which often ends quickly, before it is refused. */
-const backupSeconds = 30;
+const backupWaitSeconds = 30;
 
 type Kind = 'drill' | 'rollout';
 
@@ -47,10 +47,10 @@ export function recordedNow({ commandOptions }: GroupAccess, status: Status): Re
 
 /** Like `recordedNow`, but first waits briefly for a running scheduled backup to end. */
 export async function recordedAfterBackup(terminal: Terminal, access: GroupAccess): Promise<Recorded> {
-  const isOver = ({ backups }: Status): boolean => backups?.open === undefined;
-  if (!isOver((await access.record()).status)) {
-    terminal.err(`Waiting up to ${backupSeconds} s for the scheduled backup to finish.\n`);
-    await untilTrue(access, backupSeconds, isOver);
+  const isBackupDone = ({ backups }: Status): boolean => backups?.open === undefined;
+  if (!isBackupDone((await access.record()).status)) {
+    terminal.err(`Waiting up to ${backupWaitSeconds} s for the scheduled backup to finish.\n`);
+    await untilTrue(access, backupWaitSeconds, isBackupDone);
   }
   return recordedNow(access, (await access.record()).status);
 }
@@ -82,10 +82,10 @@ async function submit(
   access: GroupAccess,
   { kind, annotation, request, obstacle }: Submission,
 ): Promise<RequestRefusal | undefined> {
-  const running = blocker(await recordedAfterBackup(terminal, access), kind);
-  if (running !== undefined) return running;
+  const conflict = blocker(await recordedAfterBackup(terminal, access), kind);
+  if (conflict !== undefined) return conflict;
   await access.request(annotation, () => request);
-  if (!(await untilTrue(access, answerSeconds, (status) => isAnswered(status[`${kind}s`], request))))
+  if (!(await untilTrue(access, responseSeconds, (status) => isAnswered(status[`${kind}s`], request))))
     await access.request(annotation, (value) => (value === request ? '' : value));
   const { status } = await access.record();
   const records = status[`${kind}s`];
@@ -93,6 +93,6 @@ async function submit(
   if (isAnswered(records, request)) return undefined;
   const ready = conditionOf(status, 'Ready');
   if (ready?.reason === Reason.CrdTooOld) return ready;
-  const message = `The controller did not respond within ${answerSeconds} s. Check its log, its clock, and that it is not older than this command.`;
+  const message = `The controller did not respond within ${responseSeconds} s. Check its log, its clock, and that it is not older than this command.`;
   return obstacle?.(status) ?? { reason: 'NotBegun', message };
 }

@@ -31,11 +31,11 @@ export const certificateLog =
 function problemOf(file: string, pem: string): string | undefined {
   const certificate = attempt(() => new X509Certificate(pem));
   const key: KeyObject | undefined = attempt(() => createPrivateKey(pem));
-  const join = `Put both into one file: cat tls.crt tls.key >${shellWord(file)}`;
-  if (certificate === undefined) return `${file} has no certificate in PEM. ${join}`;
+  const joinAdvice = `Put both into one file: cat tls.crt tls.key >${shellWord(file)}`;
+  if (certificate === undefined) return `${file} has no certificate in PEM. ${joinAdvice}`;
   if (/^-----BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(pem))
     return `The private key in ${file} has a passphrase. To remove it, run: openssl pkey -in ${shellWord(file)} -out tls.key`;
-  if (key === undefined) return `${file} has no private key in PEM. ${join}`;
+  if (key === undefined) return `${file} has no private key in PEM. ${joinAdvice}`;
   if (certificate.checkPrivateKey(key)) return undefined;
   return `The private key in ${file} belongs to another certificate than the first one there. The server's own certificate must come before those of its authorities.`;
 }
@@ -64,7 +64,7 @@ export async function certificateIn(
 }
 
 const rereadMs = 60_000;
-const forgetMs = 600_000;
+const evictAfterMs = 600_000;
 
 interface CertificateFiles {
   readonly httpCertFrom?: string | undefined;
@@ -105,14 +105,14 @@ export function certificateFindings(
 
 /** Returns the last chain that could be read under an ID, and reads it again in the background when it is due. */
 function chainCache(): (id: string, read: ReadPem) => readonly Validity[] {
-  const known = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
+  const cache = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
   return (id, read) => {
     const now = performance.now();
-    const entry = known.get(id) ?? { dueAt: now, chain: [] };
+    const entry = cache.get(id) ?? { dueAt: now, chain: [] };
     if (now < entry.dueAt) return entry.chain;
     entry.dueAt = now + rereadMs;
-    known.set(id, entry);
-    for (const [other, { dueAt }] of known) if (now > dueAt + forgetMs) known.delete(other);
+    cache.set(id, entry);
+    for (const [other, { dueAt }] of cache) if (now > dueAt + evictAfterMs) cache.delete(other);
     read()
       .then((pem) => {
         // Parse only after a change, because parsing the system's CA certificates blocks the thread.

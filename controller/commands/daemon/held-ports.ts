@@ -22,7 +22,7 @@ export class HeldPorts {
   readonly #log: Log;
   readonly #notifySocket = process.env.NOTIFY_SOCKET;
   /** Inherited sockets on which no server listens yet, by the HOST:PORT of --http or --sentinel. */
-  readonly #waiting = new Map<string, InheritedSocket>();
+  readonly #unusedSockets = new Map<string, InheritedSocket>();
 
   private constructor(log: Log) {
     this.#log = log;
@@ -35,26 +35,26 @@ export class HeldPorts {
     // A child, such as the Redis that verifies a backup, must not notify systemd on behalf of the service.
     for (const name of ['NOTIFY_SOCKET', 'LISTEN_PID', 'LISTEN_FDS', 'LISTEN_FDNAMES'])
       delete process.env[name];
-    const wanted = sockets.length === 0 ? [] : await Promise.all(addresses.map(kernelAddress));
+    const wantedAddresses = sockets.length === 0 ? [] : await Promise.all(addresses.map(kernelAddress));
     for (const inherited of sockets) {
       const { address, port } = inherited.socket.address() as AddressInfo;
-      const option = addresses[wanted.indexOf(`${address} ${port}`)];
+      const option = addresses[wantedAddresses.indexOf(`${address} ${port}`)];
       if (option === undefined) await ports.#release(inherited);
-      else ports.#waiting.set(option, inherited);
+      else ports.#unusedSockets.set(option, inherited);
     }
     return ports;
   }
 
   isWaiting(address: string): boolean {
-    return this.#waiting.has(address);
+    return this.#unusedSockets.has(address);
   }
 
   /** Listens on the inherited socket of that address, or on a new one that systemd then holds. */
   listener(address: string): Listen {
     return async (server, fresh) => {
-      const inherited = this.#waiting.get(address);
+      const inherited = this.#unusedSockets.get(address);
       await listenOn(server, inherited?.socket ?? fresh);
-      this.#waiting.delete(address);
+      this.#unusedSockets.delete(address);
       if (inherited === undefined && this.#notifySocket !== undefined)
         await this.#perl(descriptorOf(server), ['hold', sendmsg[process.arch] ?? '-1', this.#notifySocket]);
     };
@@ -62,8 +62,8 @@ export class HeldPorts {
 
   /** Closes a port that cannot be served, so that its clients are refused and try another controller. */
   async releaseUnused(address: string): Promise<void> {
-    const inherited = this.#waiting.get(address);
-    this.#waiting.delete(address);
+    const inherited = this.#unusedSockets.get(address);
+    this.#unusedSockets.delete(address);
     if (inherited !== undefined) await this.#release(inherited);
   }
 
@@ -106,9 +106,9 @@ function inheritedSockets(): InheritedSocket[] {
 /** The address as the kernel reports it for a socket. */
 async function kernelAddress(option: string): Promise<string | undefined> {
   const { host, port } = splitAddress(option);
-  const found = await lookup(host).catch(() => undefined);
-  const family = found?.family === 6 ? 'ipv6' : 'ipv4';
-  return found && `${new SocketAddress({ address: found.address, family }).address} ${port}`;
+  const resolved = await lookup(host).catch(() => undefined);
+  const family = resolved?.family === 6 ? 'ipv6' : 'ipv4';
+  return resolved && `${new SocketAddress({ address: resolved.address, family }).address} ${port}`;
 }
 
 /** Node has no public API for a server's file descriptor. */

@@ -61,8 +61,8 @@ export async function httpSide(options: HttpOptions, context: HttpContext): Prom
       ? {}
       : { control: { sessions, requests: requests(feed) } }),
   });
-  let served: Awaited<ReturnType<typeof serveHttp>> | undefined;
-  const answers = {
+  let server: Awaited<ReturnType<typeof serveHttp>> | undefined;
+  const handlers = {
     whyNotReady,
     hostNames: options.httpHost,
     metrics: () => metrics.page(),
@@ -76,24 +76,24 @@ export async function httpSide(options: HttpOptions, context: HttpContext): Prom
         httpCertFrom === undefined
           ? undefined
           : await certificateIn(httpCertFrom, { option: '--http-cert-from', warn });
-      served ??= await serveHttp(http, answers, certificate, context.listen);
+      server ??= await serveHttp(http, handlers, certificate, context.listen);
       // Report an unreadable token now, and not only at the first login.
       if (httpTokenFrom !== undefined) await tokenIn(httpTokenFrom);
-      return served.port;
+      return server.port;
     },
     note: (event) => {
       metrics.note(event);
       feed.note(event);
     },
-    close: async () => served?.close(),
+    close: async () => server?.close(),
   };
 }
 
-const shortestToken = 16;
+const minTokenLength = 16;
 
 async function tokenIn(file: string): Promise<string> {
   const token = (await passwordTextIn(file, '--http-token-from')).trim();
-  if (token.length >= shortestToken) return token;
-  const message = `--http-token-from: the token in ${file} must have at least ${shortestToken} characters. To make one, run: openssl rand -hex 32`;
+  if (token.length >= minTokenLength) return token;
+  const message = `--http-token-from: the token in ${file} must have at least ${minTokenLength} characters. To make one, run: openssl rand -hex 32`;
   throw new UnderstudyError('BadUsage', message);
 }

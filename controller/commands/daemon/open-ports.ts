@@ -55,23 +55,23 @@ export function checkPortOptions(options: PortOptions): void {
 
 /** Opens the HTTP and Sentinel ports that the options ask for, and loads only their modules. */
 export async function openPorts(options: PortOptions, context: PortContext): Promise<Ports> {
-  const held = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), context.log);
-  const http = await httpFor(options, context, held);
-  const sentinel = await sentinelFor(options, context, held, http?.side.feed);
+  const heldPorts = await HeldPorts.inherit([options.http ?? [], options.sentinel ?? []].flat(), context.log);
+  const http = await httpFor(options, context, heldPorts);
+  const sentinel = await sentinelFor(options, context, heldPorts, http?.side.feed);
   const unserved = new Map<string, Finding>();
-  const opening: Promise<void>[] = [];
+  const pendingOpens: Promise<void>[] = [];
   for (const { side, address, what } of [http ?? [], sentinel ?? []].flat()) {
     const open = (): Promise<number> =>
       side.open().catch(async (cause: unknown) => {
-        await held.releaseUnused(address);
+        await heldPorts.releaseUnused(address);
         throw cause;
       });
     // Connections queued during the restart keep waiting until the groups have been read.
-    if (held.isWaiting(address))
-      opening.push(context.directory.whenRead().then(() => openPort({ open }, what, context, unserved)));
+    if (heldPorts.isWaiting(address))
+      pendingOpens.push(context.directory.whenRead().then(() => openPort({ open }, what, context, unserved)));
     else await openPort({ open }, what, context, unserved);
   }
-  void Promise.all([context.directory.whenRead(), ...opening]).then(() => held.markServed());
+  void Promise.all([context.directory.whenRead(), ...pendingOpens]).then(() => heldPorts.markServed());
   return {
     note: (event) => (http?.side ?? sentinel?.feed)?.note(event),
     show: (key, view) => (http?.side.feed ?? sentinel?.feed)?.show(key, view),
@@ -81,7 +81,7 @@ export async function openPorts(options: PortOptions, context: PortContext): Pro
     unserved: () => [...unserved.values()],
     findings: () => sentinel?.side.findings() ?? [],
     close: async () => {
-      await Promise.all(opening);
+      await Promise.all(pendingOpens);
       await Promise.all([http?.side.close(), sentinel?.side.close()]);
     },
   };
@@ -90,7 +90,7 @@ export async function openPorts(options: PortOptions, context: PortContext): Pro
 async function httpFor(
   { http, httpTokenFrom, httpCertFrom, httpHost }: PortOptions,
   context: PortContext,
-  held: HeldPorts,
+  heldPorts: HeldPorts,
 ) {
   if (http === undefined) return undefined;
   const [{ httpSide }, { Metrics }, { pageRequests }] = await Promise.all([
@@ -106,7 +106,7 @@ async function httpFor(
       metrics,
       masker: context.log.masker,
       warn: certificateLog(context.log),
-      listen: held.listener(http),
+      listen: heldPorts.listener(http),
       requests: (feed) => pageRequests(feed, context.choiceOf),
     },
   );
@@ -117,8 +117,8 @@ async function httpFor(
 async function sentinelFor(
   options: PortOptions,
   context: PortContext,
-  held: HeldPorts,
-  shared: GroupFeed | undefined,
+  heldPorts: HeldPorts,
+  webFeed: GroupFeed | undefined,
 ) {
   const { sentinel } = options;
   if (sentinel === undefined) return undefined;
@@ -127,7 +127,7 @@ async function sentinelFor(
     import('./page-requests.ts'),
     import('../../serve/page/group-feed.ts'),
   ]);
-  const feed = shared ?? new GroupFeed(context.find);
+  const feed = webFeed ?? new GroupFeed(context.find);
   const requests = pageRequests(feed, context.choiceOf);
   const failover = async ({ key, primary = '' }: ListedGroup): Promise<void> => {
     const view = feed.groupView(key);
@@ -143,7 +143,7 @@ async function sentinelFor(
     what: 'sentinel',
     side: sentinelSide(
       { ...options, sentinel },
-      { directory: context.directory, failover, warn, listen: held.listener(sentinel) },
+      { directory: context.directory, failover, warn, listen: heldPorts.listener(sentinel) },
     ),
   };
 }

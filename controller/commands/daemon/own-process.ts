@@ -4,11 +4,11 @@ import { describeFault } from '../../serve/telemetry/event-log.ts';
 /** Resolves at the first SIGTERM or SIGINT; the second exits at once. */
 export function endSignal(log: Log): Promise<void> {
   const { promise, resolve: end } = Promise.withResolvers<void>();
-  let times = 0;
+  let signalCount = 0;
   for (const signal of ['SIGTERM', 'SIGINT'] as const)
     process.on(signal, () => {
-      times += 1;
-      if (times === 1) {
+      signalCount += 1;
+      if (signalCount === 1) {
         log.write('info', 'stopping', { detail: signal });
         end();
         return;

@@ -60,15 +60,15 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
     },
   });
   const events = new EventLog(log);
-  const surroundings = { folder, env: process.env, masker: log.masker };
+  const secretContext = { folder, env: process.env, masker: log.masker };
   // systemd gives the service a private in-memory folder that survives its restarts.
-  const secrets = new FileSecrets(surroundings, process.env.RUNTIME_DIRECTORY);
-  const ending = new AbortController();
+  const secrets = new FileSecrets(secretContext, process.env.RUNTIME_DIRECTORY);
+  const shutdown = new AbortController();
   const firstRead = Promise.withResolvers<void>();
   const directory = new Directory({ store, firstRead: firstRead.promise });
   const state = { isReady: false };
   const ports = await openPorts(options, {
-    ...{ directory, log, ending: ending.signal },
+    ...{ directory, log, ending: shutdown.signal },
     find: documentsIn(store),
     choiceOf: ({ location, group }) => ({ file: location, group: group.metadata.name }),
     whyNotReady: () => (state.isReady ? undefined : 'the groups have not been read yet'),
@@ -76,7 +76,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   const heartbeats = heartbeatsFrom(secrets);
   const clock = monotonicClock();
   const alarm = new StoreAlarm({ store, secrets, clock, probe: () => whyNotWritable(dirs.current) });
-  const follower =
+  const gitFollower =
     source &&
     new (await import('../git/follower.ts')).GitFollower(source, {
       destination: (await import('../git/destinations.ts')).folderDestination(store, folder),
@@ -84,7 +84,7 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       log,
     });
   const controller = new Controller({
-    specSource: follower,
+    specSource: gitFollower,
     namesOf: (stored) => directory.names.report(stored, 'warning'),
     masker: log.masker,
     store,
@@ -126,12 +126,12 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
   log.write('info', 'started', {
     detail: `${path}: ${store.keys().join(', ') || 'no group yet'}; state in ${dirs.current}`,
   });
-  void follower?.run();
+  void gitFollower?.run();
   sweepSecrets(secrets, store);
-  void keepProbingRoutes(directory, secrets, ending.signal);
+  void keepProbingRoutes(directory, secrets, shutdown.signal);
   await ended;
-  await follower?.stop();
-  ending.abort();
+  await gitFollower?.stop();
+  shutdown.abort();
   alarm.stop();
   await controller.stop();
   await heartbeats.close();

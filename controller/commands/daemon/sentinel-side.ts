@@ -46,15 +46,15 @@ async function passwordIn(file: string): Promise<string> {
   throw new UnderstudyError('BadUsage', message);
 }
 
-function singleSentinel({ others }: Peers): Finding {
-  const named = others.map(({ host, port }) => `${host}:${port}`).join(', ');
+function noPeerFinding({ others }: Peers): Finding {
+  const peerList = others.map(({ host, port }) => `${host}:${port}`).join(', ');
   const [why, remedy] =
-    named === ''
+    peerList === ''
       ? [
           'no other is named in --sentinel-peers',
           'Run a second controller with a database as store, and list both in --sentinel-peers and in the clients.',
         ]
-      : [`no peer answers (${named})`, 'Start the controller there, with --sentinel.'];
+      : [`no peer answers (${peerList})`, 'Start the controller there, with --sentinel.'];
   return {
     reason: 'single-sentinel',
     subject: '--sentinel',
@@ -79,13 +79,13 @@ export function sentinelSide(
       const password = async () => (passwordFile === undefined ? undefined : passwordIn(passwordFile));
       await password();
       const api: SentinelBackend = { directory, version, peers: () => peers.answering, password, failover };
-      const next = new SentinelServer(api, certificate);
+      const newServer = new SentinelServer(api, certificate);
       const { host, port } = splitAddress(sentinel);
-      const opened = await next.listen(host, port, listen);
-      server = next;
-      return opened;
+      const boundPort = await newServer.listen(host, port, listen);
+      server = newServer;
+      return boundPort;
     },
-    findings: () => (peers.answering.length === 0 ? [singleSentinel(peers)] : []),
+    findings: () => (peers.answering.length === 0 ? [noPeerFinding(peers)] : []),
     close: async () => {
       peers.close();
       await server?.close();

@@ -4,8 +4,8 @@ import type { Log } from '../../adapters/log/log.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
 
 /** Logs the mistakes in the controller's own settings, by subject, and lists them in the status of every group. */
-export function settingFindings(log: Log, slips: ReadonlyMap<string, string> = new Map()): FindingSource {
-  const findings = [...slips].map(([subject, text]) => ({
+export function settingFindings(log: Log, mistakes: ReadonlyMap<string, string> = new Map()): FindingSource {
+  const findings = [...mistakes].map(([subject, text]) => ({
     reason: Reason.SettingIgnored,
     subject,
     message: `${text} After correcting it on ${hostname()}, run there: systemctl restart understudy`,

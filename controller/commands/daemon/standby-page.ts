@@ -13,13 +13,13 @@ interface StandbyOptions {
   readonly isStoreReachable: () => boolean;
 }
 
-const everyMs = 1_000;
+const refreshMs = 1_000;
 
 /** Feeds the web UI of a controller pod that is not the leader. It probes read-only, and only while the UI is open. */
 export class StandbyPage {
   readonly #options: StandbyOptions;
   readonly #probes = new Map<string, FollowerProbe>();
-  readonly #busy = new Set<FollowerProbe>();
+  readonly #runningProbes = new Set<FollowerProbe>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: StandbyOptions) {
@@ -27,7 +27,7 @@ export class StandbyPage {
   }
 
   start(): void {
-    this.#timer ??= setInterval(() => this.#tick(), everyMs);
+    this.#timer ??= setInterval(() => this.#tick(), refreshMs);
   }
 
   stop(): void {
@@ -40,9 +40,9 @@ export class StandbyPage {
   #tick(): void {
     const { feed, store } = this.#options;
     const groups = store.keys().flatMap((key) => store.get(key) ?? []);
-    const viewed = feed.mirror(new Map(groups.map(({ key, status }) => [key, status])));
-    for (const key of this.#probes.keys()) if (!viewed.includes(key)) this.#drop(key);
-    for (const key of viewed) void this.#show(key);
+    const viewedKeys = feed.mirror(new Map(groups.map(({ key, status }) => [key, status])));
+    for (const key of this.#probes.keys()) if (!viewedKeys.includes(key)) this.#drop(key);
+    for (const key of viewedKeys) void this.#show(key);
   }
 
   async #show(key: string): Promise<void> {
@@ -52,8 +52,8 @@ export class StandbyPage {
     if (this.#probes.get(key)?.fits(stored.group) === false) this.#drop(key);
     const probe = this.#probes.get(key) ?? new FollowerProbe({ secrets });
     this.#probes.set(key, probe);
-    if (this.#busy.has(probe)) return;
-    this.#busy.add(probe);
+    if (this.#runningProbes.has(probe)) return;
+    this.#runningProbes.add(probe);
     try {
       refuseLocalHosts(document.group);
       const view = await probe.probe(document, stored, isStoreReachable());
@@ -63,7 +63,7 @@ export class StandbyPage {
       this.#drop(key);
       feed.note({ kind: 'fault', key, cause });
     } finally {
-      this.#busy.delete(probe);
+      this.#runningProbes.delete(probe);
       // Close a probe that was dropped while it was still connecting.
       if (this.#probes.get(key) !== probe) probe.close();
     }

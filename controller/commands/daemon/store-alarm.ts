@@ -127,20 +127,20 @@ export class StoreAlarm {
 }
 
 /** Tracks whether the watchdog has stopped or restarted the programs. Returns `previous` if the primary is unreachable. */
-function programsAfter(known: Programs | undefined, situation: Situation): Programs | undefined {
+function programsAfter(previous: Programs | undefined, situation: Situation): Programs | undefined {
   const { spec, status, observation } = situation;
   const primary = observation.nodes.find(({ name }) => name === status.currentPrimary);
-  if (primary?.host.state !== 'answers') return known;
+  if (primary?.host.state !== 'answers') return previous;
   const { name: node, host } = primary;
   const lease = host.lease?.state;
   // In any other lease state, a leader has renewed the lease, or an operator has taken over.
   if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
-  const wanted = unitsToRun({ spec, held: heldUnits(situation) });
-  const units = host.units.filter(({ name }) => wanted.includes(name));
-  if (units.length === 0 || host.stoppedByWatchdogSeconds === undefined) return known;
+  const wantedUnits = unitsToRun({ spec, held: heldUnits(situation) });
+  const units = host.units.filter(({ name }) => wantedUnits.includes(name));
+  if (units.length === 0 || host.stoppedByWatchdogSeconds === undefined) return previous;
   if (units.every(isUnitDown)) return { node, state: 'stopped' };
-  const isBack = lease === 'carryingOn' && units.every(({ state }) => state === 'running');
-  return known !== undefined && isBack ? { node, state: 'startedAgain' } : known;
+  const areRunningAgain = lease === 'carryingOn' && units.every(({ state }) => state === 'running');
+  return previous !== undefined && areRunningAgain ? { node, state: 'startedAgain' } : previous;
 }
 
 /** Says why the state directory is not writable, such as a read-only remount or lost permissions. Undefined if it is. */
@@ -154,7 +154,7 @@ export function whyNotWritable(stateDir: string): string | undefined {
 }
 
 /** How long (ms) a fault counts as recent. A failing election tries again within 6 s. */
-const quietMs = 8_000;
+const recentFaultMs = 8_000;
 
 /** Losses of leadership after faults this close together (ms) are one outage, although the lease is won in between. */
 const flapMs = 30_000;
@@ -201,6 +201,6 @@ export class LeaseProbe<Fault> {
   }
 
   get #hasRecentFault(): boolean {
-    return performance.now() - this.#failedAt < quietMs;
+    return performance.now() - this.#failedAt < recentFaultMs;
   }
 }

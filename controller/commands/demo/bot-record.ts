@@ -50,11 +50,11 @@ export class BotRecord {
 }
 
 /** Reads the bots' logs in the folder, optionally of one node, sorted by start time. */
-export function readBotRuns(folder: string, only?: string): BotRun[] {
+export function readBotRuns(folder: string, onlyNode?: string): BotRun[] {
   const runs = readdirSync(folder).flatMap((name) => {
     const match = /^(.+)@(.+)\.(\d+)\.log$/.exec(name);
     const [, bot, node, pid] = match ?? [];
-    if (bot === undefined || node === undefined || node !== (only ?? node)) return [];
+    if (bot === undefined || node === undefined || node !== (onlyNode ?? node)) return [];
     const run = parseBotRun(readFileSync(join(folder, name), 'utf8'), { bot, node, pid: Number(pid) });
     return run === undefined ? [] : [run];
   });
@@ -80,8 +80,8 @@ export function parseBotRun(text: string, who: Pick<BotRun, 'bot' | 'node' | 'pi
  */
 export function overlapMs(runs: readonly BotRun[], window: Window): number {
   let total = 0;
-  for (const own of Map.groupBy(runs, ({ bot }) => bot).values()) {
-    const edges = own.flatMap((run) => {
+  for (const botRuns of Map.groupBy(runs, ({ bot }) => bot).values()) {
+    const edges = botRuns.flatMap((run) => {
       const [from, to] = [Math.max(run.start, window.from), Math.min(run.last, window.to)];
       return from < to
         ? [
@@ -105,9 +105,9 @@ export function overlapMs(runs: readonly BotRun[], window: Window): number {
 
 /** Returns the longest time in the window during which some bot worked on no node, such as while it moved. */
 export function unitsGapMs(runs: readonly BotRun[], window: Window): number {
-  const gaps = [...Map.groupBy(runs, ({ bot }) => bot).values()].map((own) =>
+  const gaps = [...Map.groupBy(runs, ({ bot }) => bot).values()].map((botRuns) =>
     longestGap(
-      own.flatMap((run) => run.ticks).sort((a, b) => a - b),
+      botRuns.flatMap((run) => run.ticks).sort((a, b) => a - b),
       window,
     ),
   );

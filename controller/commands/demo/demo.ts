@@ -42,7 +42,7 @@ export async function runDemo(options: DemoOptions): Promise<StepResult[]> {
   const ended = await converge(options);
   const traffic = await Traffic.start(trafficOptions(stage));
   session.ownTraffic(traffic);
-  narrator.meterIs(new WriteMeter(traffic));
+  narrator.setMeter(new WriteMeter(traffic));
   const play: Play = { stage, status, narrator, pauseMs, ended, traffic };
   await untilClientsWrite(play);
   await delay(pauseMs);

@@ -32,7 +32,7 @@ export interface Stage {
 export async function buildStage(): Promise<Stage> {
   const folder = await mkdtemp(resolve(tmpdir(), 'understudy-demo-'));
   const password = randomBytes(16).toString('hex');
-  const at = (port: number) => ({ host: '127.0.0.1', port, password });
+  const addressAt = (port: number) => ({ host: '127.0.0.1', port, password });
   const ports = new Set<number>();
   while (ports.size < 3) ports.add(await freePort());
   const [pagePort = 0, first = 0, second = 0] = ports;
@@ -43,7 +43,7 @@ export async function buildStage(): Promise<Stage> {
     controllerLog: join(folder, 'controller.log'),
     records: join(folder, 'records'),
     page: { port: pagePort, url: `http://127.0.0.1:${pagePort}/` },
-    address: { ct100: at(first), ct101: at(second) },
+    address: { ct100: addressAt(first), ct101: addressAt(second) },
     units: (node) => join(folder, node, 'units'),
   };
   await mkdir(stage.records);

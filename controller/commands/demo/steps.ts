@@ -38,12 +38,12 @@ export const rejoin: Step = {
   name: 'rejoin',
   says: 'Nobody repairs the crashed server: Understudy starts it again. It has writes that the new primary lacks. Understudy preserves them in a snapshot, then makes the server a replica.',
   act: async (play) => {
-    const follows = (status: Status) =>
+    const hasRejoined = (status: Status) =>
       isReady(status) &&
       status.nodes?.some(
         ({ name, role, linkStatus }) => name === 'ct101' && role === 'replica' && linkStatus === 'up',
       ) === true;
-    await untilStatus(play, 'ct101 is a replica of ct100', follows);
+    await untilStatus(play, 'ct101 is a replica of ct100', hasRejoined);
     await untilStatus(
       play,
       'the preserved snapshot is recorded',
@@ -97,10 +97,10 @@ async function editPrimary({ groupFile }: Stage, from: NodeName, to: NodeName): 
 /** Causes a change of primary once the standby is ready, and waits until the group has dealt with it. */
 async function move(play: Play, kind: string, to: NodeName, cause: () => Promise<void>): Promise<void> {
   await untilStandbyReady(play, to);
-  const before = play.status.latest.epoch ?? 0;
+  const epochBefore = play.status.latest.epoch ?? 0;
   await cause();
   const isComplete = ({ currentPrimary, transition, lastTransition: last }: Status) =>
-    currentPrimary === to && transition === undefined && last?.kind === kind && last.epoch > before;
+    currentPrimary === to && transition === undefined && last?.kind === kind && last.epoch > epochBefore;
   await untilStatus(play, `the ${kind} to ${to} is complete`, isComplete);
   await untilBotsWorkOn(play, to);
   // After a failover the other node is down, so only a planned move ends with a Ready group.

@@ -15,13 +15,13 @@ import type { Destination } from './destinations.ts';
 import type { Repository } from './repository.ts';
 
 /** The groups in the store before a fetch, by name. */
-export type InForce = ReadonlyMap<string, StoredGroup>;
+export type StoredGroups = ReadonlyMap<string, StoredGroup>;
 
 /** Detects a force-push: returns an applied commit that the branch has lost. A change of URL or branch does not count. */
 export async function lostCommit(
   repository: Repository,
   groups: readonly CommittedGroup[],
-  inForce: InForce,
+  inForce: StoredGroups,
 ): Promise<string | undefined> {
   for (const { group, origin } of groups) {
     const live = inForce.get(group.metadata.name)?.group;
@@ -37,7 +37,7 @@ export async function lostCommit(
 export async function applyCommit(
   destination: Destination,
   groups: readonly CommittedGroup[],
-  inForce: InForce,
+  inForce: StoredGroups,
 ): Promise<void> {
   const changed = groups.filter((one) => !isStored(one, inForce.get(one.group.metadata.name)));
   if (changed.length === 0) return;
@@ -71,9 +71,9 @@ async function checkNewSecrets(
   { group, origin }: CommittedGroup,
   live: FailoverGroup | undefined,
 ): Promise<void> {
-  const known = live === undefined ? [] : secretSourcesIn(live.spec);
+  const liveSources = live === undefined ? [] : secretSourcesIn(live.spec);
   for (const [field, source] of secretSourcesIn(group.spec)) {
-    if (known.some(([, other]) => isDeepStrictEqual(source, other))) continue;
+    if (liveSources.some(([, other]) => isDeepStrictEqual(source, other))) continue;
     await resolveSecret(source, { field }, { folder: '/', env: process.env }).catch((cause: Error) => {
       throw new UnderstudyError('GroupInvalid', `${origin.file}: ${cause.message}`, { cause });
     });

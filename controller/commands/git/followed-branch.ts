@@ -38,7 +38,7 @@ type LastFetch = z.infer<typeof lastFetch>;
 
 /**
  * Chooses the branch to follow without --git-branch: the default branch of the first fetch, even after a rename. `file`
- * remembers it, but the stored groups (`inForce`) win, since another controller may have led. Throws UnderstudyError.
+ * remembers it, but the stored groups (`effectiveGroup`) win, since another controller may have led. Throws UnderstudyError.
  */
 export async function followedBranch(
   remote: Remote,
@@ -52,12 +52,12 @@ export async function followedBranch(
     .then((text) => lastFetch.parse(JSON.parse(text)))
     .catch(() => undefined);
   const own = saved?.url === url ? saved : undefined;
-  const stored = inForce.flatMap(({ fixedBranch: branch, ...origin }): LastFetch[] =>
+  const storedFetches = inForce.flatMap(({ fixedBranch: branch, ...origin }): LastFetch[] =>
     origin.url === url && branch !== undefined ? [{ url, branch, commit: origin.commit, names: [] }] : [],
   );
-  const present = [...stored, ...(own ? [own] : [])].find(({ branch }) => remote.tips.has(branch));
-  const last = own ?? stored[0];
-  const branch = present?.branch ?? (last === undefined ? firstBranch(remote) : guessRename(remote, last));
+  const surviving = [...storedFetches, ...(own ? [own] : [])].find(({ branch }) => remote.tips.has(branch));
+  const last = own ?? storedFetches[0];
+  const branch = surviving?.branch ?? (last === undefined ? firstBranch(remote) : guessRename(remote, last));
   const next = { url, branch, commit: remote.tips.get(branch), names: [...remote.tips.keys()] };
   if (!isDeepStrictEqual(next, own)) await writeDurably(file, JSON.stringify(next));
   return branch;
@@ -76,13 +76,13 @@ function firstBranch({ tips, defaultBranch }: Remote): string {
 
 /** Guesses a branch's new name, which Git does not publish. Needs two of three clues: new, same head, default branch. */
 function guessRename({ tips, defaultBranch }: Remote, last: LastFetch): string {
-  const before = new Set(last.names);
-  const withSigns = (count: number): string[] =>
+  const oldNames = new Set(last.names);
+  const withClues = (count: number): string[] =>
     [...tips].flatMap(([name, id]) => {
-      const signs = [!before.has(name), id === last.commit, name === defaultBranch];
-      return name !== detached && signs.filter(Boolean).length === count ? name : [];
+      const clues = [!oldNames.has(name), id === last.commit, name === defaultBranch];
+      return name !== detached && clues.filter(Boolean).length === count ? name : [];
     });
-  const [only, other] = withSigns(3).length > 0 ? withSigns(3) : withSigns(2);
+  const [only, other] = withClues(3).length > 0 ? withClues(3) : withClues(2);
   if (only !== undefined && other === undefined && last.branch !== detached) return only;
   const followed = last.branch === detached ? 'detached HEAD' : `branch ${terminalText(last.branch)}`;
   throw new UnderstudyError(

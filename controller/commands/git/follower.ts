@@ -8,7 +8,7 @@ import type { Log } from '../../adapters/log/log.ts';
 import type { SpecSource, StoredGroup } from '../../ports/store.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import { applyCommit, type InForce, lostCommit } from './apply-commit.ts';
+import { applyCommit, lostCommit, type StoredGroups } from './apply-commit.ts';
 import { type CommittedGroup, groupsOfCommit, ignoredInCommit, UnsignedCommit } from './commit-groups.ts';
 import type { Destination } from './destinations.ts';
 import type { GitSource } from './git-options.ts';
@@ -40,7 +40,7 @@ const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
 /** Returns the commits that the stored groups come from. Ignores outdated groups deleted from Git, unless all are. */
-function originsOf(inForce: InForce): Origin[] {
+function originsOf(inForce: StoredGroups): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
   const current = all.filter(
     ({ status }) => !status.findings?.some(({ reason }) => reason === Reason.SourceMissing),
@@ -48,18 +48,18 @@ function originsOf(inForce: InForce): Origin[] {
   return (current.length > 0 ? current : all).flatMap(({ group }) => gitOriginOf(group) ?? []);
 }
 
-function branchWarnings({ fixedBranch, otherDefault }: Head, inForce: InForce): string[] {
-  const former = originsOf(inForce).find((origin) => origin.fixedBranch !== fixedBranch)?.fixedBranch;
+function branchWarnings({ fixedBranch, otherDefault }: Head, inForce: StoredGroups): string[] {
+  const previousBranch = originsOf(inForce).find((origin) => origin.fixedBranch !== fixedBranch)?.fixedBranch;
   return [
     fixedBranch &&
-      former &&
-      `The branch ${former} is gone, and the controller follows ${fixedBranch} as its new name.`,
+      previousBranch &&
+      `The branch ${previousBranch} is gone, and the controller follows ${fixedBranch} as its new name.`,
     otherDefault &&
       `The controller follows ${fixedBranch}, although the repository's default branch is now ${otherDefault}.`,
   ].flatMap((fact) => (fact ? terminalText(`${fact} To change that, use --git-branch.`) : []));
 }
 
-interface Content {
+interface CommitContent {
   readonly groups: readonly CommittedGroup[];
   readonly warnings: readonly string[];
 }
@@ -71,8 +71,8 @@ export class GitFollower implements SpecSource {
   readonly #syncs = new PQueue({ concurrency: 1 });
   readonly #stopping = new AbortController();
   #state: SourceState = {};
-  #parsed: { readonly key: string; readonly content: Promise<Content> } | undefined;
-  #logged: readonly string[] = [];
+  #parsed: { readonly key: string; readonly content: Promise<CommitContent> } | undefined;
+  #loggedLines: readonly string[] = [];
   #hasRepackFailed = false;
 
   constructor(source: GitSource, options: FollowerOptions) {
@@ -91,11 +91,11 @@ export class GitFollower implements SpecSource {
     for (let dueAt = 0; !signal.aborted; await delay(1_000, undefined, { signal }).catch(() => undefined)) {
       if (this.#options.isLeading?.() === false) [this.#state, dueAt] = [{}, 0];
       else if (performance.now() >= dueAt) {
-        const begun = performance.now();
+        const startedAt = performance.now();
         const { kind } = await this.sync({});
         const hasGroup = this.#options.destination.store.keys().length > 0;
         const retry = kind === 'failed' ? retrySeconds : gitInterval;
-        dueAt = begun + 1000 * Math.min(gitInterval, hasGroup ? retry : firstCommitSeconds);
+        dueAt = startedAt + 1000 * Math.min(gitInterval, hasGroup ? retry : firstCommitSeconds);
       }
     }
   }
@@ -155,7 +155,7 @@ export class GitFollower implements SpecSource {
     );
   }
 
-  async #apply(fetched: Head, inForce: InForce, force: boolean): Promise<Verdict> {
+  async #apply(fetched: Head, inForce: StoredGroups, force: boolean): Promise<Verdict> {
     const head: Commit = { commit: fetched.commit, subject: fetched.subject, author: fetched.author };
     try {
       const { groups, warnings } = await this.#contentOf(fetched);
@@ -179,9 +179,9 @@ export class GitFollower implements SpecSource {
   }
 
   /** Parses a commit's files. Caches the result, even if they are invalid. */
-  #contentOf(head: Head): Promise<Content> {
+  #contentOf(head: Head): Promise<CommitContent> {
     const key = `${head.commit} ${head.fixedBranch}`;
-    const read = async (): Promise<Content> => ({
+    const read = async (): Promise<CommitContent> => ({
       groups: await groupsOfCommit(this.#repository, head),
       warnings: (await ignoredInCommit(this.#repository, head.commit)).map(({ message }) => message),
     });
@@ -213,8 +213,8 @@ export class GitFollower implements SpecSource {
         : syncFinding(result, {}).message;
     const isGood = result.kind === 'applied' && result.groups.length > 0;
     const lines = [detail, ...((result.kind === 'applied' && result.warnings) || [])];
-    for (const line of lines.filter((one) => !this.#logged.includes(one)))
+    for (const line of lines.filter((one) => !this.#loggedLines.includes(one)))
       this.#options.log.write(isGood && line === detail ? 'info' : 'warn', 'git', { detail: line });
-    this.#logged = lines;
+    this.#loggedLines = lines;
   }
 }

@@ -66,14 +66,14 @@ function urlProblem(text: string, options: GitOptions): string | undefined {
   const hasPassword = url?.password || /^\w+:\/\/[^/:[]*:(?!\d{1,5}\/).*@/.test(text);
   if (hasPassword || (isHttp && (url?.search || (url?.username && options.gitTokenFrom === undefined))))
     return '--git must hold no password or token, since every user of the machine can see it. Put that into a file, and name it with --git-token-from.';
-  const needless = (
+  const strayFlag = (
     [
       ...(transport === 'ssh' ? [] : (['gitSshKeyFrom', 'gitKnownHostsFrom'] as const)),
       ...(isHttp ? [] : (['gitTokenFrom', 'gitCaFrom'] as const)),
     ] as const
   ).find((key) => options[key] !== undefined);
-  if (needless !== undefined)
-    return `${flagOf(needless)} has no effect on this kind of URL (${transport}). Remove it, or change --git.`;
+  if (strayFlag !== undefined)
+    return `${flagOf(strayFlag)} has no effect on this kind of URL (${transport}). Remove it, or change --git.`;
   const isLoopback = /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url?.hostname ?? '');
   return transport === 'http' && options.gitTokenFrom !== undefined && !isLoopback
     ? '--git-token-from needs an https:// URL, or the token would be sent unencrypted.'

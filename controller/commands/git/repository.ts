@@ -32,7 +32,7 @@ export interface Head extends Commit, Pick<Origin, 'fixedBranch'> {
 }
 
 /** The time limit (ms) for a whole `git gc`, which prints no progress. */
-const repackMs = 6 * 3_600_000;
+const repackTimeoutMs = 6 * 3_600_000;
 /** What a killed git leaves in the clone. */
 const leftover = /\.(lock|keep)$|^(gc\.(pid|log)|packed-refs\.new)$|\/(tmp_|\.tmp-)/;
 const fetchedRef = 'refs/heads/fetched';
@@ -81,7 +81,7 @@ export class Repository {
     this.#signal = signal;
   }
 
-  /** Fetches the branch and returns its head. `inForce`: the commits that the stored groups come from. */
+  /** Fetches the branch and returns its head. `effectiveGroup`: the commits that the stored groups come from. */
   async fetch(inForce: readonly Origin[] = []): Promise<Head> {
     await this.#create('sha1');
     await this.#removeLeftovers();
@@ -123,7 +123,7 @@ export class Repository {
     const stopper = new AbortController();
     const signal = AbortSignal.any([stopper.signal, ...(this.#signal ? [this.#signal] : [])]);
     // Packing the ref would lock it against a fetch.
-    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, idleMs: repackMs };
+    const setup = { cwd: '/', env: {}, config: ['gc.packRefs=false'], signal, idleMs: repackTimeoutMs };
     const done = this.#output(['gc', '--auto', '--quiet'], setup)
       .then(
         () => undefined,

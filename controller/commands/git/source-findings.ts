@@ -92,8 +92,9 @@ function sourceFindings(
   source: GitSource,
 ): Finding[] {
   const isStale = failure !== undefined && failure.count >= failuresUntilStale;
-  const kept = verdict !== undefined ? [] : [...verdictReasons, ...(isStale ? [] : [Reason.SourceStale])];
-  const recorded = kept.flatMap((reason): Finding[] => {
+  const carriedReasons =
+    verdict !== undefined ? [] : [...verdictReasons, ...(isStale ? [] : [Reason.SourceStale])];
+  const recorded = carriedReasons.flatMap((reason): Finding[] => {
     const found = stored.status.findings?.find((one) => one.reason === reason);
     return found === undefined ? [] : [{ reason, subject: found.subject, ...say`${found}` }];
   });

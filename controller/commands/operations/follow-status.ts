@@ -16,7 +16,7 @@ type StatusSource = Pick<
 /** Status is checked this often (ms) even without a change, since `check` may depend on time. */
 const recheckMs = 1_000;
 /** How long (ms) a wait tolerates an unreachable store. */
-const outageMs = 30_000;
+const maxOutageMs = 30_000;
 /** How often (ms) a wait checks whether the controller is frozen. */
 const freezeCheckMs = 5_000;
 /** How long (ms) a standby controller gets to take over from a frozen one. */
@@ -66,7 +66,7 @@ async function firstResult<T>(
   const stop = access.watch(wake);
   signal?.addEventListener('abort', wake);
   const tolerate = (error: unknown): undefined => {
-    if (!(error instanceof UnderstudyError) || performance.now() - readAt > outageMs) throw error;
+    if (!(error instanceof UnderstudyError) || performance.now() - readAt > maxOutageMs) throw error;
   };
   try {
     for (;;) {
@@ -76,9 +76,9 @@ async function firstResult<T>(
       if (record !== undefined) readAt = performance.now();
       const result = record === undefined ? undefined : check(record.status);
       if (result !== undefined) return result;
-      const leftMs = deadline - performance.now();
-      if (leftMs <= 0) return 'timeout';
-      const timer = setTimeout(wake, Math.min(leftMs, recheckMs));
+      const remainingMs = deadline - performance.now();
+      if (remainingMs <= 0) return 'timeout';
+      const timer = setTimeout(wake, Math.min(remainingMs, recheckMs));
       await changed.promise;
       clearTimeout(timer);
       if (performance.now() < deadline) await failIfFrozen();
@@ -91,15 +91,15 @@ async function firstResult<T>(
 /** Returns a check that throws if the controller is frozen, and no standby controller has taken over in time. */
 function freezeCheck(access: StatusSource): () => Promise<void> {
   let checkedAt = performance.now();
-  let workedAt = checkedAt;
+  let responsiveAt = checkedAt;
   return async () => {
     if (performance.now() - checkedAt < freezeCheckMs) return;
     // An unreachable store has its own time limit.
     const isRunning = await access.isControllerRunning().catch(() => true);
     const { absent, start, isStuck } = access.controllerAdvice;
     checkedAt = performance.now();
-    if (isRunning || !isStuck) workedAt = checkedAt;
-    else if (access.isUnresponsive !== undefined || checkedAt - workedAt > electionMs)
+    if (isRunning || !isStuck) responsiveAt = checkedAt;
+    else if (access.isUnresponsive !== undefined || checkedAt - responsiveAt > electionMs)
       throw new UnderstudyError(
         'ControllerStuck',
         `${absent}, so this command stops waiting. It may still act on the request when it continues. ${start.message}`,

@@ -25,8 +25,8 @@ export interface MoveRequest {
 
 /** Builds the request that moves the primary to `to`. `current`: the primary as just probed, if known. */
 export function moveRequest(recorded: Status, to: string, current: string | undefined): MoveRequest {
-  const isMet = recorded.lastRequestedPrimary === to && current !== to;
-  return isMet ? { to, failbackEpoch: recorded.epoch ?? 0 } : { to };
+  const needsFailback = recorded.lastRequestedPrimary === to && current !== to;
+  return needsFailback ? { to, failbackEpoch: recorded.epoch ?? 0 } : { to };
 }
 
 /** Stores the request, and returns true if it is new. Edits `spec.primary` first, or a failback could go to another node. */

@@ -40,7 +40,7 @@ type ProbeSource = Pick<
 >;
 
 const commandTimeoutMs = 500;
-const patienceMs = 8_000;
+const maxRetryMs = 8_000;
 const retryDelayMs = 200;
 
 const unreachableHosts = ({ situation }: GroupView): readonly NodeObservation[] =>
@@ -102,7 +102,7 @@ export class Prober {
    * host whose Redis responds, which shows that the machine is up, and a Redis that the controller reaches.
    */
   async probeBeforeChange(isSlow = isProbablySlow): Promise<GroupView> {
-    const end = this.#clock.now() + patienceMs;
+    const end = this.#clock.now() + maxRetryMs;
     let view = await this.probeWithRetry();
     while (isSlow(view) && this.#clock.now() < end) {
       await this.#clock.sleep(retryDelayMs);
@@ -129,8 +129,8 @@ export class Prober {
     for (const node of this.#nodes) node.noteRecord?.(status);
     const connections = await this.#connections(observation);
     const known = this.#access.controllerAdvice;
-    const signs = { isRunning, connections: connections.flat() };
-    const controllerAdvice = known.isStuck ? known : (adviceIfStuck(known, signs) ?? known);
+    const evidence = { isRunning, connections: connections.flat() };
+    const controllerAdvice = known.isStuck ? known : (adviceIfStuck(known, evidence) ?? known);
     const controllerRunning = isRunning && !controllerAdvice.isStuck;
     const controllers = controllerAdvice.isStuck ? [] : addressesOf(connections, observation);
     const now = this.#clock.now();
@@ -168,9 +168,9 @@ export class Prober {
   #connections({ nodes }: Observation): Promise<ControllerConnection[][]> {
     const { name } = this.#access.group.metadata;
     const answering = nodes.filter(({ redis }) => redis.state === 'answers').map((node) => node.name);
-    const asked = this.#nodes.filter((node) => answering.includes(node.name));
+    const answeringNodes = this.#nodes.filter((node) => answering.includes(node.name));
     return Promise.all(
-      asked.map(async ({ presence }) =>
+      answeringNodes.map(async ({ presence }) =>
         ((await presence?.list()) ?? []).filter(({ group }) => group === name),
       ),
     );
@@ -187,7 +187,7 @@ export function addressesOf(
   { nodes }: Observation,
 ): readonly string[] {
   const lists = byNode.map((connections) => connections.filter(isLive).map(({ address }) => address));
-  const longest = lists.reduce((most, list) => (list.length > most.length ? list : most), []);
+  const longest = lists.reduce((best, list) => (list.length > best.length ? list : best), []);
   // A controller has one connection per node, so it appears twice if two nodes point to the same server.
   const isDoubled = nodes.some(({ redis }) => redis.state === 'unusable' && redis.sameServerAs !== undefined);
   return isDoubled ? longest.slice(0, 1) : longest;
@@ -283,9 +283,10 @@ const isRecordCurrent = ({ controllerRunning, controllers, situation }: GroupVie
 
 function hiddenNodes({ situation, recorded }: GroupView): string[] {
   return situation.observation.nodes.flatMap(({ name, redis, host }) => {
-    const known = recorded.nodes?.find((node) => node.name === name);
-    const isRedisHidden = known?.reachable === true && redis.state !== 'answers';
-    const isHostHidden = known?.units !== undefined && host.state !== 'answers' && host.state !== 'none';
+    const recordedNode = recorded.nodes?.find((node) => node.name === name);
+    const isRedisHidden = recordedNode?.reachable === true && redis.state !== 'answers';
+    const isHostHidden =
+      recordedNode?.units !== undefined && host.state !== 'answers' && host.state !== 'none';
     return isRedisHidden || isHostHidden ? [name] : [];
   });
 }

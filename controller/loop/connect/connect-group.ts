@@ -5,7 +5,7 @@ import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
 import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
 import { haveSameAppends } from '../../adapters/hosts/local/redis/append-only-proof.ts';
-import type { SshReach } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
+import type { SshAdapters } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
 import { acceptedSpelling, directClient } from '../../adapters/redis/direct-client.ts';
 import { Membership } from '../../adapters/redis/membership/membership.ts';
 import type { RedisNodeOptions } from '../../adapters/redis/options.ts';
@@ -70,7 +70,7 @@ async function sshReach(
   group: FailoverGroup,
   { username, password, tls, membership }: Common,
   options: ConnectOptions,
-): Promise<SshReach | undefined> {
+): Promise<SshAdapters | undefined> {
   if (group.spec.nodes.every(({ ssh, fence }) => ssh === undefined && fence?.ssh === undefined))
     return undefined;
   const { reachBySsh } = await import('../../adapters/hosts/ssh/transport/connect-ssh.ts');
@@ -120,7 +120,7 @@ interface NodeContext {
   readonly status: Status;
   readonly options: ConnectOptions;
   readonly common: Common;
-  readonly bySsh: SshReach | undefined;
+  readonly bySsh: SshAdapters | undefined;
 }
 
 async function connectNode(
@@ -133,7 +133,7 @@ async function connectNode(
   const { membership } = common;
   const { host, port } = node.redis;
   const units = spec.units.map((unit) => unit.name);
-  const machine =
+  const hostAdapter =
     local === undefined
       ? bySsh?.host(node)
       : new LocalHost({
@@ -148,11 +148,11 @@ async function connectNode(
   const peers = spec.nodes.map((peer) => peer.name).filter((peer) => peer !== name);
   const redis = new RedisNode({ ...common, member: { node: name, peers }, host, port });
   const isVouchedFor = spec.redis.configRewrite === 'Always';
-  const keys: Pick<GroupNode, 'direct' | 'bulk'> = {
+  const dataClients: Pick<GroupNode, 'direct' | 'bulk'> = {
     direct: (login) => directClient({ ...common, host, port }, login),
     bulk: async (login) => BulkConnection.open(await redis.checkedOptions(), login),
   };
-  const pulled = pulledSnapshots(keys, {
+  const pulled = pulledSnapshots(dataClients, {
     ...options,
     group,
     status,
@@ -173,25 +173,25 @@ async function connectNode(
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
     // A drill's client must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...common, host, port, connectionName: 'drill' }),
-    ...keys,
+    ...dataClients,
     compareWith: async (primary, request) => {
       const { compareContent } = await import('../../adapters/backup/keys/compare-content.ts');
-      return compareContent(keys, primary, request);
+      return compareContent(dataClients, primary, request);
     },
     ...(local && {
       hasSameAppends: async (primary, since) =>
-        primary.hasSameAppends !== undefined && haveSameAppends(keys, primary, since),
+        primary.hasSameAppends !== undefined && haveSameAppends(dataClients, primary, since),
     }),
     compareSnapshot: async (request) => {
       const { compareSnapshot } = await import('../../adapters/backup/keys/compare-snapshot.ts');
-      return compareSnapshot({ name, ...keys }, request);
+      return compareSnapshot({ name, ...dataClients }, request);
     },
     snapshot: (range, signal) =>
       redis.checkedOptions().then(
         (checked) => openRdbStream(checked, range, signal),
         (cause) => Promise.reject(failureAt(`${name} gives no copy of its data`, cause)),
       ),
-    ...(machine === undefined ? {} : { host: machine }),
+    ...(hostAdapter === undefined ? {} : { host: hostAdapter }),
     ...(pulled === undefined ? {} : { pulled }),
     ...(fence === undefined ? {} : { fence }),
     ...(hasController ? { hasController } : {}),

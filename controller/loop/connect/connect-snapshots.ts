@@ -15,7 +15,7 @@ interface PullOptions extends PlaceOptions {
 
 /** Returns the store for snapshots that the controller pulls over a node's Redis port. Undefined if there is none. */
 export function pulledSnapshots(
-  keys: Pick<GroupNode, 'direct' | 'bulk'>,
+  dataClients: Pick<GroupNode, 'direct' | 'bulk'>,
   options: PullOptions,
 ): PulledSnapshotsPort | undefined {
   const { group, node, status, stateDir, checkedOptions, isController } = options;
@@ -24,7 +24,7 @@ export function pulledSnapshots(
     // PSYNC needs no permission to read keys, and also brings the data that modules keep outside them.
     if (!isDisconnected) return openRdbStream(await checkedOptions());
     const { dumpReplica } = await import('../../adapters/backup/keys/dump-replica.ts');
-    return dumpReplica(keys, { runId, signal });
+    return dumpReplica(dataClients, { runId, signal });
   };
   if (stateDir !== undefined)
     return new PulledSnapshots({

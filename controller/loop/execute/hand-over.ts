@@ -10,7 +10,7 @@ import { inOrder } from './outcomes.ts';
 import { openToWrites } from './roles.ts';
 
 /** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
-const busyPolls = 50;
+const maxBusyPolls = 50;
 /** The longest time (ms) that the new primary's writes wait for the old one to connect. */
 const writePauseMs = 3_000;
 
@@ -45,9 +45,9 @@ export async function handOver(
 
 async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: Options): Promise<Outcome> {
   // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
-  const linkMs = Math.floor(allowanceOf(from) + Math.max(allowanceOf(from), allowanceOf(to)));
+  const linkMs = Math.floor(linkAllowanceMs(from) + Math.max(linkAllowanceMs(from), linkAllowanceMs(to)));
   // The demotion takes effect at most one command timeout after the clock was last read. That timeout may grow meanwhile.
-  const reserveMs = (): number => reach.commandTimeoutMs + allowanceOf(from) - linkMs;
+  const reserveMs = (): number => reach.commandTimeoutMs + linkAllowanceMs(from) - linkMs;
   let step = beginHandOver(reach.clock.now(), options.budgetMs, reserveMs(), options.history);
   const { knownErrorReplies, knownEvictedKeys } = options;
   step = { ...step, state: { ...step.state, knownErrorReplies, knownEvictedKeys } };
@@ -55,11 +55,11 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: 
   let detail: Details | undefined;
   while (!isEnd(step.next)) {
     const { stage, polls } = step.state;
-    if (stage === 'drain' || (stage === 'poll' && polls > busyPolls)) await reach.clock.sleep(1);
+    if (stage === 'drain' || (stage === 'poll' && polls > maxBusyPolls)) await reach.clock.sleep(1);
     if (stage === 'poll' && polls === 0) to.redis.expectRoleChange?.();
     if (step.next.run === 'follow') reach.demoting?.(from.name);
     if (step.next.run === 'dropClients') reach.promoted?.(to.name);
-    const reply = await run(step.next, from, to, {
+    const reply = await runCommand(step.next, from, to, {
       linkMs,
       pauseMs: options.holdsWrites === true ? writePauseMs : undefined,
     });
@@ -81,7 +81,7 @@ async function awaitPartialResync(
   { redis }: GroupNode,
   promoted: History | undefined,
 ): Promise<void> {
-  for (const end = clock.now() + writePauseMs; clock.now() < end; await clock.sleep(1)) {
+  for (const deadline = clock.now() + writePauseMs; clock.now() < deadline; await clock.sleep(1)) {
     const position = await redis.position();
     if (position.kind !== 'done' || position.value.replicationId === promoted?.replicationId) return;
   }
@@ -99,7 +99,7 @@ async function prepareCandidate(to: GroupNode, options: Options): Promise<Outcom
 }
 
 /** The extra time that a command to this node gets for network round trips. */
-const allowanceOf = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
+const linkAllowanceMs = ({ redis }: GroupNode): number => redis.allowanceMs?.() ?? 0;
 
 type Details = NonNullable<Extract<Outcome, { kind: 'done' }>['detail']>;
 
@@ -108,7 +108,7 @@ interface RunOptions {
   readonly pauseMs: number | undefined;
 }
 
-async function run(
+async function runCommand(
   command: HandOverCommand,
   from: GroupNode,
   to: GroupNode,

@@ -24,13 +24,13 @@ export async function preserve(node: GroupNode, action: Preserve, epoch: number)
   const claimed = await redis.claim(epoch);
   if (claimed.kind !== 'done') return claimed;
   const view = await redis.observe();
-  const position = await closeToWrites(node, view);
+  const position = await blockWrites(node, view);
   if (position.kind !== 'done') return position;
   const { offset } = position.value;
   if (action.step === 'copy')
     return host === undefined ? noStorage(node) : copy({ node, host, at: position.value }, action, epoch);
-  const begun = await startSnapshot(node, action, { epoch, view });
-  return begun.kind === 'done' ? { kind: 'done', detail: { offset } } : begun;
+  const started = await startSnapshot(node, action, { epoch, view });
+  return started.kind === 'done' ? { kind: 'done', detail: { offset } } : started;
 }
 
 const noStorage = ({ name }: GroupNode): Outcome =>
@@ -47,7 +47,7 @@ async function startSnapshot(
 }
 
 /** Pauses the node's writes, and has it refuse any that get past the pause. Returns the node's position after that. */
-async function closeToWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
+async function blockWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
   if (view.state === 'answers' && isUnlinked(view)) return redis.position();
   const position = await redis.pauseWrites(holdMs);

@@ -6,7 +6,7 @@ import { inOrder } from './outcomes.ts';
 import { persist } from './persist.ts';
 
 /** The longest pause of writes (ms), besides the round trips of a replication handshake. */
-const pauseMs = 500;
+const maxPauseMs = 500;
 
 const replicaIn = (view: RedisView): ReplicaView | undefined =>
   view.state === 'answers' && view.role === 'replica' ? view : undefined;
@@ -26,14 +26,14 @@ export async function readdress(
   const follow = (): Promise<Outcome> => node.redis.follow({ ...to.endpoint, host }, 'verbatim');
   /** Repoints with writes paused: without its replica, the primary's fence would refuse them, or its backlog overflow. */
   const followInPause = async (): Promise<Outcome> => {
-    const limitMs = pauseMs + 2 * Math.max(...[node, to].map(({ redis }) => redis.allowanceMs?.() ?? 0));
-    const end = clock.now() + limitMs;
+    const limitMs = maxPauseMs + 2 * Math.max(...[node, to].map(({ redis }) => redis.allowanceMs?.() ?? 0));
+    const deadline = clock.now() + limitMs;
     const paused = await to.redis.pauseWrites(limitMs);
     if (paused.kind !== 'done') return paused;
     const outcome = await follow();
     while (
       outcome.kind === 'done' &&
-      clock.now() < end &&
+      clock.now() < deadline &&
       replicaIn(await node.redis.observe())?.link === 'down'
     )
       await clock.sleep(1);

@@ -45,8 +45,8 @@ export async function promote(
     return refused(Reason.RoleChanged, `${node.name} has changed since it was checked.`);
   if (view.role === 'replica' && (view.errorReplies ?? 0) > (options.knownErrorReplies ?? Infinity))
     return refused(Reason.CandidateDataIncomplete, `${node.name} has rejected a write since it was checked.`);
-  const open = await openToWrites(node, view);
-  if (open.kind !== 'done') return open;
+  const unfenced = await openToWrites(node, view);
+  if (unfenced.kind !== 'done') return unfenced;
   // A controller may have paused the node's writes to copy its data, and not resumed them.
   if (view.role === 'primary') {
     const resumed = await node.redis.resumeWrites();
@@ -55,8 +55,8 @@ export async function promote(
   // safeguard: resume-before-promote
   const promoted = await node.redis.promote(0);
   if (promoted.kind !== 'done' || !options.evenWhileSyncing) return promoted;
-  const rescued = await verifyData(node, options.expectedData);
-  return rescued.kind === 'done' ? promoted : rescued;
+  const verified = await verifyData(node, options.expectedData);
+  return verified.kind === 'done' ? promoted : verified;
 }
 
 /** Starts the probe for `promote` early if `admitReplicas` precedes it on the same node, so that they share a round trip. */
@@ -175,14 +175,14 @@ async function pauseAndRecheck(
 ): Promise<Outcome> {
   const { expectedOffset, wasPrimary, closed } = options;
   if (expectedOffset === undefined && wasPrimary) return done;
-  const seen = await node.redis.position();
-  if (seen.kind !== 'done') return seen;
-  const isPrimary = seen.value.role === 'primary';
+  const current = await node.redis.position();
+  if (current.kind !== 'done') return current;
+  const isPrimary = current.value.role === 'primary';
   if (isPrimary && !wasPrimary)
     return refused(Reason.RoleChanged, `${node.name} was promoted after it was checked.`);
   // safeguard: offset-recheck
   if (expectedOffset === undefined) return done;
-  const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : seen;
+  const position = isPrimary ? await node.redis.pauseWrites(demotionPauseMs) : current;
   if (position.kind !== 'done') return position;
   const { replicationId, offset } = position.value;
   if (replicationId === target?.replicationId || offset <= expectedOffset) return done;
@@ -223,8 +223,8 @@ export function applyConfig(
 async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
   const isInvalid = (outcome: Outcome): outcome is Refused =>
     outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;
-  const all = await redis.setConfig(settings);
-  if (!isInvalid(all) || Object.keys(settings).length === 1) return all;
+  const batchOutcome = await redis.setConfig(settings);
+  if (!isInvalid(batchOutcome) || Object.keys(settings).length === 1) return batchOutcome;
   const refusals = new Map<string, Refused>();
   for (const [name, value] of Object.entries(settings)) {
     const outcome = await redis.setConfig({ [name]: value });
@@ -232,12 +232,12 @@ async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, s
     else if (outcome.kind !== 'done') return outcome;
   }
   if (refusals.size === 0) return done;
-  const each = [...refusals.values()];
+  const failures = [...refusals.values()];
   const [message, startOnly] = [
-    each.map((one) => one.message).join('; '),
-    each.flatMap((one) => one.startOnly ?? []),
+    failures.map((one) => one.message).join('; '),
+    failures.flatMap((one) => one.startOnly ?? []),
   ];
-  return { ...all, message, settings: [...refusals.keys()], startOnly };
+  return { ...batchOutcome, message, settings: [...refusals.keys()], startOnly };
 }
 
 /** Sets which replicas may resync from this node. `setGuard` turns that restriction, the resync guard, on or off. */

@@ -2,7 +2,7 @@ import { type Effect, type EffectOf, type Outcome, refused } from '../../../reco
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
 
-type Start = EffectOf<'startUnits'>;
+type StartAction = EffectOf<'startUnits'>;
 
 /**
  * Starts the units (programs) on the primary's node. First it repeats the stop, under this epoch, on every node whose host
@@ -11,14 +11,14 @@ type Start = EffectOf<'startUnits'>;
 export async function startUnits(
   reach: Reach,
   node: GroupNode,
-  { start, epoch, done }: { start: Start; epoch: number; done: readonly Effect[] },
+  { start, epoch, done }: { start: StartAction; epoch: number; done: readonly Effect[] },
 ): Promise<Outcome> {
   const stops: Promise<Outcome>[] = [];
   for (const other of reach.nodes.values()) {
     if (other.name === node.name) continue;
     const proof = start.proofs.find((candidate) => candidate.node === other.name)?.proof;
     // safeguard: stop-recheck
-    if (proof === 'Stopped' && !isJustStopped(other.name, start, done))
+    if (proof === 'Stopped' && !wasStoppedInThisPlan(other.name, start, done))
       stops.push(stopUnits(other, start.units, epoch));
   }
   const failure = (await Promise.all(stops)).find((outcome) => outcome.kind !== 'done');
@@ -29,7 +29,7 @@ export async function startUnits(
 }
 
 /** Whether this plan has already stopped all the units on that node, under the same epoch. */
-function isJustStopped(node: string, start: Start, done: readonly Effect[]): boolean {
+function wasStoppedInThisPlan(node: string, start: StartAction, done: readonly Effect[]): boolean {
   return done.some(
     (action) =>
       action.kind === 'stopUnits' &&

@@ -64,19 +64,19 @@ export async function carryOut(
   const failed: Action[] = [];
   const done: Effect[] = [];
   let recheck: PlanContext['recheck'];
-  for (let rest: readonly Action[] = decision.actions; rest.length > 0; ) {
-    const [action, ...later] = rest;
+  for (let remaining: readonly Action[] = decision.actions; remaining.length > 0; ) {
+    const [action, ...later] = remaining;
     if (action === undefined) break;
     const begun = { action, epoch, begunAt: clock.now() };
     const leftMs = probedAt + maxProbeAgeMs - begun.begunAt;
     if (action !== decision.actions[0] && leftMs < 0) break;
-    const course = { epoch, done, recheck };
+    const planContext = { epoch, done, recheck };
     // If a promotion comes next, start the probe for its recheck now, to share this action's round trip.
-    recheck = recheckAhead(reach, rest);
-    const work = (): Promise<Outcome> => act(reach, stored, action, course);
+    recheck = recheckAhead(reach, remaining);
+    const work = (): Promise<Outcome> => runAction(reach, stored, action, planContext);
     if (hasTrait(action, 'background')) {
       remembered = await startInBackground(dependencies, remembered, begun, work);
-      rest = later;
+      remaining = later;
       continue;
     }
     // Never suspend a failover's fence: the old Redis must stop first, and a probe meanwhile could still find it alive.
@@ -88,8 +88,8 @@ export async function carryOut(
     if (outcome.kind !== 'done') failed.push(action);
     else if (action.kind !== 'record') done.push(action);
     // safeguard: skip-dependents
-    rest = outcome.kind === 'done' ? later : withoutDependents(later, [action]);
-    const leftOut = later.filter((one) => !rest.includes(one));
+    remaining = outcome.kind === 'done' ? later : withoutDependents(later, [action]);
+    const leftOut = later.filter((one) => !remaining.includes(one));
     if (leftOut.length > 0) emit({ kind: 'leftOut', actions: leftOut, after: action, outcome });
   }
   return { remembered, failed };
@@ -120,16 +120,16 @@ export function reportOutcome(
   return noteOutcome(memory, action, outcome, { endedAt, epoch });
 }
 
-async function act(
+async function runAction(
   dependencies: ActContext,
   stored: StoredGroup,
   action: Action,
-  course: PlanContext,
+  planContext: PlanContext,
 ): Promise<Outcome> {
-  const { epoch } = course;
+  const { epoch } = planContext;
   if (action.kind !== 'record') {
     const promoted = (node: string) => dependencies.emit({ kind: 'promoted', node, epoch });
-    return executeAction({ ...dependencies, promoted }, action, course);
+    return executeAction({ ...dependencies, promoted }, action, planContext);
   }
   const write = dependencies.store.writeStatus(stored.key, action.status, stored.version);
   const outcome = await (dependencies.slow?.wait(write) ?? write);

@@ -31,7 +31,7 @@ export class ConfigFileRoles {
     const job = this.#readings.of(name);
     const answer = job.collect();
     const file = redis.state === 'answers' ? redis.configFile : undefined;
-    let reading: Reading;
+    let reading: ConfigRead;
     if (file !== undefined && host?.roleAtStart !== undefined)
       job.every(pollMs, async () => {
         if (!this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
@@ -52,11 +52,11 @@ const slowPollMs = 60_000;
 /** How often (ms) the files are read on Redis 6.2, which lacks that count (`hidesSaves`), and while one admits a replica. */
 const fastPollMs = 5_000;
 
-type Reading = Promise<RoleAtStart | undefined> | undefined;
+type ConfigRead = Promise<RoleAtStart | undefined> | undefined;
 
 type AdmittingFiles = NonNullable<GuardView['admittingFiles']>;
 
-interface Check {
+interface AdmissionCheck {
   readonly found: AdmittingFiles;
   /** No observation has included this result yet. */
   isNew: boolean;
@@ -64,14 +64,14 @@ interface Check {
 
 /** Finds config or ACL files that enable a resync guard user. Such a file "admits" a replica to resync after a restart. */
 class SavedAdmissions {
-  readonly #checks: Jobs<Check>;
+  readonly #checks: Jobs<AdmissionCheck>;
 
   constructor(lifetime: Lifetime) {
     this.#checks = new Jobs(lifetime);
   }
 
   /** Adds the last result to the view, and starts a check if one is due. `reading`: a read of redis.conf to reuse. */
-  take(node: GroupNode, view: RedisView, reading: Reading): RedisView {
+  take(node: GroupNode, view: RedisView, reading: ConfigRead): RedisView {
     if (view.state !== 'answers' || view.guard === undefined || node.host === undefined) return view;
     const { guard, runId, configFile } = view;
     // The files are about to be rewritten, so any result would be stale.
@@ -80,7 +80,7 @@ class SavedAdmissions {
       return view;
     }
     const job = this.#checks.of(node.name, runId);
-    const check: Check = job.result ?? { found: 'pending', isNew: false };
+    const check: AdmissionCheck = job.result ?? { found: 'pending', isNew: false };
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
@@ -106,7 +106,7 @@ class SavedAdmissions {
 async function admittingFiles(
   { host }: GroupNode,
   { configFile, guard }: ServerView,
-  reading: Reading,
+  reading: ConfigRead,
 ): Promise<AdmittingFiles | undefined> {
   // Redis keeps its users in only one of the two files.
   const file = guard?.aclFile ?? configFile;

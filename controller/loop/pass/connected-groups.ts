@@ -68,7 +68,7 @@ interface ConnectedGroupsOptions extends ConnectOptions, GroupClocks {
   readonly timers: Timers;
   /** Called when a node or background job has a change to report, to request a pass. */
   readonly onNews: (key: string) => void;
-  /** Called before `onNews` when the connection to a node's Redis was lost. */
+  /** Called before `onEvent` when the connection to a node's Redis was lost. */
   readonly onLost: (key: string, node: string) => void;
   readonly onSnapshot?: (key: string, news: SnapshotEvent) => void;
 }
@@ -103,7 +103,7 @@ export interface ConnectedGroup {
   rest?: Rest | undefined;
   failures: number;
   /** How many passes in a row were not idle. */
-  busy: number;
+  busyPasses: number;
   passes: number;
   secretsReadAt: number;
   /** When within each period the group is probed: from 0 to 1. */
@@ -120,7 +120,7 @@ const rereadMs = 5_000;
 export class ConnectedGroups {
   readonly loads: SerialQueue = serialQueue();
   readonly #options: ConnectedGroupsOptions;
-  readonly #live = new Map<string, ConnectedGroup>();
+  readonly #connected = new Map<string, ConnectedGroup>();
   readonly #lifetimes = new Map<string, AbortController>();
   /** Groups whose connections are being made. `refuseSharedHosts` counts their hosts as in use already. */
   readonly #connecting = new Map<string, { readonly group: FailoverGroup }>();
@@ -130,11 +130,11 @@ export class ConnectedGroups {
   }
 
   get count(): number {
-    return this.#live.size;
+    return this.#connected.size;
   }
 
   get(key: string): ConnectedGroup | undefined {
-    return this.#live.get(key);
+    return this.#connected.get(key);
   }
 
   /** Connects the group, or reuses its connections (`held`). On failure, returns the previous ones and the problem. */
@@ -146,8 +146,8 @@ export class ConnectedGroups {
       return { held: await this.#connect(key, stored), group: stored.group };
     } catch (cause) {
       const problem = unconnectedFinding(cause);
-      const known = this.#live.get(key);
-      if (known !== undefined) return { held: known, group: known.group, problem };
+      const existing = this.#connected.get(key);
+      if (existing !== undefined) return { held: existing, group: existing.group, problem };
       await recordUnconnected(this.#options, stored, problem);
       throw cause;
     } finally {
@@ -173,7 +173,7 @@ export class ConnectedGroups {
   }
 
   releaseAll(): void {
-    for (const key of [...this.#live.keys()]) this.release(key);
+    for (const key of [...this.#connected.keys()]) this.release(key);
   }
 
   /** Aborts the background work and closes the connections, except those to the nodes `except`. */
@@ -183,9 +183,9 @@ export class ConnectedGroups {
   }
 
   #disconnect(key: string, except: readonly string[]): void {
-    for (const node of this.#live.get(key)?.nodes.values() ?? [])
+    for (const node of this.#connected.get(key)?.nodes.values() ?? [])
       if (!except.includes(node.name)) closeNode(node);
-    this.#live.delete(key);
+    this.#connected.delete(key);
   }
 
   /** For a new group, returns the groups of the same name that already have a primary. They have first claim on a host. */
@@ -202,27 +202,28 @@ export class ConnectedGroups {
   async #connect(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
     const { group } = stored;
     const { secrets, clock, readHeartbeat, probeMs, timers } = this.#options;
-    const known = this.#live.get(key);
-    const wiring = known?.group.spec === group.spec ? known.wiring : wiringOf(group);
-    if (known?.wiring === wiring) await this.#readRefusedPassword(known);
+    const existing = this.#connected.get(key);
+    const wiring = existing?.group.spec === group.spec ? existing.wiring : wiringOf(group);
+    if (existing?.wiring === wiring) await this.#rereadSecretsIfRefused(existing);
     // The version is taken before the secrets are read, so that a secret that changes meanwhile is read again.
     const secretsVersion = secrets?.version(group) ?? '';
-    if (known?.wiring === wiring && known.secretsVersion === secretsVersion) {
-      known.group = group;
-      return known;
+    if (existing?.wiring === wiring && existing.secretsVersion === secretsVersion) {
+      existing.group = group;
+      return existing;
     }
     // The previous document's secrets are no longer watched, so they are read again if the edit is undone.
-    if (known !== undefined) known.secretsVersion = undefined;
-    refuseSharedHosts(key, group, [...this.#live, ...this.#connecting, ...this.#namesakes(key, stored)]);
+    if (existing !== undefined) existing.secretsVersion = undefined;
+    refuseSharedHosts(key, group, [...this.#connected, ...this.#connecting, ...this.#namesakes(key, stored)]);
     this.#connecting.set(key, { group });
     const nodes = await this.#options.connect(group, stored.status);
-    const leaving = known === undefined ? [] : removedNodes(known.group, group);
-    this.#disconnect(key, leaving);
-    if (known !== undefined) for (const name of leaving) this.#releaseNode(name, known, stored.status);
+    const removedNames = existing === undefined ? [] : removedNodes(existing.group, group);
+    this.#disconnect(key, removedNames);
+    if (existing !== undefined)
+      for (const name of removedNames) this.#releaseNode(name, existing, stored.status);
     const wake = (): void => this.#options.onNews(key);
     const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
     const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
-    known?.pollers.snapshots.forgetAttempts();
+    existing?.pollers.snapshots.forgetAttempts();
     const held: ConnectedGroup = {
       group,
       wiring,
@@ -236,9 +237,9 @@ export class ConnectedGroups {
         ...lifetime,
         probeMs,
         phase: phaseOf(key),
-        all: () => [...this.#live.values()].map(({ logins }) => logins),
+        all: () => [...this.#connected.values()].map(({ logins }) => logins),
       }),
-      pollers: known?.pollers ?? {
+      pollers: existing?.pollers ?? {
         programs: new ProgramPoller(lifetime, readHeartbeat),
         drills: new DrillPoller(lifetime),
         backups: new BackupPoller(lifetime, secrets, this.loads),
@@ -246,16 +247,16 @@ export class ConnectedGroups {
         contents: new ContentPoller(lifetime),
         snapshots: new SnapshotPoller(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
       },
-      status: known?.status ?? {},
-      memory: known?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
+      status: existing?.status ?? {},
+      memory: existing?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,
-      busy: 0,
-      passes: known?.passes ?? 0,
+      busyPasses: 0,
+      passes: existing?.passes ?? 0,
       secretsReadAt: clock.now(),
       phase: phaseOf(key),
       passwordRefused: false,
     };
-    held.observer.onReturn = wake;
+    held.observer.onLateAnswer = wake;
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
@@ -271,7 +272,7 @@ export class ConnectedGroups {
         this.#options.onNews(key);
       });
     }
-    this.#live.set(key, held);
+    this.#connected.set(key, held);
     return held;
   }
 
@@ -279,7 +280,7 @@ export class ConnectedGroups {
    * Reads the secrets again after a node refused the password, since a watch on a secret may miss a change. If the password
    * is still the same, the other nodes keep their connections, and the refusing node is tried again with every probe.
    */
-  async #readRefusedPassword(held: ConnectedGroup): Promise<void> {
+  async #rereadSecretsIfRefused(held: ConnectedGroup): Promise<void> {
     const { secrets, clock } = this.#options;
     if (secrets === undefined || !held.passwordRefused || clock.now() - held.secretsReadAt < rereadMs) return;
     await readRedisSecrets(held.group, secrets);
@@ -335,10 +336,10 @@ export function refuseSharedHosts(
   group: FailoverGroup,
   held: Iterable<readonly [string, { readonly group: FailoverGroup }]>,
 ): void {
-  const own = hostsOf(group);
+  const ownHosts = hostsOf(group);
   for (const [otherKey, other] of held) {
     if (otherKey === key || other.group.metadata.name !== group.metadata.name) continue;
-    const shared = hostsOf(other.group).find((host) => own.includes(host));
+    const shared = hostsOf(other.group).find((host) => ownHosts.includes(host));
     if (shared === undefined) continue;
     const message = `The group ${otherKey} has the same name and also uses the host ${shared}, which knows groups only by name. Rename one of them.`;
     throw new UnderstudyError('GroupInvalid', message);
@@ -358,10 +359,10 @@ export async function recordUnconnected(
   const { group, commandOptions } = stored;
   const [generation, clocks] = [group.metadata.generation ?? 0, clocksOf(stored.key)];
   const { spec } = group;
-  const known = afterDeliveries({ spec, status: stored.status, ...clocks }, notifier?.take(stored));
+  const existing = afterDeliveries({ spec, status: stored.status, ...clocks }, notifier?.take(stored));
   const status = withNotices(
     { spec, status: stored.status, ...clocks, ...(commandOptions === undefined ? {} : { commandOptions }) },
-    unconnectedStatus(known, problem, { generation, ...clocks }),
+    unconnectedStatus(existing, problem, { generation, ...clocks }),
   );
   if (!isWorthWriting(stored.status, status, clocks.wall)) return true;
   return (await store.writeStatus(stored.key, status, stored.version)).kind === 'done';

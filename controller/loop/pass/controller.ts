@@ -29,7 +29,7 @@ import {
   type GroupClocks,
   recordUnconnected,
 } from './connected-groups.ts';
-import { firstBackoffMs, longestBackoffMs } from './failing-actions.ts';
+import { firstBackoffMs, maxBackoffMs } from './failing-actions.ts';
 import { withWriteTimeout } from './impatient-store.ts';
 import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
@@ -102,22 +102,22 @@ export class Controller {
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
   readonly #retirement: Retirement;
-  readonly #betweenPasses: Pick<StorePort, 'get' | 'writeStatus'>;
+  readonly #storeWithTimeout: Pick<StorePort, 'get' | 'writeStatus'>;
   readonly #warmUp = new PlannerWarmUp();
   readonly #tasks: TaskRunner | undefined;
   /** The last reported reason why a group could not be claimed. */
-  readonly #unclaimed = new Map<string, string>();
+  readonly #claimFailures = new Map<string, string>();
   readonly #recorders = new Map<string, TimelineRecorder>();
-  readonly #walls = new Map<string, WallTracker>();
+  readonly #wallTrackers = new Map<string, WallTracker>();
 
-  constructor(given: ControllerOptions) {
+  constructor(baseOptions: ControllerOptions) {
     const clocksOf = (key: string): Clocks => ({
-      now: given.clock.now(),
-      wall: this.#walls.get(key)?.wall ?? agreedWall,
+      now: baseOptions.clock.now(),
+      wall: this.#wallTrackers.get(key)?.wall ?? agreedWall,
     });
     const options = {
-      ...given,
-      store: withTimeline(given.store, clocksOf, (key) => this.#recorderOf(key)),
+      ...baseOptions,
+      store: withTimeline(baseOptions.store, clocksOf, (key) => this.#recorderOf(key)),
       clocksOf,
     };
     this.#options = options;
@@ -135,12 +135,12 @@ export class Controller {
       },
     });
     this.#retirement = new Retirement(options, this.#groups, this.#owners);
-    this.#betweenPasses = withWriteTimeout(options.store, {
+    this.#storeWithTimeout = withWriteTimeout(options.store, {
       timers: this.#timers,
       patienceMs: options.probeMs,
       isRecording: (key) => this.#groups.get(key)?.slow.isRecording === true,
     });
-    this.#tasks = taskRunnerFor({ ...options, store: this.#betweenPasses }, this.#groups, (key) =>
+    this.#tasks = taskRunnerFor({ ...options, store: this.#storeWithTimeout }, this.#groups, (key) =>
       this.#queue.add(key),
     );
   }
@@ -187,7 +187,7 @@ export class Controller {
       const { store, emit, probeMs } = this.#options;
       emit({ kind: 'fault', key, cause, findings: store.get(key)?.status.findings });
       // Retry a connected group at the probe interval, because its probes renew its leases.
-      this.#queue.addAfter(key, this.#groups.get(key) === undefined ? longestBackoffMs : probeMs);
+      this.#queue.addAfter(key, this.#groups.get(key) === undefined ? maxBackoffMs : probeMs);
     }
     // Run requested tasks even after a failed pass: that is when `understudy doctor` is needed.
     if (this.#tasks !== undefined)
@@ -221,8 +221,8 @@ export class Controller {
         findings: stored.status.findings,
       });
       // If the other controller overwrote our report, it shares our store. Write no more: that would refuse its requests.
-      const isShared = ownership.isWaitRecorded && isFromPass(stored.status);
-      if (!isShared && (await recordUnconnected(this.#options, stored, finding)))
+      const isStoreShared = ownership.isWaitRecorded && isFromPass(stored.status);
+      if (!isStoreShared && (await recordUnconnected(this.#options, stored, finding)))
         ownership.noteWaitRecorded();
     }
     this.#queue.addAfter(key, this.#owners.retryMs(stored));
@@ -244,9 +244,9 @@ export class Controller {
     const { wall } = tracker;
     let isSkipped = false;
     let deadline = Number.POSITIVE_INFINITY;
-    const note = (event: PassEvent): void => {
+    const onPassEvent = (event: PassEvent): void => {
       if (event.kind === 'decided') {
-        tracker.decided = event.decision;
+        tracker.lastDecision = event.decision;
         const { verdict, plan } = event.decision;
         deadline = clock.now() + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
         held.passwordRefused = isPasswordRefused(event.situation.observation);
@@ -289,7 +289,7 @@ export class Controller {
       },
       mayAct: (observation: Observation) => this.#owners.mayAct(stored, nodes, observation),
       demoting: (node: string) => emit({ kind: 'demoting', key, node }),
-      emit: note,
+      emit: onPassEvent,
     };
     const { memory, result, lookAgainInMs } = await reconcilePass(
       dependencies,
@@ -302,22 +302,22 @@ export class Controller {
     }
     // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host answered the
     // previous probe too, and an election or a slow probe of an overloaded host may have used up most of that lease.
-    const owesRenewal = [...renewals(group.spec, stored.status, memory).keys()].some(
+    const mustRenewLease = [...renewals(group.spec, stored.status, memory).keys()].some(
       (name) => nodeMemory(held.memory, name).hostAnswers !== true,
     );
     held.status = stored.status;
     held.memory = memory;
     await this.#flushEvents(key, result);
-    held.busy = result === 'idle' ? 0 : held.busy + 1;
-    held.failures = result === 'failed' || held.busy > maxBusyPasses ? held.failures + 1 : 0;
-    if (held.failures > 0 && !owesRenewal) this.#scheduleRetry(key, held, lookAgainInMs);
-    else if (result === 'acted' || owesRenewal) this.#queue.add(key);
+    held.busyPasses = result === 'idle' ? 0 : held.busyPasses + 1;
+    held.failures = result === 'failed' || held.busyPasses > maxBusyPasses ? held.failures + 1 : 0;
+    if (held.failures > 0 && !mustRenewLease) this.#scheduleRetry(key, held, lookAgainInMs);
+    else if (result === 'acted' || mustRenewLease) this.#queue.add(key);
     else this.#scheduleProbe(key, held, deadline - clock.now(), lookAgainInMs);
   }
 
   #trackerOf(key: string): WallTracker {
-    const tracker = this.#walls.get(key) ?? new WallTracker(this.#options.clock);
-    this.#walls.set(key, tracker);
+    const tracker = this.#wallTrackers.get(key) ?? new WallTracker(this.#options.clock);
+    this.#wallTrackers.set(key, tracker);
     return tracker;
   }
 
@@ -335,7 +335,7 @@ export class Controller {
     const { store, clock } = this.#options;
     const stored = store.get(key);
     if (stored === undefined || !this.#recorderOf(key).takeFlush(stored, result, clock.now())) return;
-    await this.#betweenPasses.writeStatus(key, stored.status, stored.version);
+    await this.#storeWithTimeout.writeStatus(key, stored.status, stored.version);
   }
 
   /** Retries with a backoff of at most one probe interval, so that leases are renewed whatever fails. */
@@ -365,13 +365,13 @@ export class Controller {
     if (store.get(key) === undefined) return undefined;
     const outcome = await store.claim(key);
     if (outcome.kind === 'done') {
-      this.#unclaimed.delete(key);
+      this.#claimFailures.delete(key);
       return store.get(key);
     }
-    if (this.#unclaimed.get(key) !== outcome.message)
+    if (this.#claimFailures.get(key) !== outcome.message)
       emit({ kind: 'notClaimed', key, message: outcome.message });
-    this.#unclaimed.set(key, outcome.message);
-    this.#queue.addAfter(key, longestBackoffMs / 10);
+    this.#claimFailures.set(key, outcome.message);
+    this.#queue.addAfter(key, maxBackoffMs / 10);
     return 'notClaimed';
   }
 
@@ -399,7 +399,7 @@ export class Controller {
     if (!isWorthWriting(status, updated, wall)) return;
     emit({ kind: 'problem', key, message: problem });
     const outcome = await store.writeStatus(key, updated, version);
-    if (outcome.kind !== 'done') this.#queue.addAfter(key, longestBackoffMs / 10);
+    if (outcome.kind !== 'done') this.#queue.addAfter(key, maxBackoffMs / 10);
   }
 
   async #retire(key: string, stored: StoredGroup): Promise<void> {
@@ -422,7 +422,7 @@ export class Controller {
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
     this.#recorders.delete(key);
-    this.#walls.delete(key);
+    this.#wallTrackers.delete(key);
     this.#groups.release(key);
     this.#options.notifier?.forget(key);
   }

@@ -4,7 +4,7 @@ import { hasTrait } from '../../../reconcilers/plan/action-order.ts';
 import { identityOf } from '../../../reconcilers/plan/repeated-actions.ts';
 
 export const firstBackoffMs = 20;
-export const longestBackoffMs = 5_000;
+export const maxBackoffMs = 5_000;
 
 /** Tracks an exponential backoff for each failing action. The loop itself never waits longer than a probe interval. */
 export class FailingActions {
@@ -27,10 +27,10 @@ export class FailingActions {
     const ids = planned.map(identityOf);
     this.#failures = new Map([...this.#failures].filter(([id]) => ids.includes(id)));
     return planned.filter((action) => {
-      const last = this.#failures.get(identityOf(action));
-      if (last === undefined || hasTrait(action, 'urgent') || hasTrait(action, 'barrier')) return false;
-      const waitMs = backoffMs(last.count, firstBackoffMs, longestBackoffMs);
-      return waitMs > this.#probeMs && now < last.at + waitMs;
+      const attempts = this.#failures.get(identityOf(action));
+      if (attempts === undefined || hasTrait(action, 'urgent') || hasTrait(action, 'barrier')) return false;
+      const waitMs = backoffMs(attempts.count, firstBackoffMs, maxBackoffMs);
+      return waitMs > this.#probeMs && now < attempts.at + waitMs;
     });
   }
 }

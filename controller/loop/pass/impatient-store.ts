@@ -19,16 +19,16 @@ export function withWriteTimeout(
   store: StorePort,
   { timers, patienceMs, isRecording }: Options,
 ): Pick<StorePort, 'get' | 'writeStatus'> {
-  const writing = new Set<string>();
+  const keysInFlight = new Set<string>();
   return {
     get: (key) => store.get(key),
     writeStatus: async (key, status, version) => {
-      if (writing.has(key) || isRecording(key)) return stillWriting;
-      writing.add(key);
-      const write = store.writeStatus(key, status, version).finally(() => writing.delete(key));
+      if (keysInFlight.has(key) || isRecording(key)) return stillWriting;
+      keysInFlight.add(key);
+      const write = store.writeStatus(key, status, version).finally(() => keysInFlight.delete(key));
       return new Promise<Outcome>((resolve, reject) => {
-        const disarm = timers.after(patienceMs, () => resolve(stillWriting));
-        write.then(resolve, reject).finally(disarm);
+        const cancelTimer = timers.after(patienceMs, () => resolve(stillWriting));
+        write.then(resolve, reject).finally(cancelTimer);
       });
     },
   };

@@ -24,14 +24,14 @@ export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
       renewals.delete(name);
     };
     const renewAll = (): void => {
-      disarm = timers.after(everyMs, renewAll);
+      cancelTimer = timers.after(everyMs, renewAll);
       for (const [name, options] of due) if (!renewals.has(name)) renewals.set(name, renew(name, options));
     };
-    let disarm = timers.after(everyMs, renewAll);
+    let cancelTimer = timers.after(everyMs, renewAll);
     try {
       return await work();
     } finally {
-      disarm();
+      cancelTimer();
       await Promise.all(renewals.values());
     }
   };

@@ -24,11 +24,11 @@ const maxAttempts = 3;
 /** Probes every Redis and host in parallel. One that was unreachable last time gets only a short time to answer. */
 export class Observer {
   /** Called when an unreachable Redis or host answers after the probe has stopped waiting for it. */
-  onReturn: () => void = () => undefined;
+  onLateAnswer: () => void = () => undefined;
   readonly #clock: Clock;
   readonly #files: ConfigFileRoles | undefined;
   readonly #paths: PathProbes | undefined;
-  #count = 0;
+  #probeCount = 0;
   readonly #probes = new Map<string, Probe<{ readonly state: string }>>();
 
   /** Callers that probe only once omit `files` and `paths`. */
@@ -40,7 +40,7 @@ export class Observer {
 
   /**
    * Probes all nodes, and renews the given `leases`. Repeats the probe if its answers are stale, or if a node timed out
-   * while this process was frozen (an "absence"), which proves nothing. `askedAt` in the result is that of the last attempt.
+   * while this process was frozen (an "absence"), which proves nothing. `queuedAt` in the result is that of the last attempt.
    */
   async observe(
     nodes: Iterable<GroupNode>,
@@ -57,8 +57,8 @@ export class Observer {
       const hasTimeout = seen.nodes.some(
         ({ redis, host }) => redis.state === 'silent' || host.state === 'silent',
       );
-      const isStretched = hasTimeout && this.#clock.now() - now > staleAfterMs.timeout;
-      const isStale = isStretched || absentMs(absences, since, Infinity) > staleAfterMs.absence;
+      const isTimeoutLate = hasTimeout && this.#clock.now() - now > staleAfterMs.timeout;
+      const isStale = isTimeoutLate || absentMs(absences, since, Infinity) > staleAfterMs.absence;
       if (attempt === 1 && hasTimeout && absentMs(absences, now, Infinity) > 0)
         for (const probe of this.#probes.values()) probe.wasUnreachable = false;
       else if (!isStale || attempt === maxAttempts)
@@ -68,7 +68,7 @@ export class Observer {
 
   /** Makes the next probe a full one, without cached values. */
   forget(): void {
-    this.#count = 0;
+    this.#probeCount = 0;
   }
 
   async #observeOnce(
@@ -76,8 +76,8 @@ export class Observer {
     leases: ReadonlyMap<string, LeaseOptions>,
   ): Promise<Observation> {
     const begunAt = this.#clock.now();
-    const mayRecall = this.#count % fullProbeEvery !== 0;
-    this.#count += 1;
+    const mayRecall = this.#probeCount % fullProbeEvery !== 0;
+    this.#probeCount += 1;
     const probes = all.map((node) => this.#probeNode(node, { mayRecall, lease: leases.get(node.name) }));
     const askedAt = this.#clock.now();
     const seen = await Promise.all(probes);
@@ -89,13 +89,13 @@ export class Observer {
     { mayRecall, lease }: { readonly mayRecall: boolean; readonly lease: LeaseOptions | undefined },
   ): Promise<NodeObservation> {
     const { name, host, hasController } = node;
-    const none: HostView = { state: 'none' };
+    const noHost: HostView = { state: 'none' };
     const timed = (redis: RedisView) => ({ redis, redisAt: this.#clock.now() });
     const [{ redis, redisAt }, machine] = await Promise.all([
       this.#probe<RedisView>(`${name}/redis`, () => node.redis.observe(mayRecall)).then(timed),
-      host === undefined ? none : this.#probe<HostView>(`${name}/host`, () => host.observe(lease)),
+      host === undefined ? noHost : this.#probe<HostView>(`${name}/host`, () => host.observe(lease)),
     ]);
-    const place = hasController === true ? { hasController } : {};
+    const controllerField = hasController === true ? { hasController } : {};
     const runId = redis.state === 'answers' ? redis.runId : undefined;
     const pulled = node.pulled === undefined ? {} : { pulled: node.pulled.view(runId) };
     return {
@@ -103,7 +103,7 @@ export class Observer {
       redis,
       redisAt,
       host: machine,
-      ...place,
+      ...controllerField,
       ...pulled,
       ...(node.isDnsUnreachable?.() === true && { isDnsUnreachable: true }),
       ...this.#files?.take(node, { redis }),
@@ -121,7 +121,7 @@ export class Observer {
     if (!probe.wasUnreachable) return answer;
     const grace = this.#clock.sleep(unreachableGraceMs).then(() => probe.unreachableView);
     const first = await Promise.race([answer, grace]);
-    if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onReturn());
+    if (first.state === 'silent') void answer.then(({ state }) => state !== 'silent' && this.onLateAnswer());
     return first;
   }
 }

@@ -89,10 +89,11 @@ export class Ownership {
     const now = this.#timers.now();
     const isOlder = (times: Map<string, number>, { name }: Node, ms: number): boolean =>
       now - (times.get(name) ?? Number.NEGATIVE_INFINITY) >= ms;
-    const absent = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
-    const isDue = absent.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
-    const hasArrived = absent.length === nodes.length;
-    const rival = isDue ? await this.#findRival(nodes, hasArrived) : undefined;
+    const outOfContact = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
+    const isCheckDue =
+      outOfContact.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
+    const hasArrived = outOfContact.length === nodes.length;
+    const rival = isCheckDue ? await this.#findRival(nodes, hasArrived) : undefined;
     if (rival !== undefined) {
       this.#wait = { since: now, until: now, rival, isConfirmed: false };
       this.#contactAt.clear();
@@ -135,14 +136,14 @@ export class Ownership {
     const lists = await Promise.all(
       nodes.map((node) => connectionsAt(node, node.presence?.list(hasArrived))),
     );
-    const all = lists.flatMap((list) => list ?? []);
-    const previous = [...this.#addresses.values()];
-    for (const { node, address } of all.filter(({ rank }) => rank === 'own'))
+    const connections = lists.flatMap((list) => list ?? []);
+    const previousAddresses = [...this.#addresses.values()];
+    for (const { node, address } of connections.filter(({ rank }) => rank === 'own'))
       this.#addresses.set(node, address);
     for (const [at, { name }] of nodes.entries()) if (lists[at] !== undefined) this.#checkedAt.set(name, now);
     // Two nodes of the spec may lead to one server.
-    const own = new Set([...previous, ...this.#addresses.values()]);
-    const rivals = all.filter((one) => isLive(one) && !own.has(one.address));
+    const ownAddresses = new Set([...previousAddresses, ...this.#addresses.values()]);
+    const rivals = connections.filter((one) => isLive(one) && !ownAddresses.has(one.address));
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
     this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
     // Also yield to a newer connection that stays: it belongs to an older release, which never yields.

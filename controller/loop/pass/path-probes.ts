@@ -27,11 +27,11 @@ export class PathProbes {
   take(nodes: readonly GroupNode[], observed: readonly NodeObservation[]): readonly NodeObservation[] {
     return observed.map((seen) => {
       const probe = this.#probes.of(seen.name);
-      const reached = probe.collect();
+      const success = probe.collect();
       const peer = stalledPeer(seen.redis, observed);
       if (peer === undefined) return seen;
-      const isSame = reached?.peer.host === peer.host && reached.peer.port === peer.port;
-      if (isSame && this.#clock.now() - reached.at <= freshMs) return { ...seen, reachesPrimary: true };
+      const isSamePeer = success?.peer.host === peer.host && success.peer.port === peer.port;
+      if (isSamePeer && this.#clock.now() - success.at <= freshMs) return { ...seen, reachesPrimary: true };
       const host = nodes.find(({ name }) => name === seen.name)?.host;
       probe.every(minIntervalMs, async () =>
         (await host?.reaches?.(peer)) ? { peer, at: this.#clock.now() } : undefined,

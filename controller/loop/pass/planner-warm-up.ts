@@ -4,7 +4,7 @@ import { type Decision, reconcile } from '../../../reconcilers/reconcile.ts';
 import { attempt } from '../../ports/error-code.ts';
 
 /** V8 discards the bytecode of functions that have not run for a while, so the warm-up is repeated this often (ms). */
-const everyMs = 30_000;
+const intervalMs = 30_000;
 
 /**
  * Keeps the failover code compiled: plans a simulated failover now and then, and discards the plan. V8 compiles a function
@@ -18,14 +18,14 @@ export class PlannerWarmUp {
     const { now, observation } = situation;
     if (now < this.#dueAt || actions.length > 0 || !verdict.settled) return undefined;
     if (status.nodes?.some(({ inSync }) => inSync === true) !== true) return undefined;
-    this.#dueAt = now + everyMs;
-    const nodes = observation.nodes.map(afterCrash);
+    this.#dueAt = now + intervalMs;
+    const nodes = observation.nodes.map(withCrashedPrimary);
     // An error in the simulation must not fail the real pass.
     return attempt(() => reconcile({ ...situation, observation: { ...observation, nodes } }));
   }
 }
 
-function afterCrash(node: NodeObservation): NodeObservation {
+function withCrashedPrimary(node: NodeObservation): NodeObservation {
   const { redis, host } = node;
   if (redis.state !== 'answers') return node;
   if (redis.role === 'replica') return { ...node, redis: { ...redis, link: 'down', linkDownSeconds: 0 } };

@@ -23,14 +23,14 @@ interface ReleasedGroup {
 
 export async function probeForRelease(released: ReleasedGroup, now: number): Promise<GroupFacts> {
   const { group, nodes, status, memory = emptyMemory } = released;
-  const seen = await Promise.all(
+  const observations = await Promise.all(
     [...nodes].map(async ([name, { redis }]) => ({
       name,
       redis: await redis.observe(),
       host: { state: 'none' } as const,
     })),
   );
-  const observation = { nodes: seen };
+  const observation = { nodes: observations };
   const clocks = { now, wall: agreedWall };
   return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
@@ -47,9 +47,9 @@ export async function restoreSettings(
   const warnings = group.nodes.map(async (facts): Promise<string[]> => {
     const [node, settings] = [nodes.get(facts.name), restoredSettings(group, facts, state)];
     if (node === undefined) return [];
-    const isDue =
+    const needsRestore =
       Object.keys(settings).length > 0 || (state === 'released' && configNotSaved.includes(node.name));
-    if (!isDue) return [];
+    if (!needsRestore) return [];
     const outcome = facts.data && (await applyConfig(node, { settings, replicationLogin: false }, epoch));
     // Never print the command that lifts the write fence: the node could be a second primary by the time it is run.
     const commands = Object.entries(settings).flatMap(([name, value]) =>

@@ -35,10 +35,10 @@ export function removedNodes(earlier: FailoverGroup, present: FailoverGroup): st
 export async function removeIdleWatchdog({ host }: GroupNode, epoch: number): Promise<void> {
   const view = await host?.observe();
   if (view?.state !== 'answers') return;
-  const waiting = view.units.filter(isBehindGate);
-  const names = waiting.map(({ name }) => name);
+  const waitingUnits = view.units.filter(isBehindGate);
+  const names = waitingUnits.map(({ name }) => name);
   if (names.length > 0 && (await host?.beginStop(names, epoch))?.kind !== 'done') return;
-  const isIdle = view.units.every((unit) => waiting.includes(unit) || !mayRun(unit));
+  const isIdle = view.units.every((unit) => waitingUnits.includes(unit) || !mayRun(unit));
   if (isIdle) await host?.observe({ seconds: 0, epoch });
 }
 

@@ -41,20 +41,20 @@ export class Retirement {
     if (!this.hasBegun(key)) this.#groups.abort(key);
     const since = this.#begunAt.get(key) ?? clock.now();
     this.#begunAt.set(key, since);
-    const reached = await this.#groups.reach(key, stored).catch(() => undefined);
+    const connection = await this.#groups.reach(key, stored).catch(() => undefined);
     const { group, status } = stored;
     const { isWaiting, rival } = this.#owners.of(stored);
     // Another controller manages the servers. Hosts keep leases by group name, so the leases may be its own: leave them.
     if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
-    const managed = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
+    const managedNodes = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
     const unreached =
-      reached === undefined
-        ? managed
-        : await removeAllWatchdogs(reached.held.nodes.values(), status.epoch ?? 0);
+      connection === undefined
+        ? managedNodes
+        : await removeAllWatchdogs(connection.held.nodes.values(), status.epoch ?? 0);
     if (unreached.length > 0 && clock.now() - since < retireTimeoutMs) return undefined;
     if (isWaiting) return unreached;
-    if (reached !== undefined) await this.#release(key, { ...reached.held, status });
+    if (connection !== undefined) await this.#release(key, { ...connection.held, status });
     return unreached;
   }
 
@@ -82,9 +82,9 @@ export class Retirement {
       const [stored, held] = [store.get(key), this.#groups.get(key)];
       if (stored === undefined || held === undefined || this.#owners.of(stored).isWaiting) return [];
       const { status, version, group } = stored;
-      const last = statusAtExit(status, held.memory);
+      const finalStatus = statusAtExit(status, held.memory);
       return [
-        ...(last === undefined ? [] : [store.writeStatus(key, last, version)]),
+        ...(finalStatus === undefined ? [] : [store.writeStatus(key, finalStatus, version)]),
         ...(group.spec.paused ? [releaseNodes({ ...held, status }, 'paused', clock.now())] : []),
       ];
     });

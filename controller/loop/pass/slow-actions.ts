@@ -46,13 +46,13 @@ export class SlowActions {
   }
 
   /** Runs an action. Resolves with undefined if it was suspended, after `timeoutMs` or by `interrupt`. */
-  run(begun: StartedAction, patienceMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
-    return this.#runTurn(new Run(begun, work, this.#onReady), patienceMs);
+  run(begun: StartedAction, timeoutMs: number, work: () => Promise<Outcome>): Promise<Outcome | undefined> {
+    return this.#runTurn(new Run(begun, work, this.#onReady), timeoutMs);
   }
 
   /** Suspends the running action in its current or next call, because a node needs a probe now. */
   interrupt(): void {
-    this.#running?.hurry();
+    this.#running?.suspend();
   }
 
   /** Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on record. */
@@ -73,15 +73,15 @@ export class SlowActions {
     return this.#suspended.filter(isCurrent).map(({ begun }) => begun.action);
   }
 
-  async #runTurn(job: Run, patienceMs: number): Promise<Outcome | undefined> {
+  async #runTurn(job: Run, timeoutMs: number): Promise<Outcome | undefined> {
     this.#running = job;
-    const disarm = this.#timers.after(Math.max(0, patienceMs), () => job.hurry());
+    const cancelTimer = this.#timers.after(Math.max(0, timeoutMs), () => job.suspend());
     try {
       const outcome = await job.turn();
       if (outcome === undefined) this.#suspended = [...this.#suspended, job];
       return outcome;
     } finally {
-      disarm();
+      cancelTimer();
       this.#running = undefined;
     }
   }
@@ -107,7 +107,7 @@ export class SlowActions {
       get: (target, name) => {
         const member: unknown = Reflect.get(target, name);
         return typeof member === 'function'
-          ? (...given: unknown[]) => wrapResult(member.apply(target, given))
+          ? (...args: unknown[]) => wrapResult(member.apply(target, args))
           : member;
       },
     });
@@ -144,12 +144,12 @@ class Run {
     const ended = new Promise<undefined>((resolve) => {
       this.#endTurn = () => resolve(undefined);
     });
-    for (const go of this.#continuations.splice(0)) go();
+    for (const resume of this.#continuations.splice(0)) resume();
     this.#outcome ??= this.#work();
     return Promise.race([this.#outcome, ended]);
   }
 
-  hurry(): void {
+  suspend(): void {
     this.#mustSuspend = true;
     if (this.#pendingCalls === 0) return;
     this.#endTurn?.();
@@ -158,7 +158,7 @@ class Run {
 
   async wait<T>(call: Promise<T>): Promise<T> {
     this.#pendingCalls += 1;
-    if (this.#mustSuspend) this.hurry();
+    if (this.#mustSuspend) this.suspend();
     try {
       return await call;
     } finally {

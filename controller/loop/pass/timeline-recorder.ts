@@ -10,8 +10,8 @@ import {
   actionEvent,
   type EventContext,
   eventsOf,
-  freezes,
-  interruptions,
+  freezeEvents,
+  interruptionEvents,
   skipEvent,
   startEvent,
 } from '../../../reconcilers/report/events.ts';
@@ -36,29 +36,29 @@ const flushMs = 10_000;
 /** Actions whose success is not an event: they recur at rest, or while the controller waits, and change nothing. */
 const routineActions: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
 /** Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles both. */
-const transient: readonly string[] = [Reason.NotLeading, 'Conflict'];
+const transientReasons: readonly string[] = [Reason.NotLeading, 'Conflict'];
 
 /** Builds a group's timeline (`status.events`): collects the events of each pass, and adds them to the next status write. */
 export class TimelineRecorder {
   readonly #emit: (event: GroupEvent) => void;
-  #start: GroupEvent;
+  #startEvent: GroupEvent;
   /** Unwritten events that cannot be derived from a change of status, such as the outcomes of actions. */
   #pending: readonly GroupEvent[] = [];
   /** Writes with an unknown outcome. */
   #unconfirmed: readonly Write[] = [];
   /** Each action's last reported failure and skipped dependents, so that a repeated failure adds no event. */
-  readonly #failing = new Map<string, string>();
+  readonly #reportedFailures = new Map<string, string>();
   #firstSeen: ReadonlyMap<string, number> = new Map();
-  #edit: EventContext['edit'];
+  #specEdit: EventContext['edit'];
   /** The last pass, with the status that it decided on. */
-  #last: Pick<Situation, 'spec' | 'generation' | 'now' | 'status'> | undefined;
+  #lastPass: Pick<Situation, 'spec' | 'generation' | 'now' | 'status'> | undefined;
   #isSteady = false;
   #flushedAt = Number.NEGATIVE_INFINITY;
   #isWritable = true;
 
   /** `emit` gets each event once: a pending one at once, a derived one when it has been written. */
   constructor(identity: string | undefined, emit: (event: GroupEvent) => void) {
-    this.#start = startEvent(identity);
+    this.#startEvent = startEvent(identity);
     this.#emit = emit;
   }
 
@@ -69,14 +69,15 @@ export class TimelineRecorder {
     const action = event.kind === 'acted' ? event.action : event.after;
     const id = `${action.kind} ${'node' in action ? action.node : ''}`;
     if (outcome.kind === 'done') {
-      for (const kind of ['acted', 'leftOut']) this.#failing.delete(`${kind} ${id}`);
+      for (const kind of ['acted', 'leftOut']) this.#reportedFailures.delete(`${kind} ${id}`);
       if (!routineActions.includes(action.kind)) this.#add(actionEvent(action, outcome), now);
       return;
     }
     const { reason } = outcome;
     const failure = event.kind === 'acted' ? reason : event.actions.map(({ kind }) => kind).join();
-    if (transient.includes(reason) || this.#failing.get(`${event.kind} ${id}`) === failure) return;
-    this.#failing.set(`${event.kind} ${id}`, failure);
+    if (transientReasons.includes(reason) || this.#reportedFailures.get(`${event.kind} ${id}`) === failure)
+      return;
+    this.#reportedFailures.set(`${event.kind} ${id}`, failure);
     this.#add(event.kind === 'acted' ? actionEvent(action, outcome) : skipEvent(event.actions, reason), now);
   }
 
@@ -89,8 +90,8 @@ export class TimelineRecorder {
   ): Promise<Outcome> {
     this.#confirmIfStored(before);
     const pending = this.#pending;
-    const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#edit, wall });
-    const decidedAt = this.#last?.status === after ? this.#last.now : now;
+    const derived = eventsOf(before, after, { firstSeen: this.#firstSeen, edit: this.#specEdit, wall });
+    const decidedAt = this.#lastPass?.status === after ? this.#lastPass.now : now;
     const events = withEvents(before.events ?? [], [...pending, ...derived], decidedAt, wall);
     const write = { pending, derived, newest: events.at(-1) };
     const outcome = await send(events.length === 0 ? after : { ...after, events });
@@ -108,7 +109,7 @@ export class TimelineRecorder {
     // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.
     const isPruned = unknownToCrd !== undefined && status.events === undefined;
     if (isPruned && this.#pending.length === 0 && now - this.#flushedAt >= flushMs)
-      this.#pending = [this.#start];
+      this.#pending = [this.#startEvent];
     const since = this.#pending[0]?.at;
     if (since === undefined || result === 'acted') return false;
     const hasNew = this.#pending.some((event) => foldedInto(status.events ?? [], event) === undefined);
@@ -124,15 +125,15 @@ export class TimelineRecorder {
     const { spec, generation, now } = situation;
     const { findings = [], transition } = decision.status;
     this.#confirmIfStored(situation.status);
-    if (this.#last === undefined) {
-      this.#start = { ...this.#start, at: now };
-      for (const event of [this.#start, ...interruptions(situation.status)]) this.#add(event, now);
+    if (this.#lastPass === undefined) {
+      this.#startEvent = { ...this.#startEvent, at: now };
+      for (const event of [this.#startEvent, ...interruptionEvents(situation.status)]) this.#add(event, now);
     }
-    for (const event of freezes(situation.observation.absences ?? [], this.#last?.now ?? now))
+    for (const event of freezeEvents(situation.observation.absences ?? [], this.#lastPass?.now ?? now))
       this.#add(event, now);
-    if (this.#last?.generation !== generation)
-      this.#edit = { at: now, fields: changedFields(this.#last?.spec ?? spec, spec) };
-    this.#last = { spec, generation, now, status: decision.status };
+    if (this.#lastPass?.generation !== generation)
+      this.#specEdit = { at: now, fields: changedFields(this.#lastPass?.spec ?? spec, spec) };
+    this.#lastPass = { spec, generation, now, status: decision.status };
     this.#isSteady = transition === undefined && decision.verdict.analysis?.verdict === 'alive';
     this.#firstSeen = new Map(findings.map(findingId).map((id) => [id, this.#firstSeen.get(id) ?? now]));
   }
@@ -144,14 +145,14 @@ export class TimelineRecorder {
 
   /** Confirms a write with an unknown outcome, if the stored status ends with its newest event. */
   #confirmIfStored({ events }: Status): void {
-    const arrived = this.#unconfirmed.findLast(({ newest }) => isSame(newest, events?.at(-1)));
-    if (arrived !== undefined) this.#confirm(arrived);
+    const storedWrite = this.#unconfirmed.findLast(({ newest }) => isSame(newest, events?.at(-1)));
+    if (storedWrite !== undefined) this.#confirm(storedWrite);
   }
 
   #confirm({ pending, derived }: Write): void {
     this.#pending = this.#pending.filter((event) => !pending.includes(event));
     this.#unconfirmed = [];
-    if (derived.some(({ reason }) => reason === Reason.SpecChanged)) this.#edit = undefined;
+    if (derived.some(({ reason }) => reason === Reason.SpecChanged)) this.#specEdit = undefined;
     for (const event of derived) this.#emit(event);
   }
 }
@@ -176,8 +177,8 @@ export function withTimeline(
     ...(store.handOver === undefined ? {} : { handOver: (key: string) => store.handOver?.(key) }),
     writeStatus: (key, status, version) => {
       const before = (store.get(key) ?? store.rejected(key))?.status ?? {};
-      return recorderOf(key).write(before, status, clocksOf(key), (whole) =>
-        store.writeStatus(key, whole, version),
+      return recorderOf(key).write(before, status, clocksOf(key), (statusWithEvents) =>
+        store.writeStatus(key, statusWithEvents, version),
       );
     },
     stop: () => store.stop(),

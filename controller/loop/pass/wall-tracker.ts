@@ -11,7 +11,7 @@ export class WallTracker {
   wall: Wall = agreedWall;
   #status: Status | undefined;
   /** The last decision has times that may not be in the store yet. */
-  decided: Pick<Decision, 'status' | 'memory'> | undefined;
+  lastDecision: Pick<Decision, 'status' | 'memory'> | undefined;
 
   constructor(clock: Pick<Clock, 'now' | 'wallAheadMs'>) {
     this.#clock = clock;
@@ -22,10 +22,10 @@ export class WallTracker {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
     if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;
     // At the first call, all recorded times come from another process, so our clock steps do not apply to them.
-    const before = this.#status === undefined ? { aheadMs, pinned: {} } : this.wall;
+    const previousWall = this.#status === undefined ? { aheadMs, pinned: {} } : this.wall;
     this.#status = status;
-    const records = [status, this.decided?.status, this.decided?.memory];
-    this.wall = wallAfter(before, { now: this.#clock.now(), aheadMs }, records);
+    const records = [status, this.lastDecision?.status, this.lastDecision?.memory];
+    this.wall = wallAfter(previousWall, { now: this.#clock.now(), aheadMs }, records);
     return this.wall;
   }
 }

@@ -39,26 +39,26 @@ export class WorkQueue {
 
   /** Adds the key after a delay, unless it is due earlier already. */
   addAfter(key: string, milliseconds: number): void {
-    this.#arm(key, milliseconds, () => this.add(key));
+    this.#setTimer(key, milliseconds, () => this.add(key));
   }
 
   /** Like `addAfter`, for a key that polls for a change. The more such keys, the longer the delay, up to `maxDelayMs`. */
-  addPoll(key: string, milliseconds: number, latestMs: number): void {
-    if (milliseconds < latestMs) this.#polling.add(key);
+  addPoll(key: string, milliseconds: number, maxDelayMs: number): void {
+    if (milliseconds < maxDelayMs) this.#polling.add(key);
     const slowdown = Math.max(1, this.#polling.size / fullRatePolls);
-    this.addAfter(key, Math.min(milliseconds * slowdown, latestMs));
+    this.addAfter(key, Math.min(milliseconds * slowdown, maxDelayMs));
   }
 
   /** Like `addAfter`, but while another key has just failed, this one waits for up to `yieldMs` more. */
   addRoutine(key: string, milliseconds: number, yieldMs: number): void {
     this.#polling.delete(key);
-    const latest = this.#timing.now() + milliseconds + yieldMs;
+    const deadline = this.#timing.now() + milliseconds + yieldMs;
     const onDue = (): void => {
-      const leftMs = yieldMs > 0 ? latest - this.#timing.now() : 0;
+      const leftMs = yieldMs > 0 ? deadline - this.#timing.now() : 0;
       if (leftMs <= 0 || this.#failing.has(key) || !this.#hasFreshFailure()) this.add(key);
-      else this.#arm(key, Math.min(leftMs, recheckMs), onDue);
+      else this.#setTimer(key, Math.min(leftMs, recheckMs), onDue);
     };
-    this.#arm(key, milliseconds, onDue);
+    this.#setTimer(key, milliseconds, onDue);
   }
 
   /** Marks a key as failing, which gives it precedence over routine work, or clears the mark. */
@@ -100,11 +100,11 @@ export class WorkQueue {
     return false;
   }
 
-  #arm(key: string, milliseconds: number, onDue: () => void): void {
+  #setTimer(key: string, milliseconds: number, onDue: () => void): void {
     if (this.#closed) return;
     const due = this.#timing.now() + milliseconds;
-    const known = this.#timers.get(key);
-    if (known !== undefined && known.due <= due) return;
+    const existing = this.#timers.get(key);
+    if (existing !== undefined && existing.due <= due) return;
     this.#disarm(key);
     const disarm = this.#timing.after(milliseconds, () => {
       this.#timers.delete(key);

@@ -33,14 +33,14 @@ function keyAndNonce(privateKey: KeyObject, x: string): [Buffer, Buffer] {
 /** Compresses the reply and encrypts it for `replyKey`. undefined if the key is invalid. */
 export function seal(reply: TaskReply, replyKey: string): string | undefined {
   try {
-    const own = newReplyKeys();
-    const cipher = createCipheriv('aes-256-gcm', ...keyAndNonce(own.privateKey, replyKey));
+    const senderKeys = newReplyKeys();
+    const cipher = createCipheriv('aes-256-gcm', ...keyAndNonce(senderKeys.privateKey, replyKey));
     const body = Buffer.concat([
       cipher.update(deflateSync(JSON.stringify(reply))),
       cipher.final(),
       cipher.getAuthTag(),
     ]);
-    return `${own.replyKey}.${body.toString('base64url')}`;
+    return `${senderKeys.replyKey}.${body.toString('base64url')}`;
   } catch {
     return undefined;
   }

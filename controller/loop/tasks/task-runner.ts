@@ -21,17 +21,18 @@ import { seal, type TaskReply } from './sealed-reply.ts';
 const maxTasks = 8;
 /** Keeps status far below the size that an API server accepts. */
 const maxResultLength = 65_536;
-const checkMs = 120_000;
-const backupMs = 21_600_000;
+const defaultTimeoutMs = 120_000;
+const backupTimeoutMs = 21_600_000;
 
-export const timeLimitMs = ({ kind }: Task): number => (kind === 'backup' ? backupMs : checkMs);
+export const timeLimitMs = ({ kind }: Task): number =>
+  kind === 'backup' ? backupTimeoutMs : defaultTimeoutMs;
 
 /** Returns an error if running work conflicts with the task. A backup that only has to wait is queued, not refused. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
-  const running = blocker(group, kind, 'refused');
+  const conflict = blocker(group, kind, 'refused');
   // For compatibility with 0.2.0, a backup during a restore fails with exit code 1.
-  const hasOldCode = kind === 'backup' && running?.reason === Reason.RestoreInProgress;
-  return running && new UnderstudyError(hasOldCode ? 'BackupFailed' : 'AlreadyRunning', running.message);
+  const hasOldCode = kind === 'backup' && conflict?.reason === Reason.RestoreInProgress;
+  return conflict && new UnderstudyError(hasOldCode ? 'BackupFailed' : 'AlreadyRunning', conflict.message);
 }
 
 interface RunnerOptions {

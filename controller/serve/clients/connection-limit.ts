@@ -14,8 +14,8 @@ function descriptorLimit(): number {
  * Caps a server at `maxOpen` connections. At the limit it closes old connections instead of refusing new ones: a program
  * that leaks them must not keep others from finding the primary, or fail the liveness probe.
  */
-export function limitConnections(server: Server, most: number): void {
-  const limit = Math.min(most, Math.floor(descriptorLimit() * descriptorShare));
+export function limitConnections(server: Server, maxOpen: number): void {
+  const limit = Math.min(maxOpen, Math.floor(descriptorLimit() * descriptorShare));
   /** Maps each socket to its peer's address, oldest first. */
   const open = new Map<Socket, string>();
   server.on('connection', (socket: Socket) => {
@@ -46,5 +46,5 @@ function socketsToEvict(open: ReadonlyMap<Socket, string>, count: number): reado
   // Spare the newest unused sockets: they are probably about to send their first request.
   if (unused.length >= 2 * count) return unused.slice(0, count);
   const byPeer = [...Map.groupBy(sockets, (socket) => open.get(socket)).values()];
-  return byPeer.reduce((most, one) => (one.length > most.length ? one : most)).slice(0, count);
+  return byPeer.reduce((largest, one) => (one.length > largest.length ? one : largest)).slice(0, count);
 }

@@ -57,7 +57,7 @@ interface DirectoryOptions {
 export interface WaitLimits {
   /** Applies while there is a fallback, such as the outgoing primary. */
   readonly briefMs: number;
-  readonly longestMs: number;
+  readonly maxMs: number;
 }
 
 /** A query first waits this many event loop turns, so that a lost connection that arrived with it is noticed. */
@@ -105,8 +105,8 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   /** Returns the groups that a follower must probe itself, because their stored status may be out of date. */
   needingProbe(): readonly StoredGroup[] {
     const { store } = this.#options;
-    const others = store.keys().filter((key) => this.#entries.get(key)?.pass === undefined);
-    return others.flatMap((key) => store.get(key) ?? []).filter(({ status }) => this.#mayBeBehind(status));
+    const unledKeys = store.keys().filter((key) => this.#entries.get(key)?.pass === undefined);
+    return unledKeys.flatMap((key) => store.get(key) ?? []).filter(({ status }) => this.#mayBeBehind(status));
   }
 
   /** Records a follower's own probe. The first argument is the group as it was before the probe. */
@@ -150,23 +150,23 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
    * Like `find`, but waits while the group has no primary, or its primary is in doubt. A client that is given a crashed
    * primary backs off before it asks again: node-redis for a second.
    */
-  async findWithPrimary(name: string, { briefMs, longestMs }: WaitLimits): Promise<ListedGroup | undefined> {
+  async findWithPrimary(name: string, { briefMs, maxMs }: WaitLimits): Promise<ListedGroup | undefined> {
     const askedAt = performance.now();
     for (let turn = 0; turn < closingTurns; turn += 1) await nextTurn();
     for (;;) {
       const group = this.find(name);
-      if (group === undefined || this.#isFinal(group)) return group;
+      if (group === undefined || this.#canAnswerNow(group)) return group;
       const isWithheld = group.isKnown && (group.primary ?? group.outgoing) === undefined;
-      const leftMs = Math.ceil(askedAt + (isWithheld ? longestMs : briefMs) - performance.now());
+      const leftMs = Math.ceil(askedAt + (isWithheld ? maxMs : briefMs) - performance.now());
       if (leftMs <= 0) return group;
       await once(this.#changed, group.key, { signal: AbortSignal.timeout(leftMs) }).catch(() => undefined);
     }
   }
 
   /** Whether to answer without waiting. A controller that does not know says so at once, since another one may know. */
-  #isFinal({ key, primary, isKnown, isInDoubt }: ListedGroup): boolean {
+  #canAnswerNow({ key, primary, isKnown, isInDoubt }: ListedGroup): boolean {
     if (isInDoubt) return false;
-    return primary === undefined ? !isKnown : !this.#entry(key).doubt.isAbout(primary);
+    return primary === undefined ? !isKnown : !this.#entry(key).doubt.isSuspected(primary);
   }
 
   /** The role in which a node answered the last probe. */
@@ -191,8 +191,8 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   #fromStatus({ key, group, status }: StoredGroup): Knowledge {
     const entry = this.#entry(key);
     const atProbe = entry.probed?.status;
-    const isSameTerm = atProbe?.epoch === status.epoch && atProbe?.currentPrimary === status.currentPrimary;
-    if (!isSameTerm || !this.#mayBeBehind(status)) entry.probed = undefined;
+    const isSameEpoch = atProbe?.epoch === status.epoch && atProbe?.currentPrimary === status.currentPrimary;
+    if (!isSameEpoch || !this.#mayBeBehind(status)) entry.probed = undefined;
     return {
       spec: group.spec,
       status,

@@ -17,12 +17,12 @@ export class CrashSuspicion {
     const { begunAt, nodes } = observation;
     const probedAt = performance.now() - (begunAt === undefined ? 0 : now - begunAt);
     for (const [node, at] of this.#lostAt) {
-      const isClosed = nodes.some(({ name, redis }) => name === node && redis.state === 'refused');
-      if (at <= probedAt && !isClosed) this.#lostAt.delete(node);
+      const isPortClosed = nodes.some(({ name, redis }) => name === node && redis.state === 'refused');
+      if (at <= probedAt && !isPortClosed) this.#lostAt.delete(node);
     }
   }
 
-  isAbout(node: string): boolean {
+  isSuspected(node: string): boolean {
     return performance.now() - (this.#lostAt.get(node) ?? Number.NEGATIVE_INFINITY) < expiryMs;
   }
 }

@@ -35,11 +35,11 @@ export class GroupNames {
     const holder = this.#store.get(this.#owners.get(name) ?? name);
     if (holder !== undefined && ownsName(holder, name)) return holder.key;
     // Order the candidates: the recorded owner, then a group with this `metadata.name`, then the oldest.
-    const rank = (one: StoredGroup): string =>
+    const sortKey = (one: StoredGroup): string =>
       [!ownsName(one, name), one.group.metadata.name !== name, one.creationTime, one.key].join();
-    const all = this.#store.keys().flatMap((key) => this.#store.get(key) ?? []);
-    const rivals = all.filter((one) => namesOf(one).includes(name));
-    rivals.sort((one, other) => (rank(one) < rank(other) ? -1 : 1));
+    const groups = this.#store.keys().flatMap((key) => this.#store.get(key) ?? []);
+    const rivals = groups.filter((one) => namesOf(one).includes(name));
+    rivals.sort((one, other) => (sortKey(one) < sortKey(other) ? -1 : 1));
     const owner = rivals.flatMap((one) => recordedOwner(one, name) ?? [])[0] ?? this.#owners.get(name);
     if (owner === undefined) return rivals[0]?.key;
     this.#owners.set(name, owner);
@@ -53,9 +53,9 @@ export class GroupNames {
     const { key } = stored;
     const shortNames = namesOf(stored).filter((name) => name !== key);
     const nameOwners = shortNames.map((name) => ({ name, owner: this.ownerOf(name) ?? key }));
-    const lost = nameOwners.find(({ name, owner }) => name === masterNameOf(stored) && owner !== key);
-    if (lost === undefined) return { nameOwners, findings: [] };
-    const message = `The name ${lost.name} is reserved for ${lost.owner}, so Sentinel clients and HTTP checks that use it do not reach this group. Give them the name ${key}, or choose another spec.redis.masterName.`;
+    const takenName = nameOwners.find(({ name, owner }) => name === masterNameOf(stored) && owner !== key);
+    if (takenName === undefined) return { nameOwners, findings: [] };
+    const message = `The name ${takenName.name} is reserved for ${takenName.owner}, so Sentinel clients and HTTP checks that use it do not reach this group. Give them the name ${key}, or choose another spec.redis.masterName.`;
     return { nameOwners, findings: [{ reason: Reason.MasterNameTaken, severity, message }] };
   }
 }

@@ -118,9 +118,9 @@ export async function healthAnswer(directory: Directory, url: string): Promise<H
   const lag = parseBytes(searchParams.get('lag'));
   if (lag === undefined) return { status: 400, text: 'lag must be a size, such as 10MB' };
   const role = directory.roleOf(group.key, node);
-  const why = check({ group, node, role, lag });
-  if (isAgent) return { status: 200, text: why === undefined ? 'up' : 'down', isBare: true };
+  const failure = check({ group, node, role, lag });
+  if (isAgent) return { status: 200, text: failure === undefined ? 'up' : 'down', isBare: true };
   const text = `${node}: ${group.primary === node ? 'primary' : role}`;
-  if (why === undefined) return { status: 200, text };
-  return { status: searchParams.get('no') === '404' ? 404 : 503, text: `${text}\n${why}` };
+  if (failure === undefined) return { status: 200, text };
+  return { status: searchParams.get('no') === '404' ? 404 : 503, text: `${text}\n${failure}` };
 }

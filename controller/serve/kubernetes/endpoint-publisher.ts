@@ -46,7 +46,7 @@ export class EndpointPublisher {
   readonly #context: PublisherContext;
   readonly #groups = new Map<string, PublishedGroup>();
   #leadership = noLeadership;
-  #mirrored = false;
+  #isCacheSynced = false;
   #listRefusal: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -79,7 +79,7 @@ export class EndpointPublisher {
   async start(): Promise<void> {
     this.#timer = setInterval(() => void this.#resync(), resyncMs).unref();
     await this.#mirror.start();
-    this.#mirrored = true;
+    this.#isCacheSynced = true;
     for (const [key, group] of this.#groups) this.#publish(key, group, false);
   }
 
@@ -97,7 +97,7 @@ export class EndpointPublisher {
   /** Returns the problems of the group's Services. Until this leader has checked them, returns those in status. */
   findings({ key, group, status }: StoredGroup): readonly Finding[] {
     if (group.metadata.annotations?.[servicesAnnotation] === 'off') return [];
-    if (!this.#mirrored && this.#listRefusal !== undefined)
+    if (!this.#isCacheSynced && this.#listRefusal !== undefined)
       return [{ reason: Reason.EndpointsNotWritten, message: `No Service is written: ${this.#listRefusal}` }];
     const recorded = (status.findings ?? []).flatMap(({ reason, message }) =>
       reason === Reason.EndpointsNotWritten || reason === Reason.ServiceNameTaken ? { reason, message } : [],
@@ -146,15 +146,15 @@ export class EndpointPublisher {
     if (this.#groups.get(key)?.uid !== uid || stored?.retiring === true) this.#forget(key);
     if (uid === undefined || stored?.retiring === true) return;
     const on = stored?.group.metadata.annotations?.[servicesAnnotation] !== 'off';
-    const known = this.#groups.get(key);
+    const published = this.#groups.get(key);
     const endpoints =
-      (isSkipped ? known?.endpoints : undefined) ??
-      routesOf({ spec, status: decision.status, probe: observation.nodes }, known?.endpoints);
-    if (known !== undefined) {
-      const same = known.on === on && areSameRoutes(known.endpoints, endpoints);
-      known.endpoints = endpoints;
-      known.on = on;
-      if (known.noteReached(observation) || !same) this.#publish(key, known, false);
+      (isSkipped ? published?.endpoints : undefined) ??
+      routesOf({ spec, status: decision.status, probe: observation.nodes }, published?.endpoints);
+    if (published !== undefined) {
+      const isUnchanged = published.on === on && areSameRoutes(published.endpoints, endpoints);
+      published.endpoints = endpoints;
+      published.on = on;
+      if (published.noteReached(observation) || !isUnchanged) this.#publish(key, published, false);
       return;
     }
     const [namespace = '', name = ''] = key.split('/');
@@ -174,7 +174,7 @@ export class EndpointPublisher {
   }
 
   #publish(key: string, group: PublishedGroup, urgent: boolean): void {
-    if (!this.#mirrored) return;
+    if (!this.#isCacheSynced) return;
     const hosts = group.endpoints.spec.nodes.map(({ redis }) => redis.host);
     if (hosts.every((host) => this.#hosts.of(host) !== undefined)) {
       group.publish(urgent);
@@ -192,8 +192,8 @@ export class EndpointPublisher {
     return {
       leftMs: () => {
         const stored = this.#options.store.get(key);
-        const stays = stored?.group.metadata.uid === uid && stored.retiring !== true;
-        return stays ? leadership.leftMs() : 0;
+        const groupExists = stored?.group.metadata.uid === uid && stored.retiring !== true;
+        return groupExists ? leadership.leftMs() : 0;
       },
     };
   }

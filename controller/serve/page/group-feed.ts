@@ -29,7 +29,7 @@ export interface ListedGroup {
 /** Holds the latest view of each group for the web UI, and notifies listeners of changes. */
 export class GroupFeed {
   readonly #find: FindDocument;
-  readonly #seen = new Map<string, LatestView>();
+  readonly #views = new Map<string, LatestView>();
   /** Groups that the controller cannot probe, and why. */
   readonly #faults = new Map<string, Fault>();
   /** The stored status of every group, while another controller leads. */
@@ -63,7 +63,8 @@ export class GroupFeed {
     const viewed = new Set(
       [...this.#listeners.values()].map((key) => key ?? first).filter((key) => records.has(key)),
     );
-    for (const key of [...this.#seen.keys(), ...this.#faults.keys()]) if (!viewed.has(key)) this.#forget(key);
+    for (const key of [...this.#views.keys(), ...this.#faults.keys()])
+      if (!viewed.has(key)) this.#forget(key);
     return [...viewed];
   }
 
@@ -82,30 +83,30 @@ export class GroupFeed {
   /** Forgets all groups. Call it when this controller gains or loses the leadership. */
   clear(): void {
     this.#mirrored = new Map();
-    this.#seen.clear();
+    this.#views.clear();
     this.#faults.clear();
   }
 
   groupView(key: string): GroupView | undefined {
-    return this.#seen.get(key)?.groupView;
+    return this.#views.get(key)?.groupView;
   }
 
   /** The group of that name, or the first one. */
   view(key: string | undefined): PageView | undefined {
-    const chosen = key ?? this.list()[0]?.key ?? '';
-    const seen = this.#seen.get(chosen);
-    const fault = this.#faults.get(chosen);
-    const view = seen && pageView(seen.groupView, chosen, seen.lag);
-    return fault === undefined ? view : faultView(chosen, fault, view);
+    const groupKey = key ?? this.list()[0]?.key ?? '';
+    const latest = this.#views.get(groupKey);
+    const fault = this.#faults.get(groupKey);
+    const view = latest && pageView(latest.groupView, groupKey, latest.lag);
+    return fault === undefined ? view : faultView(groupKey, fault, view);
   }
 
   /** All groups; those that are not ready come first. */
   list(): readonly ListedGroup[] {
-    const keys = [...new Set([...this.#mirrored.keys(), ...this.#seen.keys(), ...this.#faults.keys()])];
+    const keys = [...new Set([...this.#mirrored.keys(), ...this.#views.keys(), ...this.#faults.keys()])];
     return keys
       .map((key): ListedGroup => {
         const fault = this.#faults.get(key);
-        const status = this.#mirrored.get(key) ?? this.#seen.get(key)?.groupView.recorded;
+        const status = this.#mirrored.get(key) ?? this.#views.get(key)?.groupView.recorded;
         const ready = status?.conditions?.find(({ type }) => type === 'Ready');
         return {
           key,
@@ -120,30 +121,30 @@ export class GroupFeed {
     const document = this.#find(key);
     if (document === undefined) return;
     const recorded = situation.status;
-    const own = { controllerRunning: true, controllers: [], isOwnPass: true };
-    this.#storeView(key, { ...own, document, recorded, situation, decision });
+    const ownPassFields = { controllerRunning: true, controllers: [], isOwnPass: true };
+    this.#storeView(key, { ...ownPassFields, document, recorded, situation, decision });
   }
 
   #storeView(key: string, groupView: GroupView): void {
     const { situation, decision } = groupView;
-    const lag = this.#seen.get(key)?.lag ?? new LagHistory();
+    const lag = this.#views.get(key)?.lag ?? new LagHistory();
     for (const { name, redis } of situation.observation.nodes) {
       const known = decision.status.nodes?.find((node) => node.name === name);
       const isPrimary = name === decision.status.currentPrimary;
       lag.note(name, isPrimary ? 0 : redis.state === 'answers' ? known?.lagBytes : undefined, situation.now);
     }
-    this.#seen.set(key, { groupView, lag });
+    this.#views.set(key, { groupView, lag });
     this.#faults.delete(key);
   }
 
   #onRecorded(key: string, status: Status): void {
-    const seen = this.#seen.get(key);
-    if (seen !== undefined)
-      this.#seen.set(key, { ...seen, groupView: { ...seen.groupView, recorded: status } });
+    const latest = this.#views.get(key);
+    if (latest !== undefined)
+      this.#views.set(key, { ...latest, groupView: { ...latest.groupView, recorded: status } });
   }
 
   #forget(key: string): void {
-    this.#seen.delete(key);
+    this.#views.delete(key);
     this.#faults.delete(key);
   }
 }

@@ -132,7 +132,7 @@ export class PageServer {
         const from = request.socket.remoteAddress ?? '';
         return this.#login(response, await sessions.open(String(body.token ?? ''), from));
       }
-      if (!(await sessions.mayAsk(id)))
+      if (!(await sessions.isAuthorized(id)))
         return refusal(401, 'You are not logged in, or your session has expired.');
       if (action === 'logout') {
         sessions.close(id);
@@ -190,8 +190,8 @@ function cookieOf({ headers }: IncomingMessage): string | undefined {
 /** Whether this is a same-origin JSON request. Sec-Fetch-Site also works behind a proxy that rewrites the host name. */
 function isSameOriginJson({ headers }: IncomingMessage): boolean {
   const { origin = '', host = '', 'sec-fetch-site': site } = headers;
-  const isOwn = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';
-  return isOwn && headers['content-type'] === 'application/json';
+  const isSameOrigin = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';
+  return isSameOrigin && headers['content-type'] === 'application/json';
 }
 
 async function bodyOf(request: IncomingMessage): Promise<Readonly<Record<string, unknown>> | undefined> {

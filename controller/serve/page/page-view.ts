@@ -75,10 +75,10 @@ const shownEvents = 30;
 export function pageView(groupView: GroupView, key: string, history: LagHistory): PageView {
   const { recorded, situation, decision } = groupView;
   const { epoch, lastTransition: last, events = [] } = recorded;
-  const account = healthOf(groupView);
+  const health = healthOf(groupView);
   const now = onWall(situation.wall, situation.now);
-  const top = headlines(account, situation.spec, now);
-  const current = decision.verdict.current;
+  const top = headlines(health, situation.spec, now);
+  const primaryName = decision.verdict.current;
   const sections = [
     ...fenceSections(fenceViewOf(groupView)),
     ...programSections(recorded),
@@ -91,13 +91,13 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
     isPaused: situation.spec.paused,
     headlines: top.map(({ level, text }) => ({ level, words: partsOf(text) })),
     nodes: situation.observation.nodes.map((node) => nodeCard(groupView, node, history)),
-    problems: underCauses(account.findings)
+    problems: underCauses(health.findings)
       .filter((one) => !top.some(({ text }) => text === one))
       .map(problemRow),
     ...(last === undefined ? {} : { change: lastChange(last) }),
     events: events.slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(sectionParts),
-    others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== current),
+    others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== primaryName),
   };
 }
 
@@ -158,12 +158,12 @@ function programsOn(
   isPrimary: boolean,
 ): NodeCard['programs'] {
   const { situation } = groupView;
-  const held = heldUnits(situation).map(({ name }) => name);
+  const heldNames = heldUnits(situation).map(({ name }) => name);
   const { failedLoads = [] } = groupView.decision.status.nodes?.find(({ name }) => name === node) ?? {};
   return situation.spec.units.map(({ name, standby }) => {
     const unit = host.state === 'answers' ? host.units.find((one) => one.name === name) : undefined;
     if (unit === undefined) return { name, state: 'unknown', isRight: false };
-    if (held.includes(name) && (unit.state === 'stopped' || unit.state === 'failed'))
+    if (heldNames.includes(name) && (unit.state === 'stopped' || unit.state === 'failed'))
       return { name, state: 'held', isRight: true };
     const isWaiting = isBehindGate(unit);
     const state = isWaiting ? (unit.gate === 'closed' ? 'loading' : 'waiting') : unit.state;
@@ -180,13 +180,13 @@ function programsOn(
 
 /** The heartbeat's age at its last reading, since a source is read less often than a program writes. */
 function heartbeatAge({ decision, situation }: GroupView, unit: string): string | undefined {
-  const known = decision.memory.heartbeats?.[unit];
-  if (known === undefined) return undefined;
-  if (known.problem !== undefined) return 'heartbeat unreadable';
+  const heartbeat = decision.memory.heartbeats?.[unit];
+  if (heartbeat === undefined) return undefined;
+  if (heartbeat.problem !== undefined) return 'heartbeat unreadable';
   const view = situation.observation.heartbeats?.find((one) => one.unit === unit);
-  const at = lastBeatAt(known, view);
+  const at = lastBeatAt(heartbeat, view);
   if (at === undefined) return 'no heartbeat yet';
-  return `heartbeat ${formatSeconds(Math.max(0, known.goodAt - at) / 1000)} old`;
+  return `heartbeat ${formatSeconds(Math.max(0, heartbeat.goodAt - at) / 1000)} old`;
 }
 
 const plannedChangeNote =

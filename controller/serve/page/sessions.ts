@@ -10,9 +10,9 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 /** The web UI's login sessions. Each lasts twelve hours, or until the process exits. */
 export class Sessions {
   readonly #token: () => Promise<string>;
-  readonly #open = new Map<string, { readonly until: number; readonly token: Buffer }>();
+  readonly #sessions = new Map<string, { readonly until: number; readonly token: Buffer }>();
   /** The recent login attempts, each with its source address. */
-  #tries: readonly { readonly at: number; readonly from: string }[] = [];
+  #attempts: readonly { readonly at: number; readonly from: string }[] = [];
 
   /** `token` reads the expected token. It is called for every check, so that a new token takes effect at once. */
   constructor(token: () => Promise<string>) {
@@ -22,29 +22,29 @@ export class Sessions {
   /** Returns a new session's ID, `wrong` for an invalid token, or `tooMany` if the address is rate-limited. */
   async open(token: string, from: string): Promise<{ readonly id: string } | 'wrong' | 'tooMany'> {
     const now = performance.now();
-    this.#tries = this.#tries.filter(({ at }) => now - at < rateWindowMs);
-    if (this.#tries.filter((one) => one.from === from).length >= maxAttempts) return 'tooMany';
+    this.#attempts = this.#attempts.filter(({ at }) => now - at < rateWindowMs);
+    if (this.#attempts.filter((one) => one.from === from).length >= maxAttempts) return 'tooMany';
     // Counted before the token is read: attempts may be concurrent.
-    this.#tries = [...this.#tries, { at: now, from }];
+    this.#attempts = [...this.#attempts, { at: now, from }];
     const expected = digest(await this.#token());
     if (!timingSafeEqual(digest(token.trim()), expected)) return 'wrong';
     const id = randomBytes(32).toString('base64url');
-    for (const [known, { until }] of this.#open) if (until < now) this.#open.delete(known);
-    this.#open.set(id, { until: now + sessionMs, token: expected });
+    for (const [known, { until }] of this.#sessions) if (until < now) this.#sessions.delete(known);
+    this.#sessions.set(id, { until: now + sessionMs, token: expected });
     return { id };
   }
 
   isOpen(id: string | undefined): boolean {
-    return id !== undefined && (this.#open.get(id)?.until ?? 0) > performance.now();
+    return id !== undefined && (this.#sessions.get(id)?.until ?? 0) > performance.now();
   }
 
   /** Whether the session is open, and the token has not changed since its login. */
-  async mayAsk(id: string | undefined): Promise<boolean> {
-    const saved = id === undefined ? undefined : this.#open.get(id)?.token;
+  async isAuthorized(id: string | undefined): Promise<boolean> {
+    const saved = id === undefined ? undefined : this.#sessions.get(id)?.token;
     return this.isOpen(id) && saved !== undefined && timingSafeEqual(saved, digest(await this.#token()));
   }
 
   close(id: string | undefined): void {
-    if (id !== undefined) this.#open.delete(id);
+    if (id !== undefined) this.#sessions.delete(id);
   }
 }

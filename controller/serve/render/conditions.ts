@@ -4,7 +4,7 @@ import { joined, runOn, say, theController } from '../../../reconcilers/facts/ad
 import { conditionOf, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { agreedWall, onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
-import { inOrder, reported } from '../../../reconcilers/findings/reported.ts';
+import { sortedFindings, toReportedFinding } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
@@ -38,7 +38,7 @@ function healthFrom(status: Status, unrecorded: readonly ReportedFinding[], now:
       ? condition
       : { ...condition, status: 'False' as const, reason: cause.reason, message: cause.message };
   });
-  const findings = inOrder([...unrecorded, ...recordedFindings(status, now, agreedWall)]);
+  const findings = sortedFindings([...unrecorded, ...recordedFindings(status, now, agreedWall)]);
   return { currentPrimary: status.currentPrimary, conditions, findings, unrecorded };
 }
 
@@ -56,7 +56,7 @@ export function causeOf(health: GroupHealth, type: ConditionType): ReportedFindi
 }
 
 const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critical'): ReportedFinding =>
-  reported({}, { reason, severity, condition: 'FailoverReady', ...advice });
+  toReportedFinding({}, { reason, severity, condition: 'FailoverReady', ...advice });
 
 const noController = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
   noFailover(
@@ -78,7 +78,7 @@ export function controllerFindings(view: GroupView): ReportedFinding[] {
   }
   if (controllers.length === 1) {
     const message = `This group is managed by the controller at ${controllers[0]}, which uses another file. Run commands on that machine, with that file.`;
-    return [reported({}, { reason: Reason.ControllerElsewhere, condition: 'Ready', message })];
+    return [toReportedFinding({}, { reason: Reason.ControllerElsewhere, condition: 'Ready', message })];
   }
   const { absent, start, isStuck } = document.controllerAdvice;
   // A controller on another machine is seen by its connections to Redis.

@@ -33,7 +33,7 @@ export function fenceSections(view: FenceView): Section[] {
   return lines.length === 0 ? [] : [{ title: 'Fences', lines }];
 }
 
-const states: Readonly<Record<FenceState, string>> = {
+const stateTexts: Readonly<Record<FenceState, string>> = {
   Unchecked: 'not checked yet',
   Working: 'works',
   Failing: 'fails',
@@ -43,12 +43,12 @@ const states: Readonly<Record<FenceState, string>> = {
 };
 
 function stateText(record: PowerFence, { controllerRunning, spec }: FenceView): string {
-  if (record.state !== 'Working') return states[record.state];
+  if (record.state !== 'Working') return stateTexts[record.state];
   if (!controllerRunning) return 'worked when it was last checked';
   const fence = spec?.nodes.find(({ name }) => name === record.node)?.fence;
   return isSlow(record, fenceLimitMs(fence ?? {}))
     ? 'answers, but too slowly for its timeout'
-    : states.Working;
+    : stateTexts.Working;
 }
 
 function drillText({ node, state, drillTime }: PowerFence, view: FenceView): Advice | string {

@@ -16,21 +16,21 @@ export interface Headline {
 
 /** Builds the summary at the top of `status` and the web UI. Anything that keeps the controller from acting comes first. */
 export function headlines(health: GroupHealth, spec: FailoverGroupSpec, now: number): readonly Headline[] {
-  const leading = health.findings.filter(
+  const blockers = health.findings.filter(
     (one) => health.unrecorded.includes(one) || one.reason === Reason.Paused,
   );
-  const critical = health.findings.filter((one) => isCritical(one) && !leading.includes(one));
+  const critical = health.findings.filter((one) => isCritical(one) && !blockers.includes(one));
   // Show at most two critical findings: enough for a fault and for what blocks its repair.
   const problem = problemOf(health, spec, now, critical.slice(0, 2));
   const summary = summaryOf(health, spec);
-  const caveat = leading.length > 0 ? '' : caveatOf(health);
+  const caveat = blockers.length > 0 ? '' : caveatOf(health);
   const state: Headline =
     problem !== undefined
       ? { level: critical.length > 0 ? 'bad' : 'warn', text: problem }
       : caveat === undefined
         ? { level: 'good', text: say`Healthy: ${summary}` }
         : { level: 'warn', text: caveat === '' ? say`${summary}` : say`${summary} ${caveat}` };
-  return [...leading.map((text): Headline => ({ level: isCritical(text) ? 'bad' : 'warn', text })), state];
+  return [...blockers.map((text): Headline => ({ level: isCritical(text) ? 'bad' : 'warn', text })), state];
 }
 
 const isCritical = ({ severity }: ReportedFinding): boolean => severity === 'critical';

@@ -35,7 +35,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   if (redis.state !== 'answers') return [name, none, bad(redis.state), none, none, none, none, ...tail];
   const replica = redis.role === 'replica' ? redis : undefined;
   const link = replica === undefined ? none : replica.link === 'up' ? { text: 'up' } : bad(replica.link);
-  const heard = replica?.lastIoSeconds === undefined ? none : { text: `${replica.lastIoSeconds} s` };
+  const lastIo = replica?.lastIoSeconds === undefined ? none : { text: `${replica.lastIoSeconds} s` };
   const role = redis.role === 'primary' && !isPrimary ? bad(redis.role) : { text: redis.role };
   const memory = { text: formatBytes(redis.usedMemoryBytes) };
   return [
@@ -44,7 +44,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
     { text: 'up' },
     link,
     lag === undefined ? none : { text: formatBytes(lag) },
-    heard,
+    lastIo,
     memory,
     ...tail,
   ];
@@ -52,19 +52,19 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
 
 /** Summarizes a node's programs. "held": stopped by the operator. "waiting": a warm program that awaits a promotion. */
 function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
-  const all = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
-  if (all.length === 0) return none;
+  const programs = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
+  if (programs.length === 0) return none;
   const held = heldUnits(groupView.situation);
-  const wanted = all.length - held.length;
+  const wanted = programs.length - held.length;
   if (view.state !== 'answers') return { text: '?' };
-  const unitNames = new Set(all.map((unit) => unit.name));
-  const seen = view.units.filter((unit) => unitNames.has(unit.name));
-  const waiting = seen.filter(isBehindGate).length;
-  const running = seen.filter((unit) => unit.state === 'running' && !isBehindGate(unit)).length;
-  const changing = seen.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
+  const unitNames = new Set(programs.map((unit) => unit.name));
+  const unitViews = view.units.filter((unit) => unitNames.has(unit.name));
+  const waiting = unitViews.filter(isBehindGate).length;
+  const running = unitViews.filter((unit) => unit.state === 'running' && !isBehindGate(unit)).length;
+  const changing = unitViews.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
   if (changing !== undefined) return { text: changing.state, tone: 'warn' };
   if (!isPrimary && waiting > 0 && running === 0) {
-    const isLoaded = seen.every((unit) => unit.gate !== 'closed');
+    const isLoaded = unitViews.every((unit) => unit.gate !== 'closed');
     return { text: `${waiting} ${isLoaded ? 'waiting' : 'loading'}` };
   }
   const text =

@@ -2,7 +2,7 @@ import { say } from '../../../reconcilers/facts/advice.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 import { withheldSettings } from '../../../reconcilers/findings/settings.ts';
-import { editCosts } from '../../../reconcilers/plan/settings/costly-settings.ts';
+import { pendingEditCosts } from '../../../reconcilers/plan/settings/costly-settings.ts';
 import type { Advice, Finding } from '../../../reconcilers/reasons.ts';
 import { formatSeconds } from '../../../reconcilers/report/quantities.ts';
 import { actionText } from '../../../reconcilers/report/timeline/action-text.ts';
@@ -34,7 +34,7 @@ export function planText(view: GroupView, page: Page): string {
     '',
     ...(actions.length === 0 ? ['No planned actions.'] : ['Planned actions:']),
     ...actions.flatMap((action, index) => numbered(index + 1, actionText(action), page.columns)),
-    ...editCosts(group).flatMap(({ message }) => ['', ...wrap(`Cost: ${message}`, page.columns)]),
+    ...pendingEditCosts(group).flatMap(({ message }) => ['', ...wrap(`Cost: ${message}`, page.columns)]),
     ...findingLines('Blocked', distinct, page),
     ...findingLines('Not applied', withheldSettings(group), page),
     ...(verdict.decidesInMs === undefined

@@ -99,7 +99,7 @@ function snapshotLines(
 ): Section['lines'] {
   const remedyArgs = findings.flatMap(({ remedies = [] }) => remedies.flatMap(({ args }) => args));
   const others = preserved.filter((snapshot) => !remedyArgs.includes(keptId(snapshot)));
-  const more = others.length - shownSnapshots;
+  const omittedCount = others.length - shownSnapshots;
   return [
     ...others
       .slice(0, shownSnapshots)
@@ -107,7 +107,7 @@ function snapshotLines(
         (snapshot) =>
           `${keptId(snapshot)} (${formatBytes(snapshot.bytes)}), ${isDamagedFiles(snapshot) ? 'damaged files' : `from epoch ${snapshot.epoch}`}${comparisonNote(snapshot)}`,
       ),
-    ...(more > 0 ? [say`To list the older ones too, run: ${understudy(target, 'backups')}`] : []),
+    ...(omittedCount > 0 ? [say`To list the older ones too, run: ${understudy(target, 'backups')}`] : []),
   ];
 }
 
@@ -131,8 +131,8 @@ function timelineLines(record: TransitionRecord): string[] {
 
 function historyLine({ preserved: _snapshot, ...record }: TransitionRecord): string {
   const { summary, downtime, losses } = describeChange(record);
-  const isOver = record.outage === undefined || record.outage.endTime !== undefined;
-  const costs = [...(isOver ? downtime : []), ...(record.lostBytes ? losses : [])];
+  const hasOutageEnded = record.outage === undefined || record.outage.endTime !== undefined;
+  const costs = [...(hasOutageEnded ? downtime : []), ...(record.lostBytes ? losses : [])];
   return [`${formatTime(record.completionTime)}  ${summary}`, ...costs].join('; ');
 }
 
@@ -150,9 +150,9 @@ const repairLines = ({ repairs = [] }: Status, now: number): string[] =>
 /** Describes a recent outage, unless it was part of the last change of primary. */
 function outageLines(recorded: Status, now: number): string[] {
   const { outage, lastTransition: last } = recorded;
-  const ended = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
+  const description = last?.outage?.startTime === outage?.startTime ? undefined : describeOutage(recorded);
   const isRecent = now - Date.parse(outage?.endTime ?? '') < recentMs;
-  return ended !== undefined && isRecent ? [`${ended.title}. ${ended.text}`] : [];
+  return description !== undefined && isRecent ? [`${description.title}. ${description.text}`] : [];
 }
 
 /** The age and size of the last good backup. A failed one is shown as a finding instead. */
@@ -182,13 +182,13 @@ function inProgressLine(open: Transition, now: number): string {
 function attemptLines(attempt: FailedAttempt, situation: RenderContext): Advice[] {
   const { now } = situation;
   const times = forCount(attempt.count, '', ` (attempt ${attempt.count})`);
-  const due = waitsForPerson(attempt)
+  const retryText = waitsForPerson(attempt)
     ? say`To try again, run: ${understudy(situation, 'switchover', attempt.to)}`
     : Date.parse(attempt.retryTime) > now
       ? `Next attempt at ${formatTime(attempt.retryTime)}`
       : 'The next attempt is due';
   return [
-    say`Switchover to ${attempt.to}${times}, ${formatAgo(attempt.time, now)}. ${due}`,
+    say`Switchover to ${attempt.to}${times}, ${formatAgo(attempt.time, now)}. ${retryText}`,
     say`${attempt.reason}: ${attempt}`,
   ];
 }

@@ -135,8 +135,8 @@ export function table(
 ): string[] {
   const head = columns.map((name): Cell => ({ text: name.toUpperCase() }));
   const widths = head.map((_, at) => Math.max(...[head, ...rows].map((row) => row[at]?.text.length ?? 0)));
-  const line = (row: readonly Cell[], shown: (cell: Cell) => string): string =>
-    row.map((cell, at) => shown(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');
+  const line = (row: readonly Cell[], format: (cell: Cell) => string): string =>
+    row.map((cell, at) => format(cell) + ' '.repeat((widths[at] ?? 0) - cell.text.length)).join('  ');
   const lines = rows.map((row) => line(row, (cell) => painted(cell, paint)));
   return [line(head, ({ text }) => paint.dim(text)), ...lines].map((one) => one.trimEnd());
 }

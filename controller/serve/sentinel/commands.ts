@@ -109,7 +109,7 @@ const info: Handler = async ({ directory, version, peers }) => {
  * Most failovers take less than the brief wait. Each wait is shorter than a timeout that docs/clients.md gives a client: 1 s
  * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so a longer wait serves it better.
  */
-const waitLimits: WaitLimits = { briefMs: 800, longestMs: 8_000 };
+const waitLimits: WaitLimits = { briefMs: 800, maxMs: 8_000 };
 
 const forGroup =
   (respond: (backend: SentinelBackend, group: ListedGroup) => Reply | Promise<Reply>): Handler =>
@@ -142,7 +142,7 @@ const namedPrimary: Handler = async (backend, _client, [name = '']) => {
 const allPrimaries: Handler = async (backend) => {
   const [only, second] = backend.directory.groups();
   if (only !== undefined && second === undefined)
-    await backend.directory.findWithPrimary(only.key, { ...waitLimits, longestMs: waitLimits.briefMs });
+    await backend.directory.findWithPrimary(only.key, { ...waitLimits, maxMs: waitLimits.briefMs });
   const groups = backend.directory.groups();
   const aliased = groups.flatMap((group) => group.aliases.map((name) => ({ ...group, name })));
   return [...groups, ...aliased].map((group) => primary(backend, group));

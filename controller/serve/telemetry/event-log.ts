@@ -23,12 +23,12 @@ const nothingReported: Reported = { analysis: '', blocked: '', fault: '' };
 export class EventLog {
   readonly #log: Log;
   /** Distinguishes the passes of this process from those of the previous one. */
-  readonly #process: string;
+  readonly #processId: string;
   readonly #reported = new Map<string, Reported>();
 
   constructor(log: Log, processId: string = randomBytes(4).toString('hex')) {
     this.#log = log;
-    this.#process = processId;
+    this.#processId = processId;
   }
 
   note(event: ControllerEvent): void {
@@ -43,16 +43,16 @@ export class EventLog {
         break;
       }
       case 'decided':
-        this.#logDecision(event.decision, { group, reconcileId: `${this.#process}-${event.pass}` });
+        this.#logDecision(event.decision, { group, reconcileId: `${this.#processId}-${event.pass}` });
         break;
       case 'acted':
-        this.#logAction(event, { group, reconcileId: `${this.#process}-${event.pass}` });
+        this.#logAction(event, { group, reconcileId: `${this.#processId}-${event.pass}` });
         break;
       case 'leftOut':
         for (const action of event.actions)
           this.#log.write('warn', 'action skipped', {
             group,
-            reconcileId: `${this.#process}-${event.pass}`,
+            reconcileId: `${this.#processId}-${event.pass}`,
             ...subject(action),
             ...failureOf(event.outcome),
             detail: `${event.after.kind} must come first, and was not done`,

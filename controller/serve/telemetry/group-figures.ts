@@ -202,10 +202,10 @@ const gauges: readonly GaugeSpec[] = [
 export function addGroupGauges(registry: Registry, groups: ReadonlyMap<string, LastPass>): void {
   for (const { name, help, labels, of } of gauges) {
     const gauge = new Gauge({ name, help, labelNames: ['group', ...labels], registers: [registry] });
-    const empty = gauge.get.bind(gauge);
+    const getEmptyMetric = gauge.get.bind(gauge);
     // Override `get`, because `set` would validate and hash the labels of every series, and keep them until the next scrape.
     gauge.get = async () => {
-      const metric = await empty();
+      const metric = await getEmptyMetric();
       const tick = performance.now();
       for (const [group, pass] of groups)
         for (const [own, value] of of(pass, pass.at + tick - pass.notedAt))
@@ -254,14 +254,14 @@ export class LagClock {
     this.#replicationId = replicationId;
     this.#samples.push(sample);
     // Drop the samples before the last one that every replica has passed.
-    const needed = this.#samples.findLastIndex(({ offset }) => offset <= slowest);
-    if (needed > 0) this.#samples.splice(0, needed);
+    const firstNeeded = this.#samples.findLastIndex(({ offset }) => offset <= slowest);
+    if (firstNeeded > 0) this.#samples.splice(0, firstNeeded);
     if (this.#samples.length > maxSamples)
       this.#samples = this.#samples.filter((_sample, at) => at < 2 || at % 2 === 0);
   }
 
   secondsBehind(offset: number, now: number): number {
-    const passed = this.#samples.find((sample) => sample.offset > offset);
-    return passed === undefined ? 0 : Math.max(0, now - passed.at) / 1000;
+    const firstAhead = this.#samples.find((sample) => sample.offset > offset);
+    return firstAhead === undefined ? 0 : Math.max(0, now - firstAhead.at) / 1000;
   }
 }

@@ -13,11 +13,11 @@ export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFac
   const { name, host, data } = node;
   const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;
   // The host measures the disk for preserved snapshots, which need not be that of the data directory.
-  const isShort = freeBytes !== undefined && freeBytes < (data?.usedMemoryBytes ?? 0);
-  const short = isShort ? ' Its host is short of disk space.' : '';
+  const isDiskShort = freeBytes !== undefined && freeBytes < (data?.usedMemoryBytes ?? 0);
+  const diskHint = isDiskShort ? ' Its host is short of disk space.' : '';
   if (data?.isAofFailing === true)
-    return say`${name} cannot write its AOF.${short} The Redis log has the cause, such as a full or failing disk. Redis retries by itself.`;
-  return say`The last snapshot on ${name} failed.${short} ${snapshotCauses} Fix that, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`;
+    return say`${name} cannot write its AOF.${diskHint} The Redis log has the cause, such as a full or failing disk. Redis retries by itself.`;
+  return say`The last snapshot on ${name} failed.${diskHint} ${snapshotCauses} Fix that, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`;
 }
 
 export function failedRewrite(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Finding | undefined {

@@ -30,7 +30,7 @@ export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
   return { ...probed, crashes: crashesNow(group, node, probed), resyncs: resyncsNow(group, node, probed) };
 }
 
-type Probed = Omit<Setbacks, 'crashes' | 'resyncs'>;
+type ProbeValues = Omit<Setbacks, 'crashes' | 'resyncs'>;
 
 /** Reads an episode back from status, so that a new controller continues it. */
 function recordedEpisode(
@@ -38,22 +38,22 @@ function recordedEpisode(
   node: string,
   reason: Fault['reason'],
 ): Episode | undefined {
-  const found = faultOn(status, node, reason);
-  const until = found?.until === undefined ? undefined : instantOf(wall, found.until);
-  return found === undefined || (until ?? now) < now ? undefined : { count: reportThreshold, until };
+  const fault = faultOn(status, node, reason);
+  const until = fault?.until === undefined ? undefined : instantOf(wall, fault.until);
+  return fault === undefined || (until ?? now) < now ? undefined : { count: reportThreshold, until };
 }
 
 function advanceEpisode<T extends Episode>(
   episode: T,
   isHealthy: boolean,
   now: number,
-  calmMs: number,
+  recoveryMs: number,
 ): T | undefined {
-  const until = isHealthy ? (episode.until ?? now + calmMs) : undefined;
+  const until = isHealthy ? (episode.until ?? now + recoveryMs) : undefined;
   return episode.count === 0 || (until !== undefined && now >= until) ? undefined : { ...episode, until };
 }
 
-function crashesNow(group: GroupFacts, node: NodeFacts, probed: Probed): Crashes | undefined {
+function crashesNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Crashes | undefined {
   const { name, primary, inSyncWith, memory } = node;
   const before = memory.setbacks;
   // A node that is being promoted counts as recovered, as in `failedRepairs`, unless it is already in a crash loop.
@@ -74,10 +74,10 @@ const hasRestarted = ({ data, memory }: NodeFacts): boolean =>
   data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
 
 /** Counts restarts by systemd and by the controller. Without a unit, any unannounced restart counts as a crash. */
-function newCrashes(node: NodeFacts, before: Probed, { restarts, startedAt }: Probed): number {
+function newCrashes(node: NodeFacts, before: ProbeValues, { restarts, startedAt }: ProbeValues): number {
   if (restarts === undefined) return Number(!before.isLeaving && hasRestarted(node));
-  const isRepaired = before.hasFailed && startedAt !== before.startedAt;
-  return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRepaired);
+  const isRestartedByUs = before.hasFailed && startedAt !== before.startedAt;
+  return Math.max(0, restarts - (before.restarts ?? restarts)) + Number(isRestartedByUs);
 }
 
 /** The primary's `sync_full` while only this replica syncs from it. Backups and other replicas raise that counter too. */
@@ -89,7 +89,7 @@ function resyncsServedTo({ nodes }: GroupFacts, { follows, replica, memory }: No
   return isShared ? undefined : (source.fullResyncs ?? memory.setbacks?.fullResyncs);
 }
 
-function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode | undefined {
+function resyncsNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Episode | undefined {
   const { name, data, inSyncWith, memory } = node;
   const before = memory.setbacks;
   if (data?.role === 'primary' || group.status.transition !== undefined) return undefined;
@@ -102,7 +102,7 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: Probed): Episode
   const { count = 0, until } = hasRestarted(node) || hasSucceeded ? {} : (known ?? {});
   const hasBegun = probed.isSyncing && before?.isSyncing !== true;
   // A replica may restart its resync between two probes. Only the primary's `sync_full` shows that.
-  const unseen = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
-  const episode = { count: count + (hasBegun ? 1 : Math.max(0, unseen)), until };
+  const missedResyncs = (probed.fullResyncs ?? 0) - (before?.fullResyncs ?? Number.POSITIVE_INFINITY);
+  const episode = { count: count + (hasBegun ? 1 : Math.max(0, missedResyncs)), until };
   return advanceEpisode(episode, inSyncWith !== undefined, group.now, syncedMs);
 }

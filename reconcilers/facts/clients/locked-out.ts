@@ -27,7 +27,7 @@ export function userGaps(
   if (offered === undefined) return [];
   return Object.entries(wanted).flatMap(([user, rules]) => {
     const other = Object.hasOwn(offered, user) ? offered[user] : undefined;
-    const lack = rules.isEnabled ? lackOf(user, rules, other, comparison) : undefined;
+    const lack = rules.isEnabled ? describeGap(user, rules, other, comparison) : undefined;
     return lack === undefined ? [] : [{ user, lack }];
   });
 }
@@ -43,7 +43,7 @@ function comparisonOf(from: UsersOfServer, to: UsersOfServer): CommandComparison
   return releaseOf(from) === releaseOf(to) ? 'byText' : 'unknown';
 }
 
-function lackOf(
+function describeGap(
   user: string,
   wanted: AclUser,
   offered: AclUser | undefined,
@@ -61,7 +61,7 @@ function lackOf(
     .filter(({ commands }) => commands.some((rule) => rule.startsWith('+')))
     .flatMap((rights) => {
       const gaps = offered.rights.map((other) => missingRights(rights, other, comparison));
-      return gaps.reduce((least, gap) => (gap.length < least.length ? gap : least), gaps[0] ?? []);
+      return gaps.reduce((smallest, gap) => (gap.length < smallest.length ? gap : smallest), gaps[0] ?? []);
     });
   const rules = [...new Set(missing)];
   if (rules.length === 0) return undefined;

@@ -3,7 +3,7 @@
  * and so does a Redis with TLS at maxclients. Only the host or a replica can tell the two apart (docs/design/failover.md).
  */
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
-import { longestUnseenMs, type PortMemory } from '../memory.ts';
+import { maxProbeGapMs, type PortMemory } from '../memory.ts';
 import { acknowledging, type RedisView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
 
@@ -19,12 +19,12 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 }
 
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
-const acknowledgedSeconds = 2;
+const maxAckAgeSeconds = 2;
 
 /** Tracks since when the port drops connections. A timeout keeps `drops`: a tunnel may close only after the probe ends. */
 export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
-    data === undefined ? memory.hadReplica : primary && acknowledging(primary, acknowledgedSeconds) > 0;
+    data === undefined ? memory.hadReplica : primary && acknowledging(primary, maxAckAgeSeconds) > 0;
   if (dropsConnections(redis))
     return { hadReplica, drops: { since: memory.drops?.since ?? begunAt, until: begunAt } };
   return { hadReplica, drops: redis.state === 'silent' ? memory.drops : undefined };
@@ -45,7 +45,7 @@ export function lostLinkWithPort({ nodes }: Pick<GroupFacts, 'nodes'>, node: Nod
   if (drops === undefined) return false;
   const others = othersThan(nodes, node);
   const wasHeardSince = ({ follows, memory: { heard } }: NodeFacts): boolean =>
-    follows === node.name && heard !== undefined && heard.at > drops.since + longestUnseenMs;
+    follows === node.name && heard !== undefined && heard.at > drops.since + maxProbeGapMs;
   const wasLinked = ({ data, replica, recorded }: NodeFacts): boolean => {
     const hasRestarted = replica?.link === 'down' && replica.linkDownSeconds === undefined;
     return data !== undefined && !hasRestarted && (hadReplica ?? recorded?.inSync === true);

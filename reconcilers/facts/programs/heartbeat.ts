@@ -45,7 +45,7 @@ export const isUnreadable = (
   now: number,
 ): boolean => now - goodAt > staleAfterSeconds * 1000 * unreadableFraction;
 
-export const sourceOf = ({ postgres, redis, file, http }: HeartbeatSpec): string =>
+export const sourceHash = ({ postgres, redis, file, http }: HeartbeatSpec): string =>
   shortHash([postgres, redis, file, http]);
 
 /** Identifies a shared source, whose failure stops all of its heartbeats together. Each file or URL is its own source. */
@@ -78,7 +78,7 @@ export function heartbeatAfter(
   view: HeartbeatView,
   { spec, primary, nodes }: Context,
 ): HeartbeatMemory {
-  const source = sourceOf(spec);
+  const source = sourceHash(spec);
   const before = known?.source === source ? known : undefined;
   const { readAt, beatAt, tookMs = 0, lagMs, node } = view;
   if (before?.readAt === readAt) return before;

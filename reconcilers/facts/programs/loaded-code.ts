@@ -37,8 +37,8 @@ export function loadedCodeAfter(
     const unit = unitsOn(host).find((one) => one.name === name);
     // Skip a program that is working on a standby instead of waiting at its gate: it is about to be stopped.
     if (unit !== undefined && unit.state === 'running' && !isBehindGate(unit)) return [];
-    const instance = host.state === 'answers' ? processOf(host.bootId, unit) : undefined;
-    const before = memory.loadedCode?.[name] ?? recorded(group, { node, name });
+    const instance = host.state === 'answers' ? waitingProcessId(host.bootId, unit) : undefined;
+    const before = memory.loadedCode?.[name] ?? codeFromStatus(group, { node, name });
     const files = versionOf(spec, rehearsal);
     const after =
       unit === undefined || files === undefined ? before : codeAfter(before, { ...probe, files, instance });
@@ -47,11 +47,11 @@ export function loadedCodeAfter(
   return loaded.length === 0 ? undefined : Object.fromEntries(loaded);
 }
 
-const processOf = (boot: string, unit: UnitView | undefined): string | undefined =>
+const waitingProcessId = (boot: string, unit: UnitView | undefined): string | undefined =>
   unit !== undefined && isBehindGate(unit) ? `${boot}/${unit.mainPid ?? unit.restarts}` : undefined;
 
 /** Reads the version from status, and assumes that the same process still waits. At worst, that costs a needless restart. */
-function recorded(
+function codeFromStatus(
   { status: { loadedCode = [] }, wall }: Pick<GroupFacts, 'status' | 'wall'>,
   { node, name }: Readonly<Record<'node' | 'name', string>>,
 ): LoadedCode | undefined {

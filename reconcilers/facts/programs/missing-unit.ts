@@ -7,12 +7,12 @@ import type { NodeFacts } from '../group-facts.ts';
 export function missingUnit(units: readonly string[], { name: node, host }: NodeFacts): Finding | undefined {
   if (host.state !== 'answers') return undefined;
   for (const unit of units) {
-    const seen = host.units.find(({ name }) => name === unit);
-    if (seen === undefined || seen.state === 'unknownUnit')
+    const unitView = host.units.find(({ name }) => name === unit);
+    if (unitView === undefined || unitView.state === 'unknownUnit')
       return {
         reason: Reason.CandidateUnitMissing,
         subject: `${node}/${unit}`,
-        ...advice(node, unit, seen?.result),
+        ...advice(node, unit, unitView?.result),
       };
   }
   return undefined;

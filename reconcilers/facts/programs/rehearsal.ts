@@ -50,11 +50,11 @@ export function rehearsalAfter(
   if (view === undefined) return before;
   const { checks, files } = before ?? noRehearsals;
   if ('problem' in view) return { ...(before ?? noRehearsals), problem: view.problem };
-  const seen = Object.entries(view.files).map(([path, digest]): [string, FileMemory] => {
+  const fileEntries = Object.entries(view.files).map(([path, digest]): [string, FileMemory] => {
     const known = files[path];
     return [path, known?.digest === digest ? known : { digest, since: now }];
   });
-  const hasChanged = seen.some(([path, { since }]) => since === now && files[path] !== undefined);
+  const hasChanged = fileEntries.some(([path, { since }]) => since === now && files[path] !== undefined);
   return {
     checks: Object.fromEntries(
       view.checks.flatMap((check) => {
@@ -62,7 +62,7 @@ export function rehearsalAfter(
         return after === undefined ? [] : [[check.unit, after]];
       }),
     ),
-    files: Object.fromEntries(seen),
+    files: Object.fromEntries(fileEntries),
     changedAt: hasChanged ? now : before?.changedAt,
   };
 }

@@ -23,7 +23,7 @@ export function rolloutAt(
 export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
   units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
 
-/** Returns the names of the programs on the node that fail `isWanted`: all of them while its host is unreachable. */
+/** Returns the names of the programs on the node that fail `hasNewResult`: all of them while its host is unreachable. */
 export function programsExcept(
   { spec }: Pick<GroupFacts, 'spec'>,
   { host }: NodeFacts,

@@ -19,7 +19,7 @@ export interface EndingRun {
 
 /** A run shorter than this (ms) counts as an immediate exit. */
 const quickExitMs = 900;
-const probeMs = 1_000;
+const probeIntervalMs = 1_000;
 
 export const processSince = ({ startedAt, upSince }: EndingRun): number => startedAt ?? upSince;
 
@@ -49,14 +49,14 @@ export function exitOf(run: EndingRun, unit: UnitView, count: number, now: numbe
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';
   // safeguard: clean-exit
-  return ranMs(run, unit, count, now) < quickExitMs ? 'quick' : 'clean';
+  return runDurationMs(run, unit, count, now) < quickExitMs ? 'quick' : 'clean';
 }
 
 /** The length of the last run. It is estimated from the probes unless the host reports it. */
-function ranMs(run: EndingRun, unit: UnitView, count: number, now: number): number {
+function runDurationMs(run: EndingRun, unit: UnitView, count: number, now: number): number {
   if (unit.lastExit?.ranSeconds !== undefined) return unit.lastExit.ranSeconds * 1000;
   if (run.seen === 'down') return 0;
-  const unseenMs = isBetweenRuns(unit) ? probeMs : 0;
+  const unseenMs = isBetweenRuns(unit) ? probeIntervalMs : 0;
   const agoMs = unit.endedSeconds === undefined ? unseenMs : unit.endedSeconds * 1000;
   return Math.max(0, now - agoMs - processSince(run)) / count;
 }

@@ -14,11 +14,11 @@ type Failures = Readonly<Record<string, UnitFailure>>;
 /** A program that has neither hung nor failed for this long (ms) has recovered. */
 export const recoveredMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
-const patienceMs = 15_000;
+const minFailingMs = 15_000;
 /** This many refused starts in a row are a failure. */
-const failedStarts = 3;
+const maxFailedStarts = 3;
 /** The threshold on a standby is higher, because the controller also stops waiting programs there. */
-const failedWarmUps = 5;
+const maxFailedWarmUps = 5;
 /** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;
 
@@ -58,9 +58,9 @@ function cannotRun(
     (isBetweenRuns(unit) || run?.exitedWith !== undefined)
   )
     return true;
-  if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? failedStarts : failedWarmUps))
+  if (isDown && recentCount(warmUps, now) >= (unit.state === 'failed' ? maxFailedStarts : maxFailedWarmUps))
     return true;
-  const isRefused = starts?.refusal !== undefined && recentCount(starts, now) >= failedStarts;
+  const isRefused = starts?.refusal !== undefined && recentCount(starts, now) >= maxFailedStarts;
   return isRefused && (isDown || isBehindGate(unit));
 }
 
@@ -87,8 +87,8 @@ export const hasFailedLately = ({ memory }: NodeFacts, unit: string): boolean =>
 /** The programs that cannot run on the node, although they have had the time to recover. */
 export function failingPrograms(node: NodeFacts, now: number): ({ readonly name: string } & UnitFailure)[] {
   return Object.entries(node.memory.unitFailures ?? {})
-    .filter(([name, { at }]) => now - at < patienceMs || isCrashLooping(node, name))
-    .filter(([, { since, at }]) => at - since >= patienceMs)
+    .filter(([name, { at }]) => now - at < minFailingMs || isCrashLooping(node, name))
+    .filter(([, { since, at }]) => at - since >= minFailingMs)
     .map(([name, failure]) => ({ name, ...failure }));
 }
 

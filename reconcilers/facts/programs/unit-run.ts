@@ -40,13 +40,13 @@ export interface UnitFailure {
   readonly at: number;
 }
 
-const loopCount = 3;
+const crashLoopThreshold = 3;
 /** A program that has stayed up for less than this (ms) has not recovered from a crash. */
 export const recoveryMs = 20_000;
 /** A crash after a longer run than this (ms) does not count towards a crash loop. */
-const longestLoopMs = 3_600_000;
+const maxLoopRunMs = 3_600_000;
 /** Upper limit for extending the time that a program must stay up after a crash: see `provedAt`. */
-const longestTrialMs = 120_000;
+const maxTrialMs = 120_000;
 /** The controller starts a program sooner than this (ms) after a clean exit, unless something prevents it. */
 const restartedWithinMs = 5_000;
 
@@ -55,18 +55,21 @@ interface Runs {
 }
 
 /** Updates the record of a unit with one probe. `now` is in ms. */
-export function runAfter(before: UnitRun | undefined, shown: UnitView, now: number): UnitRun {
-  const unit = withoutLeftovers(shown);
-  const isEnding = before?.isAsked === true && !isUp(unit);
+export function runAfter(before: UnitRun | undefined, probed: UnitView, now: number): UnitRun {
+  const unit = withoutLeftovers(probed);
+  const isStopAsked = before?.isAsked === true && !isUp(unit);
   const tally =
-    before === undefined || isEnding ? newRun(before, exitCount(unit), now) : countExits(before, unit, now);
-  const same = before !== undefined && isSameProcess(before, unit) ? before : undefined;
-  const seen = seenAs(unit, same);
+    before === undefined || isStopAsked
+      ? newRun(before, exitCount(unit), now)
+      : countExits(before, unit, now);
+  const sameRun = before !== undefined && isSameProcess(before, unit) ? before : undefined;
+  const seen = seenAs(unit, sameRun);
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
   const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
-  const isResting = !isEnding && !isOverdue && isIdleAfterCleanExit(before, tally, unit);
-  const upSince = isUp(unit) || (isResting && !endsAtOnce(tally)) ? tally.upSince : now;
-  const startedAt = same === undefined || same.seen === 'down' || seen === 'down' ? now : processSince(same);
+  const isResting = !isStopAsked && !isOverdue && isIdleAfterCleanExit(before, tally, unit);
+  const upSince = isUp(unit) || (isResting && !hasQuickExit(tally)) ? tally.upSince : now;
+  const startedAt =
+    sameRun === undefined || sameRun.seen === 'down' || seen === 'down' ? now : processSince(sameRun);
   return {
     ...tally,
     upSince,
@@ -76,15 +79,15 @@ export function runAfter(before: UnitRun | undefined, shown: UnitView, now: numb
     ...(unit.state === 'stopping' ? { stoppingSince: before?.stoppingSince ?? now } : {}),
     ...(isBehindGate(unit) ? { isGated: true } : {}),
     ...(unit.mainPid === undefined ? {} : { mainPid: unit.mainPid }),
-    ...gateOf(seen === 'down' ? undefined : same, unit, now),
+    ...gateOf(seen === 'down' ? undefined : sameRun, unit, now),
     // Keep the flag only while the unit stops. Once it is down, the requested exit has been accounted for.
-    ...(isEnding && unit.state === 'stopping' ? { isAsked: true } : {}),
+    ...(isStopAsked && unit.state === 'stopping' ? { isAsked: true } : {}),
   };
 }
 
-function seenAs(unit: UnitView, same: UnitRun | undefined): UnitRun['seen'] {
+function seenAs(unit: UnitView, sameRun: UnitRun | undefined): UnitRun['seen'] {
   if (isBetweenRuns(unit) || unit.state === 'unknownUnit') return 'down';
-  if (unit.state === 'stopping') return same?.seen;
+  if (unit.state === 'stopping') return sameRun?.seen;
   return unit.state === 'running' ? 'running' : undefined;
 }
 
@@ -138,8 +141,8 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
     return isCrashLoop(tally) ? { ...tally, exitedWith } : tally;
   }
   const lastedMs = now - processSince(before);
-  const earlier = lastedMs > longestLoopMs ? 0 : before.crashes;
-  return { ends, crashes: earlier + count, upSince: now, failedAt: now, lastedMs, exitedWith };
+  const earlierCrashes = lastedMs > maxLoopRunMs ? 0 : before.crashes;
+  return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
 /** True if the unit has exited cleanly and is waiting for its next start. */
@@ -159,7 +162,7 @@ function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit:
   // An unexplained stop may be a person's, unless the program is known to exit by itself.
   if (unit.state === 'stopped')
     return unit.lastExit?.isOwn ?? (before.recycles === true && unit.job === undefined);
-  return after.recycles === true || endsAtOnce(after);
+  return after.recycles === true || hasQuickExit(after);
 }
 
 /** True if the program is waiting for its next start after a clean exit. That is no fault, and the start is no retry. */
@@ -205,11 +208,11 @@ const exitCount = (unit: UnitView): number =>
 const isUp = (unit: UnitView): boolean =>
   unit.state === 'running' || (unit.state === 'starting' && !isBetweenRuns(unit));
 
-export const endsAtOnce = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;
+export const hasQuickExit = (run: UnitRun | undefined): boolean => (run?.quickExits ?? 0) > 0;
 
 /** Whether the unit is in a crash loop, however long it runs between two crashes. */
 export function isCrashLoop(run: UnitRun | undefined): boolean {
-  return run !== undefined && run.crashes + (run.quickExits ?? 0) >= loopCount;
+  return run !== undefined && run.crashes + (run.quickExits ?? 0) >= crashLoopThreshold;
 }
 
 /**
@@ -218,6 +221,6 @@ export function isCrashLoop(run: UnitRun | undefined): boolean {
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
   if (unit.notifiesReady === true) return 0;
-  const learned = Math.min(1.25 * (run.lastedMs ?? 0), longestTrialMs);
-  return run.upSince + Math.max(trialSeconds * 1000, learned);
+  const extendedMs = Math.min(1.25 * (run.lastedMs ?? 0), maxTrialMs);
+  return run.upSince + Math.max(trialSeconds * 1000, extendedMs);
 }

@@ -19,10 +19,10 @@ export function markOfMovedNodes({
 
 /** Returns the `status.groupId` to record, if there is none yet: the ID that the servers carry, or else a new one. */
 export function groupIdOnRecord({ status, nodes, overrides }: GroupFacts): Pick<Status, 'groupId'> {
-  const moved = markOfMovedNodes({ status, nodes });
+  const movedId = markOfMovedNodes({ status, nodes });
   // Require an operator's consent or one node at its old address, because clones of a group look like a moved group.
-  if (moved !== undefined && (overrides.acceptedMark === moved || nodes.some(({ data }) => data)))
-    return { groupId: moved };
+  if (movedId !== undefined && (overrides.acceptedMark === movedId || nodes.some(({ data }) => data)))
+    return { groupId: movedId };
   const primary = nodes.find(({ name }) => name === status.currentPrimary);
   if (status.groupId !== undefined || primary === undefined) return {};
   const [carried] = [primary, ...nodes].flatMap(({ data }) => data?.guard?.groupId ?? []);

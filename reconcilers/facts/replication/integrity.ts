@@ -86,8 +86,8 @@ function faultAfter(
   { source, isRecordedPrimary }: Probe,
 ): KnownIntegrity | undefined {
   const { runId } = data;
-  const counted = before?.runId === runId ? before.errorReplies : 0;
-  const errorReplies = data.errorReplies ?? counted;
+  const knownErrors = before?.runId === runId ? before.errorReplies : 0;
+  const errorReplies = data.errorReplies ?? knownErrors;
   const evictions = evictionsOf(data);
   const isTracked = before !== undefined || evictions.evictedKeys !== undefined;
   if (data.role === 'primary') {
@@ -96,20 +96,20 @@ function faultAfter(
     return before?.runId === runId && before.evictedAs !== 'replica' ? { ...before, ...evictions } : before;
   }
   const isResynced = before?.fault !== undefined && wasResynced(before, data, source);
-  const lasting = isResynced ? undefined : before;
+  const unresolved = isResynced ? undefined : before;
   const resyncs = (before?.resyncs ?? 0) + (isResynced && before.fault !== 'Unverified' ? 1 : 0);
   const counts = { ...evictions, ...(resyncs > 0 && { resyncs }) };
-  const hasRejected = errorReplies > 0 && errorReplies !== counted;
-  const isEvicted = lasting?.evictedAs === 'replica' || hasEvicted(before, data);
+  const hasRejected = errorReplies > 0 && errorReplies !== knownErrors;
+  const isEvicted = unresolved?.evictedAs === 'replica' || hasEvicted(before, data);
   const fault = hasRejected
     ? 'RejectedWrites'
-    : missingKeys(lasting?.fault, { isEvicted, replica: data, source });
+    : keyFaultOf(unresolved?.fault, { isEvicted, replica: data, source });
   if (fault === undefined) return isTracked ? { runId, errorReplies, ...counts } : undefined;
   const rest = {
     ...(before && withoutEvictions(before)),
     ...counts,
     ...(isEvicted && { evictedAs: 'replica' as const }),
-    resyncsTo: awaitedHistory(data, source) ?? lasting?.resyncsTo,
+    resyncsTo: resyncTargetId(data, source) ?? unresolved?.resyncsTo,
   };
   const baseline = isComparable(data, source) ? baselineOf(data, source) : {};
   // safeguard: remember-fault
@@ -128,7 +128,7 @@ interface Comparison {
 }
 
 /** Sets or clears `MissingKeys`. Equal key counts do not clear an eviction: a write may have recreated part of a key. */
-function missingKeys(
+function keyFaultOf(
   known: Integrity['fault'],
   { isEvicted, replica, source }: Comparison,
 ): Integrity['fault'] {
@@ -140,10 +140,10 @@ function missingKeys(
   return lacksKeys(replica, source) ? 'MissingKeys' : undefined;
 }
 
-type Counted = Pick<ServerView, 'persistentKeys'>;
+type KeyCount = Pick<ServerView, 'persistentKeys'>;
 
 /** Compares two servers at one offset. Keys with a TTL are left out, since a server drops expired ones when it loads. */
-export const lacksKeys = ({ persistentKeys: own }: Counted, { persistentKeys: all }: Counted): boolean =>
+export const lacksKeys = ({ persistentKeys: own }: KeyCount, { persistentKeys: all }: KeyCount): boolean =>
   own !== undefined && all !== undefined && own < all;
 
 const isComparable = (replica: ReplicaView, source: PrimaryView | undefined): source is PrimaryView =>
@@ -155,7 +155,7 @@ const baselineOf = ({ runId, backlogStart }: ReplicaView, source: PrimaryView): 
 });
 
 /** The primary's replication ID, if the replica is in a full resync or cannot avoid one. */
-function awaitedHistory(replica: ReplicaView, source: PrimaryView | undefined): string | undefined {
+function resyncTargetId(replica: ReplicaView, source: PrimaryView | undefined): string | undefined {
   if (source === undefined || replica.link === 'up') return undefined;
   const mayContinue = [source.replicationId, source.previousReplicationId].includes(replica.replicationId);
   return replica.link === 'syncing' || !mayContinue ? source.replicationId : undefined;
@@ -174,8 +174,8 @@ function wasResynced(
   if (!isComparable(replica, source) || link?.runId !== replica.runId) return false;
   if ((source.fullResyncs ?? 0) <= (link.primaryRunId === source.runId ? link.fullResyncs : 0)) return false;
   if (backlogStart === undefined || replica.backlogStart === undefined) return false;
-  const size = Number(replica.config['repl-backlog-size'] ?? Number.POSITIVE_INFINITY);
-  return replica.backlogStart !== backlogStart && replica.offset - replica.backlogStart + 1 < size;
+  const backlogBytes = Number(replica.config['repl-backlog-size'] ?? Number.POSITIVE_INFINITY);
+  return replica.backlogStart !== backlogStart && replica.offset - replica.backlogStart + 1 < backlogBytes;
 }
 
 type Recorded = Pick<NodeStatus, 'integrity' | 'server'>;

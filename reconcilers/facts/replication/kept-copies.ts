@@ -22,7 +22,7 @@ const madeAt = ({ time }: HostCopy, wall: Wall): number =>
   time === undefined ? 0 : offWall(wall, Date.parse(time)) - clockSlackMs;
 
 /** Returns the snapshots in the host's index, newest first. Without an index: the last one that the host reported. */
-function copiesAt(
+function copiesOnHost(
   { name, memory: { preserved: own }, host }: NodeFacts,
   epoch: number,
   wall: Wall,
@@ -37,7 +37,7 @@ function copiesAt(
   return own === undefined ? [] : [{ ...own, node: name, epoch }];
 }
 
-const pulledFrom = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
+const copiesOnController = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
   (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy, wall), node: name }));
 
 type Group = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
@@ -81,7 +81,7 @@ export function copyHolding(
   const epoch = epochOf(group.status);
   // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
   return group.nodes
-    .flatMap((node) => [...copiesAt(node, epoch, group.wall), ...pulledFrom(node, group.wall)])
+    .flatMap((node) => [...copiesOnHost(node, epoch, group.wall), ...copiesOnController(node, group.wall)])
     .find((copy) => isReplicaWithin(view, copy) || hasNoDataBeyond(group, view, copy));
 }
 
@@ -124,10 +124,10 @@ export function preservedCopies({
   const folders = nodes.flatMap((node): Folder[] => [
     {
       node,
-      found: copiesAt(node, epochOf(status), wall),
+      found: copiesOnHost(node, epochOf(status), wall),
       disk: node.host.state === 'answers' ? node.host : undefined,
     },
-    { node, found: pulledFrom(node, wall), disk: node.pulled, onController: true },
+    { node, found: copiesOnController(node, wall), disk: node.pulled, onController: true },
   ]);
   return folders.reduceRight(withFolder, status.preserved ?? []);
 }
@@ -144,7 +144,7 @@ interface Folder extends Pick<PreservedSnapshot, 'onController'> {
 function withFolder(known: readonly PreservedSnapshot[], folder: Folder): PreservedSnapshot[] {
   const { node, found, disk, onController } = folder;
   const place = { node: node.name, ...(onController && { onController }) };
-  const all = merged(
+  const all = mergeSnapshots(
     known,
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
@@ -170,16 +170,16 @@ function mayPrune({ disk, node }: Folder): boolean {
 }
 
 /** Inserts each snapshot that status lacks after the next newer one of its host, or first if there is none. */
-function merged(
+function mergeSnapshots(
   known: readonly PreservedSnapshot[],
   found: readonly PreservedSnapshot[],
 ): PreservedSnapshot[] {
   const all = [...known];
-  let newer = -1;
+  let newerIndex = -1;
   for (const snapshot of found) {
     const at = all.findIndex((other) => isSameSnapshot(other, snapshot));
-    newer = at < 0 ? newer + 1 : at;
-    if (at < 0) all.splice(newer, 0, snapshot);
+    newerIndex = at < 0 ? newerIndex + 1 : at;
+    if (at < 0) all.splice(newerIndex, 0, snapshot);
   }
   return all;
 }

@@ -5,7 +5,7 @@ import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { admittedBy } from './resync-guard.ts';
 
 /** How many IP addresses status keeps per node. A replica that was away may still use an earlier one of its primary. */
-const keptIps = 8;
+const maxRecordedIps = 8;
 /** How long (ms) a pinned address may fail before the replica gets the name again. */
 const pinTimeoutMs = 5_000;
 
@@ -22,7 +22,7 @@ export function sharedIp(
   return isLocal(primary) && !isLocal(replica) ? undefined : primary;
 }
 
-const sourceOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | undefined =>
+const primaryOf = ({ nodes }: GroupFacts, { follows }: NodeFacts): NodeFacts | undefined =>
   nodes.find(({ name, primary }) => name === follows && primary !== undefined);
 
 /** Whether the replica must use the host name: only then does Redis send the TLS server name, by which a proxy may route. */
@@ -33,7 +33,7 @@ export const needsName = ({ spec }: GroupFacts, { replica }: NodeFacts, { data }
 export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['memory']['failingPin'] {
   const { name, replica, memory } = node;
   if (replica?.isPinned !== true || replica.link !== 'down') return undefined;
-  const source = sourceOf(group, node);
+  const source = primaryOf(group, node);
   if (source === undefined || !admittedBy(source).includes(name)) return undefined;
   return memory.failingPin?.ip === replica.linkIp
     ? memory.failingPin
@@ -45,7 +45,7 @@ export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   const { replica, memory, recorded } = node;
   const { ip, since = group.now } = memory.failingPin ?? {};
   if (group.now - since < pinTimeoutMs || replica?.isInHandshake === true) return false;
-  return ip !== recorded?.addresses?.linkIp || ip !== sourceOf(group, node)?.data?.ip;
+  return ip !== recorded?.addresses?.linkIp || ip !== primaryOf(group, node)?.data?.ip;
 }
 
 /** Returns what status records of a node's addresses: its recent IPs, and the IP at which it reaches its primary. */
@@ -55,12 +55,12 @@ export function addressesOnRecord(group: GroupFacts, node: NodeFacts): Pick<Node
   const known = recorded?.addresses?.host === host ? recorded.addresses : undefined;
   const link = linkOf(group, node);
   if (known === undefined && data?.ip === undefined && link === undefined) return {};
-  const followed = group.nodes.map(({ follows, replica }) =>
+  const ipsInUse = group.nodes.map(({ follows, replica }) =>
     follows === name ? replica?.linkIp : undefined,
   );
-  const ips = [...new Set([data?.ip ?? known?.ips?.[0], ...followed, ...(known?.ips ?? [])])]
+  const ips = [...new Set([data?.ip ?? known?.ips?.[0], ...ipsInUse, ...(known?.ips ?? [])])]
     .filter((ip) => ip !== undefined)
-    .slice(0, keptIps);
+    .slice(0, maxRecordedIps);
   return { addresses: { ...known, host, ...(ips.length > 0 && { ips }), ...link } };
 }
 
@@ -69,7 +69,7 @@ function linkOf(
   node: NodeFacts,
 ): Pick<NodeAddresses, 'linkIp' | 'resolvesAlike'> | undefined {
   const linkIp = node.replica?.linkIp;
-  const source = linkIp === undefined ? undefined : sourceOf(group, node);
+  const source = linkIp === undefined ? undefined : primaryOf(group, node);
   if (source === undefined) return undefined;
   if (node.inSyncWith === undefined) return hasWrongPin(group, node) ? { resolvesAlike: false } : undefined;
   return { linkIp, resolvesAlike: linkIp === source.data?.ip && !needsName(group, node, source) };

@@ -16,8 +16,8 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
   const journal = journalOf(host) ?? [];
   // Keep `loaded` after a demotion: that resets the write fence, but has first checked that no write was accepted.
   const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
-  const kept = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
-  const loaded = kept ?? loadedBy(redis, isClosedSinceStart(redis), journal);
+  const knownLoaded = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
+  const loaded = knownLoaded ?? loadedBy(redis, isClosedSinceStart(redis), journal);
   const isAssigned = host.state === 'answers' && host.assignment?.role === 'primary';
   const tookOver = isAssigned ? promotedFrom(journal) : undefined;
   if (loaded === undefined && tookOver === undefined) return probe;
@@ -36,8 +36,8 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   if (journal === undefined || data === undefined || startOf(journal, data) !== undefined) return false;
   const last = journal.at(-1);
   const primary = group.nodes.find(({ name }) => name === follows)?.primary;
-  const isNeeded = primary === undefined || hasTooFewReplicas(primary);
-  const isWorthWaiting = last?.event === 'stop' && last.isClean && !isNeeded;
+  const isStandbyNeeded = primary === undefined || hasTooFewReplicas(primary);
+  const isWorthWaiting = last?.event === 'stop' && last.isClean && !isStandbyNeeded;
   const waitMs = isWorthWaiting ? longJournalWaitMs : journalWaitMs;
   return memory.run !== undefined && observedMs(group, memory.run.since) < waitMs;
 }

@@ -33,7 +33,7 @@ export function retryAt({ at, failures }: Preserving): number {
   return at + backoffMs(failures, 1000, maxBackoffMs);
 }
 
-export function failed(before: Preserving, message: string, now: number): Preserving {
+export function asFailedCopy(before: Preserving, message: string, now: number): Preserving {
   const sentence = message.endsWith('.') ? message : `${message}.`;
   return { ...before, step: 'failed', at: now, failures: before.failures + 1, message: sentence };
 }
@@ -60,11 +60,11 @@ export function closedNow(
   if (redis.role !== 'primary' || !isClosedToWrites(redis)) return undefined;
   const { runId, replicationId, offset } = redis;
   if (before?.runId === runId && before.ids.includes(replicationId)) return before;
-  const isSame =
+  const isSameData =
     before?.runId === runId &&
     redis.previousReplicationId === undefined &&
     isMovedByPings(before.offset, offset, now - before.at);
-  return isSame
+  return isSameData
     ? { ...before, ids: [...before.ids, replicationId] }
     : { runId, ids: [replicationId], offset, at: now };
 }
@@ -78,10 +78,10 @@ export function preservingAfterProbe(
   if (before?.step !== 'copying') return before;
   // Fetching the data over the Redis port may change the node's replication ID, so do not match that snapshot by ID.
   if (host.state === 'none' && pulled?.copying?.state === 'failed')
-    return failed(before, pulled.copying.message ?? 'The snapshot was not pulled.', now);
+    return asFailedCopy(before, pulled.copying.message ?? 'The snapshot was not pulled.', now);
   if (host.state !== 'answers') return before;
   if (host.copying?.state === 'running' || hasCopy(host, before)) return before;
-  return failed(before, host.copying?.message ?? 'The copy ended before it was whole.', now);
+  return asFailedCopy(before, host.copying?.message ?? 'The copy ended before it was whole.', now);
 }
 
 function hasCopy(

@@ -34,7 +34,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
 }
 
 /** For how long (ms) the file sizes in status are compared with those after a restart. */
-const recentMs = 600_000;
+const maxRecordAgeMs = 600_000;
 
 /** Estimates from status which data the node last had, for a controller that has not probed its Redis before. */
 function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRestart | undefined {
@@ -47,7 +47,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
     expiringHashes: seen.expiringHashes,
     hadBacklog: hadReplica(status, seen),
   };
-  const isOld = now - instantOf(wall, seen.time) > recentMs;
+  const isOld = now - instantOf(wall, seen.time) > maxRecordAgeMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
   // Give up if status does not show how much of this replication stream the replica had.
@@ -72,11 +72,11 @@ export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: La
 
 /** Returns the furthest position among the node's replicas whose data is in no snapshot, and may be missing on the node. */
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
-  const held = group.nodes.flatMap(({ replica, follows, memory }) => {
+  const positions = group.nodes.flatMap(({ replica, follows, memory }) => {
     if (replica === undefined || follows !== name || replica.keys === 0) return [];
     if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) return [];
     if (copyHolding(group, replica) !== undefined) return [];
     return [probeOf(replica, processAfter(memory.run, replica, group.now), group)];
   });
-  return held.sort((one, other) => other.offset - one.offset)[0];
+  return positions.sort((one, other) => other.offset - one.offset)[0];
 }

@@ -22,7 +22,7 @@ export function hears(replica: ReplicaView, policy: Policy): boolean {
 const defaultPingSeconds = 10;
 
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
-const acknowledgedWithinSeconds = 2;
+const maxAckAgeSeconds = 2;
 
 /**
  * Whether a link is quiet only because the primary has had nothing to send. Every replica must acknowledge, because
@@ -33,7 +33,7 @@ export function isIdle(replica: ReplicaView, primary: PrimaryView): boolean {
     (replica.lastIoSeconds ?? 0) <= defaultPingSeconds + 1 &&
     lagBytes(replica, primary) <= pingBytes &&
     primary.replicas.length > 0 &&
-    primary.replicas.every(({ lagSeconds }) => lagSeconds <= acknowledgedWithinSeconds)
+    primary.replicas.every(({ lagSeconds }) => lagSeconds <= maxAckAgeSeconds)
   );
 }
 
@@ -61,5 +61,5 @@ export function isStalled(
 
 /** Whether the primary would refuse writes with one replica less (redis.conf: min-replicas-to-write). */
 export function needsEveryReplica(primary: PrimaryView): boolean {
-  return configuredReplicas(primary) > Math.max(0, acknowledging(primary, acknowledgedWithinSeconds) - 1);
+  return configuredReplicas(primary) > Math.max(0, acknowledging(primary, maxAckAgeSeconds) - 1);
 }

@@ -14,7 +14,7 @@ import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.t
 import { journalOf } from './node-journal.ts';
 
 /** A new snapshot waits at most this long (ms) for its node's resync and its comparison before it is reported. */
-const longestPendingMs = 300_000;
+const maxPendingMs = 300_000;
 
 /** A snapshot is reported without a comparison after this many have failed. */
 const maxFailures = 3;
@@ -28,16 +28,16 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
   return all.map(({ pendingUntil: recordedUntil, ...snapshot }) => {
     const { content, failures = 0 } = reports?.find((one) => isSameSnapshot(one, snapshot)) ?? {};
     const isNew = reports !== undefined && isJustPreserved(group, snapshot, all);
-    const pendingUntil = isNew ? stamp(wall, now + longestPendingMs) : recordedUntil;
+    const pendingUntil = isNew ? stamp(wall, now + maxPendingMs) : recordedUntil;
     const isAwaited =
       pendingUntil !== undefined && failures < maxFailures && instantOf(wall, pendingUntil) > now;
     const listed = isAwaited ? { ...snapshot, pendingUntil } : snapshot;
-    const isWanted =
+    const hasNewResult =
       content !== undefined &&
       instantOf(wall, content.time) >= restoredAt &&
       needsComparison(snapshot, restoredAt, wall);
     const comparison =
-      isWanted && canJudge(group, snapshot) ? comparisonOf(group, listed, content) : snapshot.comparison;
+      hasNewResult && canJudge(group, snapshot) ? comparisonOf(group, listed, content) : snapshot.comparison;
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
@@ -77,10 +77,10 @@ export function lastRestoreAt({
   now,
   wall,
 }: Pick<Situation, 'status' | 'overrides' | 'now' | 'wall'>): number {
-  const full = status.history?.find(({ cause }) => cause === Reason.Restored)?.completionTime;
+  const fullRestoreTime = status.history?.find(({ cause }) => cause === Reason.Restored)?.completionTime;
   const keys = overrides.keysRestoredAt;
   const times = [
-    full === undefined ? 0 : pastInstantOf({ now, wall }, full),
+    fullRestoreTime === undefined ? 0 : pastInstantOf({ now, wall }, fullRestoreTime),
     keys === undefined ? 0 : offWall(wall, keys),
   ];
   return Math.max(0, ...times.filter((time) => time <= now));
@@ -151,7 +151,7 @@ function resultOf(
   const mayLackWrites =
     content.isPrimaryUnchanged ||
     mayBeFromOlderFile(group, content) ||
-    isAhead(group, snapshot) ||
+    isAheadOfPrimary(group, snapshot) ||
     hasLossOnRecord(group.status, snapshot);
   return mayLackWrites ? 'PrimaryHasMore' : 'Redundant';
 }
@@ -185,7 +185,7 @@ function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boo
 }
 
 /** Allows for one probe interval plus a replica's normal lag. */
-const keptUpSeconds = 2;
+const maxLosslessLagSeconds = 2;
 
 /** True for a snapshot of an old primary whose standby kept up to the end. Keys then differ by later writes of clients. */
 function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedSnapshot): boolean {
@@ -193,7 +193,7 @@ function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedS
   if (record?.lostBytes !== 0) return false;
   return (
     record.lostBytesExact === true ||
-    (record.unreplicatedSeconds ?? Number.POSITIVE_INFINITY) <= keptUpSeconds
+    (record.unreplicatedSeconds ?? Number.POSITIVE_INFINITY) <= maxLosslessLagSeconds
   );
 }
 
@@ -206,7 +206,7 @@ export const holdsLostWrites = (snapshot: PreservedSnapshot): boolean =>
   isLargerDataSet(snapshot) || !(snapshot.precaution === true || hasNothingToRestore(snapshot));
 
 /** True if the snapshot's replication ID and offset prove that it has writes which the primary never received. */
-function isAhead(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
+function isAheadOfPrimary(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId, offset = 0 } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
   if (replicationId === undefined || primary === undefined) return false;

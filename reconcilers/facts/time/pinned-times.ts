@@ -4,14 +4,14 @@ import { type Clocks, instantOf, type Pin, roundingMs, type Wall } from './wall-
 export const timeFields = /(?:time|since|until|^lastStep)$/i;
 const deadlineFields = /(?:until|^retryTime)$/i;
 /** Gaps between future-dated events are capped at this, because a longer one may be a step of the clock. */
-const longestGapMs = 3_600_000;
+const maxGapMs = 3_600_000;
 
-interface Recorded {
+interface RecordedTime {
   readonly time: string;
   readonly isDeadline: boolean;
 }
 
-function timesIn(value: unknown, field = ''): Recorded[] {
+function timesIn(value: unknown, field = ''): RecordedTime[] {
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([name, item]) => timesIn(item, name));
   const isTime = typeof value === 'string' && timeFields.test(field) && !Number.isNaN(Date.parse(value));
@@ -42,7 +42,7 @@ export function wallAfter(
  * Pins future-dated events to the past, in order, with the latest at `now`. A deadline after such an event may come from the
  * same wrong clock, so it counts as if that event had just set it.
  */
-function pinFutureTimes(times: readonly Recorded[], { now, wall }: Clocks): Record<string, Pin> {
+function pinFutureTimes(times: readonly RecordedTime[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
   const future = events.filter((instant) => instant > now + roundingMs).sort((one, other) => other - one);
   if (future.length === 0) return {};
@@ -50,14 +50,14 @@ function pinFutureTimes(times: readonly Recorded[], { now, wall }: Clocks): Reco
   const ages = new Map<number, number>();
   for (const [at, event] of future.entries()) {
     const later = future[at - 1] ?? event;
-    ages.set(event, (ages.get(later) ?? 0) + Math.min(longestGapMs, later - event));
+    ages.set(event, (ages.get(later) ?? 0) + Math.min(maxGapMs, later - event));
   }
-  const moved = times.flatMap(({ time, isDeadline }): [string, Pin][] => {
+  const pins = times.flatMap(({ time, isDeadline }): [string, Pin][] => {
     const instant = instantOf(wall, time);
     const event = future.find((one) => one <= instant);
     if (event === undefined) return [];
     const aheadMs = isDeadline && instant > event ? instant - event : -(ages.get(event) ?? 0);
     return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + aheadMs), isAssumed: true }]];
   });
-  return Object.fromEntries(moved);
+  return Object.fromEntries(pins);
 }

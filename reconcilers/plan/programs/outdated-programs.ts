@@ -31,12 +31,14 @@ export function outdatedPrograms(group: GroupFacts, node: NodeFacts): OutdatedPr
     const loaded = memory.loadedCode?.[unit.name];
     if (loaded === undefined || (versionOf(unit, memory.rehearsal) ?? loaded.files) === loaded.files)
       return [];
-    const waits = host.units.some((view) => view.name === unit.name && isLoaded(view));
-    return waits && !isHeld(group, unit.name) ? [{ unit, kept: whyKept(group, node, { unit, loaded }) }] : [];
+    const isWaiting = host.units.some((view) => view.name === unit.name && isLoaded(view));
+    return isWaiting && !isHeld(group, unit.name)
+      ? [{ unit, kept: whyNotRestarted(group, node, { unit, loaded }) }]
+      : [];
   });
 }
 
-function whyKept(
+function whyNotRestarted(
   group: GroupFacts,
   node: NodeFacts,
   { unit, loaded }: { readonly unit: UnitSpec; readonly loaded: LoadedCode },
@@ -61,12 +63,12 @@ export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): RepairP
     .flatMap((node) =>
       outdatedPrograms(group, node).flatMap(({ unit, kept }) => {
         const repair = { kind: 'outdatedPrograms', node: node.name, name: unit.name } as const;
-        const isDue = recentRepair(group, repair) === undefined || haveSettled(node, unit, group.now);
+        const isDue = recentRepair(group, repair) === undefined || haveFilesSettled(node, unit, group.now);
         return kept === undefined && isDue && mayRepair(group, repair) ? [repair] : [];
       }),
     );
   return { repairs, actions: repairs.map(({ node, name }) => ({ kind: 'beginStop', node, units: [name] })) };
 }
 
-const haveSettled = ({ memory }: NodeFacts, { sameFiles = [] }: UnitSpec, now: number): boolean =>
+const haveFilesSettled = ({ memory }: NodeFacts, { sameFiles = [] }: UnitSpec, now: number): boolean =>
   sameFiles.every((path) => now - (memory.rehearsal?.files[path]?.since ?? now) >= settledMs);

@@ -18,7 +18,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const { nodes, spec, status, now } = group;
   const actions: EffectOf<'rehearse'>[] = [];
   const repairs: Repair[] = [];
-  const checked = spec.units.flatMap((unit) => {
+  const unitsWithCheck = spec.units.flatMap((unit) => {
     const { name, check } = unit;
     return check === undefined ? [] : [{ unit, check, since: problemSince(group, primary, name) }];
   });
@@ -26,16 +26,16 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
     if (node.host.state !== 'answers') continue;
     const rollout = rolloutAt(status, 'Check', node.name);
     const units: string[] = [];
-    for (const { unit, check, since } of checked) {
+    for (const { unit, check, since } of unitsWithCheck) {
       // On the primary, run a check only if its program hangs or fails, or if the check itself has failed there.
-      const isIdle = since === undefined && !failedChecks(group, node).includes(check);
-      if (node.name === primary.name && isIdle) continue;
-      const turn =
-        rollout === undefined ? whyRun(node, unit, now, since) : rolloutChecks(group, node, rollout);
+      const isHealthy = since === undefined && !failedChecks(group, node).includes(check);
+      if (node.name === primary.name && isHealthy) continue;
+      const trigger =
+        rollout === undefined ? checkTrigger(node, unit, now, since) : rolloutChecks(group, node, rollout);
       const repair: Repair = { kind: 'failedChecks', node: node.name, name: check };
-      const isRetried = turn === 'retry' && !units.includes(check) && mayRepair(group, repair);
+      const isRetried = trigger === 'retry' && !units.includes(check) && mayRepair(group, repair);
       if (isRetried) repairs.push(repair);
-      if (isRetried || turn === 'due') units.push(check);
+      if (isRetried || trigger === 'due') units.push(check);
     }
     if (units.length > 0) actions.push({ kind: 'rehearse', node: node.name, units });
   }
@@ -43,7 +43,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
 }
 
 /** Returns `due` after `checkEverySeconds`, a file change or a problem of the program, and `retry` after a failed check. */
-function whyRun(
+function checkTrigger(
   { memory }: NodeFacts,
   { check, checkEverySeconds = 3_600 }: UnitSpec,
   now: number,
@@ -51,11 +51,11 @@ function whyRun(
 ): 'due' | 'retry' | undefined {
   const { rehearsedAt = Number.NEGATIVE_INFINITY } = memory;
   const { checks, changedAt = Number.NEGATIVE_INFINITY } = memory.rehearsal ?? {};
-  const last = checks?.[check ?? ''];
-  if (last === undefined || last.state === 'missing') return undefined;
-  const { endedAt, failingSince } = last;
-  const isShown = endedAt !== undefined && endedAt > rehearsedAt - clockErrorMs;
-  if (now - rehearsedAt < reportDelayMs && !isShown) return undefined;
+  const lastCheck = checks?.[check ?? ''];
+  if (lastCheck === undefined || lastCheck.state === 'missing') return undefined;
+  const { endedAt, failingSince } = lastCheck;
+  const isReported = endedAt !== undefined && endedAt > rehearsedAt - clockErrorMs;
+  if (now - rehearsedAt < reportDelayMs && !isReported) return undefined;
   if (endedAt === undefined || endedAt < problemAt) return 'due';
   const sinceMs = now - endedAt;
   if (sinceMs >= checkEverySeconds * 1000 || (endedAt < changedAt && sinceMs >= minIntervalMs)) return 'due';

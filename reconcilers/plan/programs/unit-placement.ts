@@ -28,17 +28,17 @@ export function stopElsewhere(
 ): EffectOf<'stopUnits'>[] {
   return othersThan(nodes, keep).flatMap((node) => {
     const units = node.activeUnits ?? [];
-    const isDone = units.length === 0 || stillStopping(node, { now, wall }) !== undefined;
-    return isDone ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
+    const needsNoStop = units.length === 0 || stillStopping(node, { now, wall }) !== undefined;
+    return needsNoStop ? [] : [{ kind: 'stopUnits' as const, node: node.name, units }];
   });
 }
 
 /** Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is undecided. */
 export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effect[] {
-  const taken = new Set(nodes.find(({ name }) => name === keep)?.activeUnits ?? []);
+  const runningUnits = new Set(nodes.find(({ name }) => name === keep)?.activeUnits ?? []);
   return othersThan(nodes, { name: keep }).flatMap(({ name, activeUnits = [] }) => {
-    const units = activeUnits.filter((unit) => taken.has(unit));
-    for (const unit of activeUnits) taken.add(unit);
+    const units = activeUnits.filter((unit) => runningUnits.has(unit));
+    for (const unit of activeUnits) runningUnits.add(unit);
     return units.length === 0 ? [] : [{ kind: 'stopUnits' as const, node: name, units }];
   });
 }
@@ -51,10 +51,10 @@ function idleUnits(group: GroupFacts, node: NodeFacts): string[] {
   return unitsToRun(group)
     .filter((name) => !outOfReach.includes(name))
     .filter((name) => {
-      const seen = host.units.find((unit) => unit.name === name);
-      if (seen === undefined || seen.runsOnce === true) return false;
-      if (seen.onlyJobRuns === true) return true;
-      return isUnitDown(withoutLeftovers(seen)) || isBehindGate(seen);
+      const unitView = host.units.find((unit) => unit.name === name);
+      if (unitView === undefined || unitView.runsOnce === true) return false;
+      if (unitView.onlyJobRuns === true) return true;
+      return isUnitDown(withoutLeftovers(unitView)) || isBehindGate(unitView);
     });
 }
 
@@ -65,7 +65,7 @@ export interface UnitStart {
 }
 
 /** Plans to start the idle units on `node`, the primary's. Returns `blocked` if a unit has to wait. */
-export function startBeside(
+export function startUnitsOn(
   group: GroupFacts,
   node: NodeFacts,
   stops: readonly EffectOf<'stopUnits'>[],
@@ -81,7 +81,7 @@ export function startBeside(
   const { proofs, unproved } = proofsElsewhere(group, node, stopping);
   const stopWait = firstAmong(unproved, (other) => stillStopping(other, group));
   if (stopWait !== undefined) return { actions: [], blocked: stopWait };
-  if (unproved.length > 0) return { actions: [], blocked: notProved(group, unproved) };
+  if (unproved.length > 0) return { actions: [], blocked: missingProofFinding(group, unproved) };
   const starts = node.memory.unitStarts;
   const retryInMs = backoffLeftMs(starts, group.now);
   // Back off after a start that did not last. A resting unit is only between two normal runs, and need not wait.
@@ -104,7 +104,7 @@ function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly s
   );
 }
 
-function notProved(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
+function missingProofFinding(group: GroupFacts, unproved: readonly NodeFacts[]): Finding {
   const waits = unproved.map((node) => unitsEndedInMs(node, group.now) ?? Number.POSITIVE_INFINITY);
   const retryInMs = Math.max(...waits);
   const names = unproved.map(({ name }) => name);
@@ -165,10 +165,10 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const { whyIdle } = group;
   const next = whyIdle === undefined ? 'They are being stopped.' : `Nobody stops them: ${whyIdle}.`;
   // The target of a switchover starts the virtual IP's unit early, but takes the IP only once it is primary.
-  const isAwaited = (other: string, unit: string): boolean =>
+  const isEarlyAddress = (other: string, unit: string): boolean =>
     isAddressUnit(unit) && group.status.transition?.to === other;
   const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
-    activeUnits.some((unit) => !isAwaited(other, unit)),
+    activeUnits.some((unit) => !isEarlyAddress(other, unit)),
   );
   if (misplaced.length > 0)
     return {
@@ -181,8 +181,8 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
       message: `${hostProblem(name, host)}, so it is not known whether its units run.`,
     };
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
-  const once = units.find(({ runsOnce }) => runsOnce === true);
-  if (once !== undefined) return oneshotFinding(name, once.name);
+  const oneshot = units.find(({ runsOnce }) => runsOnce === true);
+  if (oneshot !== undefined) return oneshotFinding(name, oneshot.name);
   const unsteady = crashLoop(unitsToRun(group), node) ?? stillStopping(node, group);
   if (unsteady !== undefined) return unsteady;
   const stuck = units.find(({ result }) => result === 'watchdog');
@@ -201,9 +201,9 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   return { reason: Reason.UnitsNotRunning, ...advice };
 }
 
-type Wanted = (unit: string) => boolean;
+type UnitFilter = (unit: string) => boolean;
 
-const nodeWith = (node: NodeFacts, isWanted: Wanted): NodeFacts => {
+const filterNodeUnits = (node: NodeFacts, isWanted: UnitFilter): NodeFacts => {
   const { host, activeUnits } = node;
   return {
     ...node,
@@ -213,19 +213,19 @@ const nodeWith = (node: NodeFacts, isWanted: Wanted): NodeFacts => {
   };
 };
 
-const groupWith = (group: GroupFacts, isWanted: Wanted): GroupFacts => ({
+const filterGroupUnits = (group: GroupFacts, isWanted: UnitFilter): GroupFacts => ({
   ...group,
   spec: { ...group.spec, units: group.spec.units.filter(({ name }) => isWanted(name)) },
-  nodes: group.nodes.map((node) => nodeWith(node, isWanted)),
+  nodes: group.nodes.map((node) => filterNodeUnits(node, isWanted)),
 });
 
 /** Returns the facts as they will be once the units on node `name` have stopped. */
 export const withoutActive = (group: GroupFacts, name: string): GroupFacts => ({
   ...group,
-  nodes: group.nodes.map((node) => (node.name === name ? stopped(node) : node)),
+  nodes: group.nodes.map((node) => (node.name === name ? withStoppedUnits(node) : node)),
 });
 
-const stopped = (node: NodeFacts): NodeFacts => {
+const withStoppedUnits = (node: NodeFacts): NodeFacts => {
   const { host } = node;
   if (host.state !== 'answers') return node;
   const units = host.units.map((unit) => ({ ...unit, state: 'stopped' as const }));
@@ -240,5 +240,5 @@ export function addressAndPrograms(
   group: GroupFacts,
 ): readonly [address: GroupFacts | undefined, programs: GroupFacts] {
   if (!group.spec.units.some(({ name }) => isAddressUnit(name))) return [undefined, group];
-  return [groupWith(group, isAddressUnit), groupWith(group, (unit) => !isAddressUnit(unit))];
+  return [filterGroupUnits(group, isAddressUnit), filterGroupUnits(group, (unit) => !isAddressUnit(unit))];
 }

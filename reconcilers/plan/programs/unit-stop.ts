@@ -11,16 +11,16 @@ import { type Finding, Reason } from '../../reasons.ts';
 export const isOrAre = (units: readonly unknown[]): string => forCount(units.length, 'is', 'are');
 
 /** How long (ms) a host may take to kill a unit after its TimeoutStopSec has passed. */
-const killMs = 5_000;
+const killGraceMs = 5_000;
 
 /** Returns a "still stopping" finding if the node has active units, and all are stopping within their TimeoutStopSec. */
 export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding | undefined {
   const { name, host, activeUnits: active = [] } = node;
   if (host.state !== 'answers' || active.length === 0) return undefined;
   const stopping = host.units.filter((unit) => active.includes(unit.name));
-  const killedAt = stopping.map((unit) => killDeadline(node, unit));
-  if (killedAt.some((at) => at <= now)) return undefined;
-  const time = stampSecond(wall, Math.max(...killedAt));
+  const deadlines = stopping.map((unit) => killDeadline(node, unit));
+  if (deadlines.some((at) => at <= now)) return undefined;
+  const time = stampSecond(wall, Math.max(...deadlines));
   // A timer has no processes of its own.
   const services = stopping.map((unit) => unit.job?.name ?? unit.name);
   const kill =
@@ -38,11 +38,11 @@ export function endUnits(
   now: number,
 ): EffectOf<'beginStop' | 'stopUnits'>[] {
   const { host, activeUnits: active = [] } = node;
-  const ending = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
-  const begin = ending.filter(({ state }) => state !== 'stopping');
+  const targets = unitsOn(host).filter((unit) => units.includes(unit.name) && active.includes(unit.name));
+  const notYetStopping = targets.filter(({ state }) => state !== 'stopping');
   // A unit that outlives its stop timeout has left processes behind, and only `stopUnits` kills those.
-  const finish = ending.filter((unit) => unit.state === 'stopping' && killDeadline(node, unit) <= now);
-  return [...unitAction('beginStop', node, begin), ...unitAction('stopUnits', node, finish)];
+  const overdue = targets.filter((unit) => unit.state === 'stopping' && killDeadline(node, unit) <= now);
+  return [...unitAction('beginStop', node, notYetStopping), ...unitAction('stopUnits', node, overdue)];
 }
 
 export const unitAction = <Kind extends Effect['kind']>(
@@ -57,5 +57,5 @@ function killDeadline({ memory }: NodeFacts, { name, state, stopSeconds }: UnitV
   const since = memory.unitRuns?.[name]?.stoppingSince;
   if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;
   // safeguard: stop-timeout
-  return since + stopSeconds * 1000 + killMs;
+  return since + stopSeconds * 1000 + killGraceMs;
 }

@@ -16,7 +16,7 @@ import { observedMs } from '../../facts/time/observed-time.ts';
 import { unitAction } from './unit-stop.ts';
 
 /** Default time (s) that a program may take to load, if its heartbeat options set none. */
-export const usualStartupSeconds = 120;
+export const defaultStartupSeconds = 120;
 /** Tolerance (ms) for a program that is not seen at its gate, because a debugger may hold it for a moment. */
 const gateGraceMs = 5_000;
 
@@ -29,13 +29,14 @@ type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' |
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
-    const ignoring = units.filter((unit) => ignoresItsGate(group, node, unit));
+    const pastGate = units.filter((unit) => ignoresItsGate(group, node, unit));
     const keepsNone = node.isDrained || rolloutAt(group.status, 'Stop', node.name) !== undefined;
     const unwanted = units.filter((unit) => isWaiting(unit) && (keepsNone || !isWarm(group, unit.name)));
     const isDue = backoffLeftMs(node.memory.warmUps, group.now) === 0;
-    const cold = isDue && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWait(unit)) : [];
+    const cold =
+      isDue && !keepsNone ? units.filter((unit) => isWarm(group, unit.name) && canWarmUp(unit)) : [];
     return [
-      ...unitAction('shutOut', node, ignoring),
+      ...unitAction('shutOut', node, pastGate),
       ...unitAction('beginStop', node, unwanted),
       ...unitAction('warmUp', node, cold),
     ];
@@ -68,7 +69,7 @@ const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | un
   spec.units.find((unit) => unit.name === name);
 
 /** True if the unit is down, and its host has a gate for it that it has not ignored before. */
-const canWait = (unit: UnitView): boolean =>
+const canWarmUp = (unit: UnitView): boolean =>
   unit.gate !== undefined &&
   unit.gate !== 'ignored' &&
   unit.runsOnce !== true &&
@@ -77,7 +78,7 @@ const canWait = (unit: UnitView): boolean =>
 /** Whether the program has had time to load but does not wait at its gate, so it may be working on a standby. */
 function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {
   if (gate !== 'closed' || state !== 'running') return false;
-  const { startupSeconds = usualStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
+  const { startupSeconds = defaultStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
   // The process did wait at first, so count from when it left the shut gate.
   if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;

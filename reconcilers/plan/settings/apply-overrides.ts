@@ -9,31 +9,31 @@ import { mayRepair, type Repair } from '../../facts/repairs.ts';
 import { isOfEarlierRelease } from './imposed-keepalive.ts';
 import {
   bufferLimit,
-  earlierOn,
+  earlierSettingsOn,
   type TemporaryValue,
   temporaryOn,
   temporaryValues,
   withEarlier,
   withTemporaryValues,
 } from './override-record.ts';
-import { ignoresDiskErrors, isManaged, isOurs, maxLag, overrides, restorable } from './overrides.ts';
+import { ignoresDiskErrors, isManaged, isOurValue, maxLag, overrides, restorable } from './overrides.ts';
 import { replicaBuffer } from './resync-buffer.ts';
 
-const temporaries = new Map(
+const temporaryRules = new Map(
   overrides.flatMap(({ name, temporary }) => (temporary === undefined ? [] : [[name, temporary] as const])),
 );
 
 /** The node's current value of a setting, in the form that CONFIG SET takes. */
-function shownOn({ data }: NodeFacts, name: string): string | undefined {
+function liveValue({ data }: NodeFacts, name: string): string | undefined {
   const shown = data?.config[name];
   return name === bufferLimit ? replicaBuffer(shown)?.setting : shown;
 }
 
 const isWanted = (group: GroupFacts, node: NodeFacts, name: string): boolean =>
-  !group.spec.paused && temporaries.get(name)?.isWanted(group, node) === true;
+  !group.spec.paused && temporaryRules.get(name)?.isWanted(group, node) === true;
 
 function repairsOf({ node, name }: Pick<TemporaryValue, 'node' | 'name'>): Repair[] {
-  const kind = temporaries.get(name)?.repair;
+  const kind = temporaryRules.get(name)?.repair;
   return kind === undefined ? [] : [{ kind, node }];
 }
 
@@ -45,34 +45,34 @@ export function withOverrides(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
     if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
+  // Only a server that no controller has configured yet still shows the user's own values.
   for (const node of group.nodes)
-    // Only a server that no controller has configured yet still shows the user's own values.
     if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
       status = withEarlier(status, node.name, earlierValues(status, node));
   // Keep the record of a temporary value while Redis may still have that value, or while it is wanted.
-  const known = temporaryValues(status).filter(({ node: on, name, value }) => {
+  const records = temporaryValues(status).filter(({ node: on, name, value }) => {
     const node = nodeOf(group, on);
     return (
-      node.spec !== undefined && ((shownOn(node, name) ?? value) === value || isWanted(group, node, name))
+      node.spec !== undefined && ((liveValue(node, name) ?? value) === value || isWanted(group, node, name))
     );
   });
   for (const node of group.nodes)
-    for (const [name, { valueFor }] of temporaries) {
+    for (const [name, { valueFor }] of temporaryRules) {
       if (!isWanted(group, node, name) || temporaryOn(status, node.name, name) !== undefined) continue;
-      const [earlier, value] = [shownOn(node, name), valueFor(group, node)];
+      const [earlier, value] = [liveValue(node, name), valueFor(group, node)];
       if (earlier === undefined || value === undefined || value === earlier) continue;
       const one = { node: node.name, name, earlier, value };
-      if (mayBegin(group, one)) known.push(one);
+      if (mayBegin(group, one)) records.push(one);
     }
-  return withTemporaryValues(status, known);
+  return withTemporaryValues(status, records);
 }
 
 /** Returns the user's own values of the settings that we override. A value of ours never replaces a recorded one. */
 function earlierValues(status: Status, node: NodeFacts): Record<string, string> {
-  const values = { ...earlierOn(status, node.name) };
+  const values = { ...earlierSettingsOn(status, node.name) };
   for (const row of restorable) {
-    const shown = temporaryOn(status, node.name, row.name)?.earlier ?? shownOn(node, row.name);
-    if (shown === undefined || (row.name in values && isOurs(row, shown))) continue;
+    const shown = temporaryOn(status, node.name, row.name)?.earlier ?? liveValue(node, row.name);
+    if (shown === undefined || (row.name in values && isOurValue(row, shown))) continue;
     values[row.name] = row.name === fenceSetting && isOurFence(status, node, shown) ? fenceValues.off : shown;
   }
   return values;
@@ -95,15 +95,15 @@ export function restoredSettings(
 ): Record<string, string> {
   const settings: Record<string, string> = {};
   for (const { node: on, name, earlier, value } of temporaryValues(group.status)) {
-    const isOver = on === node.name && (state === 'released' || !isWanted(group, node, name));
-    if (isOver && (shownOn(node, name) ?? value) === value) settings[name] = earlier;
+    const hasEnded = on === node.name && (state === 'released' || !isWanted(group, node, name));
+    if (hasEnded && (liveValue(node, name) ?? value) === value) settings[name] = earlier;
   }
   if (state === 'managed') return settings;
-  const earlier = earlierOn(group.status, node.name);
+  const earlier = earlierSettingsOn(group.status, node.name);
   for (const row of restorable) {
     const { name, lasting } = row;
-    const shown = settings[name] ?? (node.data === undefined ? lasting : shownOn(node, name));
-    if (shown === undefined || !isOurs(row, shown)) continue;
+    const shown = settings[name] ?? (node.data === undefined ? lasting : liveValue(node, name));
+    if (shown === undefined || !isOurValue(row, shown)) continue;
     if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
     const value = safeValue(group, node, name, earlier?.[name] ?? lasting ?? fenceValues.off);
     if (value !== undefined && value !== shown) settings[name] = value;
@@ -128,7 +128,9 @@ export function temporaryChanges(group: GroupFacts): RepairPlan {
   const values = temporaryValues(group.status);
   const due = values.filter((one) => {
     const node = nodeOf(group, one.node);
-    return shownOn(node, one.name) === one.earlier && isWanted(group, node, one.name) && mayBegin(group, one);
+    return (
+      liveValue(node, one.name) === one.earlier && isWanted(group, node, one.name) && mayBegin(group, one)
+    );
   });
   const change = { kind: 'applyConfig', replicationLogin: false } as const;
   const restores = group.nodes.flatMap((node): Effect[] => {

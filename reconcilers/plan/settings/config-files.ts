@@ -13,7 +13,7 @@ import { withFields } from '../../fields.ts';
 import { hasTrait } from '../action-order.ts';
 
 /** True if the action changes a setting that must then be saved to the config file. A controller may die in between. */
-const sets = (action: Action) =>
+const needsSave = (action: Action) =>
   (hasTrait(action, 'setsConfig') && !('isTransient' in action)) ||
   // A previous primary needs no tracking here: status shows its demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
@@ -24,7 +24,7 @@ const defersSave = (action: Action) =>
   (action.kind === 'setGuard' && action.isSavedLater === true);
 
 const savesFile = (action: Action) =>
-  !defersSave(action) && (sets(action) || action.kind === 'persistRole' || action.kind === 'repoint');
+  !defersSave(action) && (needsSave(action) || action.kind === 'persistRole' || action.kind === 'repoint');
 
 /** Lets `setGuard` skip its CONFIG REWRITE if a later action on that node does one. Each blocks Redis for an fsync. */
 export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
@@ -41,13 +41,13 @@ export function unsavedNodes(
   { status, nodes }: Pick<GroupFacts, 'status' | 'nodes'>,
   planned: readonly Effect[],
 ): string[] {
-  const before = (status.configNotSaved ?? []).filter((unsaved) =>
+  const stillUnsaved = (status.configNotSaved ?? []).filter((unsaved) =>
     nodes.some(({ name, memory }) => name === unsaved && memory.saved !== true),
   );
   // List a node before anything is set. No probe could detect a missed save, since CONFIG GET shows only memory.
-  const changing = planned.flatMap((action) => (sets(action) && 'node' in action ? [action.node] : []));
+  const changing = planned.flatMap((action) => (needsSave(action) && 'node' in action ? [action.node] : []));
   const unwritten = nodes.flatMap(({ name, memory }) => (memory.saved === false ? [name] : []));
-  return [...new Set([...before, ...changing, ...unwritten])].sort();
+  return [...new Set([...stillUnsaved, ...changing, ...unwritten])].sort();
 }
 
 /** How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync. */
@@ -85,8 +85,8 @@ const maxHookBackoffMs = 10_000;
 function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {
   const { unwritable } = memory;
   if (unwritable === undefined || unwritable.isHostBack === true) return false;
-  const longestMs = host.state === 'answers' && host.hasStartHook ? maxHookBackoffMs : maxBackoffMs;
-  return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, longestMs);
+  const maxMs = host.state === 'answers' && host.hasStartHook ? maxHookBackoffMs : maxBackoffMs;
+  return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, maxMs);
 }
 
 /** Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why. */
@@ -105,7 +105,8 @@ export const errnoDetail = 'errno';
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
   if (!(savesFile(action) || defersSave(action)) || !('node' in action)) return memory;
   const note = (change: ConfigMemory): Memory => withNodeMemory(memory, action.node, change);
-  if (outcome.kind !== 'done' || defersSave(action)) return sets(action) ? note({ saved: false }) : memory;
+  if (outcome.kind !== 'done' || defersSave(action))
+    return needsSave(action) ? note({ saved: false }) : memory;
   const detail = (key: string): string | undefined => outcome.detail?.[key]?.toString();
   const message = detail(unsavedDetail);
   if (message === undefined) return note({ saved: true, isRoleWritten: undefined, unwritable: undefined });

@@ -26,26 +26,26 @@ export function editOnRecord(
   const wanted = spec.redis.config[name];
   if (wanted === undefined || !mayCost(name)) return {};
   const entries = (status.settings ?? []).filter((one) => one.name === name);
-  const own = entries.find((one) => one.node === node);
-  const last = own ?? entries[0];
+  const nodeEntry = entries.find((one) => one.node === node);
+  const last = nodeEntry ?? entries[0];
   // Assume no edit if the previous value is unknown: in a new group, after a loss of status, or from an earlier release.
   const isEdited =
     last === undefined
       ? (status.observedGeneration ?? generation) !== generation
       : last.leftOver !== undefined || canonical(last.wanted ?? wanted) !== canonical(wanted);
-  const from = own?.edit === undefined ? last?.wanted : own.edit.from;
+  const from = nodeEntry?.edit === undefined ? last?.wanted : nodeEntry.edit.from;
   // An edit that is taken back before it was applied is no edit.
   const isReverted =
     from !== undefined && last?.leftOver === undefined && canonical(from) === canonical(wanted);
   const newEdit: Setting['edit'] = from === undefined ? {} : { from };
-  const edit = isReverted ? undefined : isEdited ? newEdit : own?.edit;
+  const edit = isReverted ? undefined : isEdited ? newEdit : nodeEntry?.edit;
   const shown = data?.config[name];
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
   const { replaces = shown } = edit;
   // The edit ends once it is applied, or once somebody has set another value on the node.
-  const isOver = replaces !== shown || canonical(shown) === canonical(wanted);
-  return isOver ? { wanted } : { wanted, edit: { ...edit, replaces } };
+  const hasEnded = replaces !== shown || canonical(shown) === canonical(wanted);
+  return hasEnded ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
 
 interface CostlyChange {
@@ -64,13 +64,13 @@ function costlyChanges(group: Group, node: NodeFacts): CostlyChange[] {
     const cost = shown === undefined ? undefined : costOf(name, shown, wanted, loadOf(data, primary));
     if (shown === undefined || cost === undefined) return [];
     const primaryHasIt = canonical(primary?.config[name] ?? shown) === canonical(wanted);
-    if (isFree(cost, node, primary, primaryHasIt)) return [];
+    if (isCostAcceptable(cost, node, primary, primaryHasIt)) return [];
     return { name, shown, wanted, cost, isEdited: editOnRecord(group, node, name).edit !== undefined };
   });
 }
 
 /** True if the change may be applied without an edit, despite its cost. */
-function isFree(
+function isCostAcceptable(
   { kind }: Cost,
   node: NodeFacts,
   primary: ServerView | undefined,
@@ -95,11 +95,11 @@ function isFree(
   }
 }
 
-export const withheldOn = (group: Group, node: NodeFacts): CostlyChange[] =>
+export const withheldChanges = (group: Group, node: NodeFacts): CostlyChange[] =>
   costlyChanges(group, node).filter(({ isEdited }) => !isEdited);
 
 export const isWithheld = (group: Group, node: NodeFacts, setting: string): boolean =>
-  mayCost(setting) && withheldOn(group, node).some(({ name }) => name === setting);
+  mayCost(setting) && withheldChanges(group, node).some(({ name }) => name === setting);
 
 export interface SettingCost {
   readonly node: string;
@@ -107,7 +107,7 @@ export interface SettingCost {
   readonly message: string;
 }
 
-export function editCosts(group: Group): SettingCost[] {
+export function pendingEditCosts(group: Group): SettingCost[] {
   return group.nodes.flatMap((node) =>
     costlyChanges(group, node)
       .filter(({ isEdited }) => isEdited)
@@ -139,7 +139,7 @@ export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const { data, memory } = node;
   const before = memory.previousView;
   if (data === undefined || !isManaged(node)) return false;
-  if (before?.runId !== data.runId) return withheldOn(group, node).length > 0;
+  if (before?.runId !== data.runId) return withheldChanges(group, node).length > 0;
   return costlySettings(group.spec).some(([name]) => {
     const [was, is] = [valueToSave(before, name), valueToSave(data, name)];
     const accepted = memory.acceptedConfig?.[name];

@@ -11,11 +11,11 @@ export const bufferLimit = 'client-output-buffer-limit';
 /** A setting that is overridden for a while on one node: `earlier` is the user's value, and `value` is ours. */
 export type TemporaryValue = NonNullable<NonNullable<Status['internal']>['temporarySettings']>[number];
 
-export const earlierOn = ({ internal }: Status, name: string): Record<string, string> | undefined =>
+export const earlierSettingsOn = ({ internal }: Status, name: string): Record<string, string> | undefined =>
   internal?.earlierSettings?.find(({ node }) => node === name)?.values;
 
 export function withEarlier(status: Status, node: string, values: Record<string, string>): Status {
-  if (isSame(earlierOn(status, node) ?? {}, values)) return status;
+  if (isSame(earlierSettingsOn(status, node) ?? {}, values)) return status;
   const others = status.internal?.earlierSettings?.filter((one) => one.node !== node) ?? [];
   return withInternal(status, {
     earlierSettings: [...others, ...(isSame(values, {}) ? [] : [{ node, values }])],

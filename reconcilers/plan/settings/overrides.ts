@@ -9,7 +9,7 @@ import { isBacklogNeeded, restoreBacklog } from './raised-backlog.ts';
 import { isResyncFailing, widenedBuffer } from './resync-buffer.ts';
 import { isDelayUseless, syncDelay } from './sync-delay.ts';
 
-interface Temporary {
+interface TemporaryRule {
   readonly isWanted: (group: GroupFacts, node: NodeFacts) => boolean;
   /** Returns the value to set, or undefined if the current one will do. */
   readonly valueFor: (group: GroupFacts, node: NodeFacts) => string | undefined;
@@ -28,7 +28,7 @@ export interface Override {
   readonly isDefaultFor?: (spec: FailoverGroupSpec) => boolean;
   /** Other values that Understudy may set, besides `lasting`. */
   readonly others?: readonly string[];
-  readonly temporary?: Temporary;
+  readonly temporary?: TemporaryRule;
   /** For the manual: which value is set when, if that is not just `lasting`. */
   readonly when?: string;
   /** For the manual: how the change is undone, if not from the record in status. */
@@ -171,13 +171,13 @@ export const lastingValues = (rows: readonly Override[]): Record<string, string>
   Object.fromEntries(rows.flatMap(({ name, lasting }) => (lasting === undefined ? [] : [[name, lasting]])));
 
 /** Settings of every node, whatever the spec says. */
-export const ownSettings: Readonly<Record<string, string>> = lastingValues(
+export const forcedSettings: Readonly<Record<string, string>> = lastingValues(
   overrides.filter(({ isDefaultFor }) => isDefaultFor === undefined),
 );
 
 /** True if a controller has configured this server, as its unusual `repl-backlog-ttl` shows, whatever status says. */
 export const isManaged = ({ data }: NodeFacts): boolean =>
-  data?.config[backlogTtl] === ownSettings[backlogTtl];
+  data?.config[backlogTtl] === forcedSettings[backlogTtl];
 
-export const isOurs = ({ lasting, others = [] }: Override, value: string): boolean =>
+export const isOurValue = ({ lasting, others = [] }: Override, value: string): boolean =>
   value === lasting || others.includes(value);

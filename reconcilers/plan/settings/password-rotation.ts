@@ -9,7 +9,7 @@ import { hasExpired } from '../../requests/accept.ts';
 import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 
 /** Time limit for adding or removing the password, in ms. */
-const stepMs = 20_000;
+const stepTimeoutMs = 20_000;
 
 /** Returns the node's reply to the current step, if this controller has seen one. Sending the command again is harmless. */
 function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: NewPassword) {
@@ -26,24 +26,24 @@ export function withNewPassword(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
   const { newPassword: known, ...rest } = status;
   const request = overrides.newPassword;
-  const isOwn = ({ hash }: NewPassword): boolean => request?.hash === hash;
+  const isRequested = ({ hash }: NewPassword): boolean => request?.hash === hash;
   // The next request must not displace a password that is about to be written to the secret.
   const isAwaited = ({ step }: NewPassword): boolean =>
     step === 'Added' && works.password.isRunning(status, group);
-  if (known !== undefined && (isRunning(known) || isOwn(known) || isAwaited(known))) {
+  if (known !== undefined && (isRunning(known) || isRequested(known) || isAwaited(known))) {
     const next = nextStep(group, known);
     return next === undefined
       ? status
       : { ...rest, newPassword: { ...known, ...next, stepTime: stamp(wall, now) } };
   }
   if (request === undefined || hasExpired(request.at, group)) return known === undefined ? status : rest;
-  const message = obstacle(group);
+  const message = whyNotRotate(group);
   const first =
     message === undefined ? ({ step: 'Adding' } as const) : ({ step: 'Removed', message } as const);
   return { ...rest, newPassword: { hash: request.hash, stepTime: stamp(wall, now), ...first } };
 }
 
-function obstacle(group: GroupFacts): string | undefined {
+function whyNotRotate(group: GroupFacts): string | undefined {
   const { spec, nodes } = group;
   if (spec.redis.auth === undefined) return 'Redis has no password in this group (spec.redis.auth).';
   if (spec.paused) return 'The group is paused.';
@@ -58,8 +58,8 @@ function nextStep(group: GroupFacts, known: NewPassword): Partial<NewPassword> |
   if (step === 'Removed' || step === 'InUse') return undefined;
   if (step === 'Added' && status.passwordRotation !== undefined) return { step: 'InUse' };
   const pending = nodes.find((node) => replyOf(node, known) === undefined);
-  const isLate = observedMs(group, instantOf(wall, stepTime)) > stepMs;
-  if (step === 'Removing') return pending === undefined || isLate ? { step: 'Removed' } : undefined;
+  const hasTimedOut = observedMs(group, instantOf(wall, stepTime)) > stepTimeoutMs;
+  if (step === 'Removing') return pending === undefined || hasTimedOut ? { step: 'Removed' } : undefined;
   if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
     return { step: 'Removing', message: 'The request was cancelled.' };
   // Only a cancellation removes an added password: the secret may have changed where the controller cannot see it yet.
@@ -70,8 +70,8 @@ function nextStep(group: GroupFacts, known: NewPassword): Partial<NewPassword> |
       return { step: 'Removing', message: `Redis on ${node.name} does not take a new password: ${refusal}` };
   }
   if (pending === undefined) return { step: 'Added' };
-  const message = `Redis on ${pending.name} did not take the new password within ${stepMs / 1000} s.`;
-  return isLate ? { step: 'Removing', message } : undefined;
+  const message = `Redis on ${pending.name} did not take the new password within ${stepTimeoutMs / 1000} s.`;
+  return hasTimedOut ? { step: 'Removing', message } : undefined;
 }
 
 export function newPasswordActions({ nodes, status: { newPassword: known } }: GroupFacts): Effect[] {
@@ -84,9 +84,10 @@ export function newPasswordActions({ nodes, status: { newPassword: known } }: Gr
 
 type Nodes = readonly NodeFacts[];
 
-const onOldPassword = (nodes: Nodes): NodeFacts[] => nodes.filter(({ data }) => data?.password === 'former');
+const nodesOnOldPassword = (nodes: Nodes): NodeFacts[] =>
+  nodes.filter(({ data }) => data?.password === 'former');
 
-const acceptsOthers = ({ data }: NodeFacts): boolean =>
+const hasExtraPassword = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
 /** True if every node accepts the new password, and has it in `masterauth`. */
@@ -99,24 +100,25 @@ const isAdopted = (nodes: Nodes): boolean =>
  */
 export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
   const { status, nodes, now, wall } = group;
-  const open = status.passwordRotation;
+  const rotation = status.passwordRotation;
   // A node may return with a password that the primary has revoked. No client uses it, so it gets no grace period.
   const isRevoked = nodes.some(
     ({ name, data }) => name === status.currentPrimary && data?.password === 'only',
   );
   const started = { startTime: stamp(wall, now), ...(isRevoked && { formerUntil: stamp(wall, now) }) };
-  if (onOldPassword(nodes).length > 0) {
-    const continues = open !== undefined && (open.formerUntil === undefined || isRevoked);
-    return continues ? open : started;
+  if (nodesOnOldPassword(nodes).length > 0) {
+    const continues = rotation !== undefined && (rotation.formerUntil === undefined || isRevoked);
+    return continues ? rotation : started;
   }
-  if (open === undefined) return nodes.some(({ data }) => data?.password === 'both') ? started : undefined;
-  if (isRetired(nodes) && disconnects(group).length === 0) return undefined;
-  if (open.formerUntil !== undefined || !isAdopted(nodes)) return open;
-  return { ...open, formerUntil: stamp(wall, now + keepFormerMs(group)) };
+  if (rotation === undefined)
+    return nodes.some(({ data }) => data?.password === 'both') ? started : undefined;
+  if (isOldPasswordGone(nodes) && disconnects(group).length === 0) return undefined;
+  if (rotation.formerUntil !== undefined || !isAdopted(nodes)) return rotation;
+  return { ...rotation, formerUntil: stamp(wall, now + keepFormerMs(group)) };
 }
 
-const isRetired = (nodes: Nodes): boolean =>
-  nodes.every((node) => node.data !== undefined && !acceptsOthers(node));
+const isOldPasswordGone = (nodes: Nodes): boolean =>
+  nodes.every((node) => node.data !== undefined && !hasExtraPassword(node));
 
 /** Disconnects clients after `--finish`, so that any with the old password fails now, not at the next failover. */
 function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
@@ -149,14 +151,14 @@ export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;
   const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
     ({ kind: 'rotatePassword', node: node.name, stage }) as const;
-  const late = onOldPassword(nodes);
-  if (late.length > 0) return late.map(rotate('accept'));
-  if (isRetired(nodes)) return disconnects(group);
+  const outdatedNodes = nodesOnOldPassword(nodes);
+  if (outdatedNodes.length > 0) return outdatedNodes.map(rotate('accept'));
+  if (isOldPasswordGone(nodes)) return disconnects(group);
   if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
-  return mayStart(group, 'revokePassword') ? nodes.filter(acceptsOthers).map(rotate('retire')) : [];
+  return mayStart(group, 'revokePassword') ? nodes.filter(hasExtraPassword).map(rotate('retire')) : [];
 }
 
 /** Whether replicas may log in with the present password, because their primary accepts it. */
-export function mayLogInAnew(nodes: Nodes, { primary }: NodeFacts): boolean {
-  return primary !== undefined && onOldPassword(nodes).length === 0;
+export function mayUpdateLogin(nodes: Nodes, { primary }: NodeFacts): boolean {
+  return primary !== undefined && nodesOnOldPassword(nodes).length === 0;
 }

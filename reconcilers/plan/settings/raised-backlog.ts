@@ -3,7 +3,7 @@
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
-import { fastestPace } from '../../facts/last-seen.ts';
+import { peakWriteRate } from '../../facts/last-seen.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
 import { pastInstantOf } from '../../facts/time/wall-clock.ts';
 import { isPlanned } from '../../transition/change.ts';
@@ -12,30 +12,30 @@ import { backlogSize, temporaryOn, temporaryValues, withTemporaryValues } from '
 /** Bounds of the raised backlog: Redis's default soft and hard `client-output-buffer-limit` for replicas. */
 const [minBytes, maxBytes] = [67_108_864, 268_435_456];
 /** The backlog counts towards maxmemory, so it gets only this share of what is free. */
-const shareOfRoom = 0.25;
+const freeMemoryShare = 0.25;
 /** How long a replica's handshake may take at the longest round trip, with TLS and one retry. */
 const reconnectSeconds = 3;
 /** How long (ms) after a switchover the backlog stays raised for a replica that has not connected. */
 const graceMs = 10_000;
 
-const sizeOn = ({ data }: NodeFacts): number => Number(data?.config[backlogSize]);
-const writtenIn = ({ memory, now }: GroupFacts, seconds: number): number =>
-  (fastestPace(memory, now) ?? 0) * seconds;
+const backlogOf = ({ data }: NodeFacts): number => Number(data?.config[backlogSize]);
+const bytesWrittenIn = ({ memory, now }: GroupFacts, seconds: number): number =>
+  (peakWriteRate(memory, now) ?? 0) * seconds;
 
 function raisedSize(node: NodeFacts, wantedBytes: number): string | undefined {
   if (node.data === undefined) return undefined;
   const { maxMemoryBytes = Number.POSITIVE_INFINITY, usedMemoryBytes } = node.data;
-  const room = Math.floor((maxMemoryBytes - usedMemoryBytes) * shareOfRoom);
+  const room = Math.floor((maxMemoryBytes - usedMemoryBytes) * freeMemoryShare);
   const bytes = Math.min(Math.max(Math.ceil(wantedBytes), minBytes), maxBytes, room);
-  return bytes > sizeOn(node) ? String(bytes) : undefined;
+  return bytes > backlogOf(node) ? String(bytes) : undefined;
 }
 
 /** Records a raised backlog for `to`, in the status that opens a switchover. The handover itself sets the size. */
 export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
-  const [{ status }, value] = [group, raisedSize(to, writtenIn(group, 2 * reconnectSeconds))];
+  const [{ status }, value] = [group, raisedSize(to, bytesWrittenIn(group, 2 * reconnectSeconds))];
   if (value === undefined || temporaryOn(status, to.name, backlogSize) !== undefined) return status;
-  const one = { node: to.name, name: backlogSize, earlier: String(sizeOn(to)), value };
-  return withTemporaryValues(status, [...temporaryValues(status), one]);
+  const record = { node: to.name, name: backlogSize, earlier: String(backlogOf(to)), value };
+  return withTemporaryValues(status, [...temporaryValues(status), record]);
 }
 
 /** Returns the new primary's backlog size, and `holdsWrites` if it is so small that writes must wait for the old primary. */
@@ -46,18 +46,20 @@ export function streamOptions(
   const raised = temporaryOn(group.status, to.name, backlogSize)?.value;
   return {
     ...(raised !== undefined && { backlogBytes: Number(raised) }),
-    ...(Number(raised ?? sizeOn(to)) < writtenIn(group, reconnectSeconds) && { holdsWrites: true }),
+    ...(Number(raised ?? backlogOf(to)) < bytesWrittenIn(group, reconnectSeconds) && { holdsWrites: true }),
   };
 }
 
 /** True for the target of a switchover, until every other node has its replication ID or `graceMs` has passed. */
 function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFacts): boolean {
   const { transition: open, lastTransition: last } = status;
-  const isOpen = open?.to === node.name && isPlanned(open);
-  if (node.primary === undefined) return isOpen;
+  const isTarget = open?.to === node.name && isPlanned(open);
+  if (node.primary === undefined) return isTarget;
   const { replicationId } = node.primary;
-  const isAwaited = othersThan(nodes, node).some(({ data }) => data?.replicationId !== replicationId);
-  return isAwaited && (isOpen || now - pastInstantOf({ now, wall }, last?.completionTime ?? '') < graceMs);
+  const awaitsReplica = othersThan(nodes, node).some(({ data }) => data?.replicationId !== replicationId);
+  return (
+    awaitsReplica && (isTarget || now - pastInstantOf({ now, wall }, last?.completionTime ?? '') < graceMs)
+  );
 }
 
 /** Returns the primary whose data a large restore has yet to back up. Later writes are added to that backup. */

@@ -13,8 +13,8 @@ import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { keepalive, withoutOldKeepalive } from './imposed-keepalive.ts';
 import { backlogSize, bufferLimit, temporaryOn } from './override-record.ts';
-import { lastingValues, overrides, ownSettings } from './overrides.ts';
-import { mayLogInAnew } from './password-rotation.ts';
+import { forcedSettings, lastingValues, overrides } from './overrides.ts';
+import { mayUpdateLogin } from './password-rotation.ts';
 import { canBeReplaced, dormancyChange, wantedFence } from './write-fence.ts';
 
 /** Settings that change what clients see, or what survives a crash, when another node becomes the primary. */
@@ -32,7 +32,7 @@ export const comparedSettings: readonly string[] = [
 export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = lastingValues(overrides.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings
-  return { ...ownSettings, ...defaults, ...spec.redis.config, ...ownSettings };
+  return { ...forcedSettings, ...defaults, ...spec.redis.config, ...forcedSettings };
 }
 
 /** Returns the names of all settings that the controller sets or compares. A probe reads them with CONFIG GET. */
@@ -75,7 +75,7 @@ const isSame = (shown: string, wanted: string): boolean =>
   shown === wanted || canonical(shown) === canonical(wanted);
 
 /** Settings that CONFIG GET shows in another form than they were set in. */
-const respelled: readonly string[] = ['notify-keyspace-events', bufferLimit];
+const reformatted: readonly string[] = ['notify-keyspace-events', bufferLimit];
 
 /** Returns the wanted settings that a server really has. Any that it refused is left to its config file. */
 export function appliedSettings(
@@ -85,7 +85,9 @@ export function appliedSettings(
   return Object.entries(wantedEverywhere(spec)).flatMap(([name, wanted]) => {
     // Ignore a temporary `min-replicas-max-lag 0` (a dormant write fence): Redis must never start with it.
     const shown = name in awakeFence && isDormant({ config }) ? wanted : config[name];
-    return shown !== undefined && (isSame(shown, wanted) || respelled.includes(name)) ? [[name, shown]] : [];
+    return shown !== undefined && (isSame(shown, wanted) || reformatted.includes(name))
+      ? [[name, shown]]
+      : [];
   });
 }
 
@@ -101,16 +103,16 @@ export function configActions(
 ): Effect[] {
   const { nodes, spec, now } = group;
   const everywhere = wantedEverywhere(spec);
-  const canRefuse = canBeReplaced(group, primary);
+  const isReplaceable = canBeReplaced(group, primary);
   const isLifted = lift !== undefined;
-  const isMoving = (name: string): boolean =>
+  const changesRole = (name: string): boolean =>
     repoints.some((action) => 'node' in action && action.node === name);
   const changes = nodes.flatMap((node): Effect[] => {
     const { name, data } = node;
     // A node that changes its role in this plan gets its settings in the next one, for its new role.
-    if (data === undefined || isMoving(name)) return [];
+    if (data === undefined || changesRole(name)) return [];
     const fence =
-      isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, canRefuse) };
+      isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, isReplaceable) };
     // The keepalive comes before repl-backlog-ttl, so that an interrupted change is repeated.
     const old = withoutOldKeepalive(spec, node);
     const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
@@ -121,17 +123,17 @@ export function configActions(
     );
     const settings = Object.fromEntries(wanted.filter(([key, value]) => isToBeSet(node, key, value, now)));
     const isComplete = Object.keys(settings).length === 0;
-    const replicationLogin = data.replicationLogin === 'wrong' && mayLogInAnew(nodes, primary);
+    const replicationLogin = data.replicationLogin === 'wrong' && mayUpdateLogin(nodes, primary);
     if (isComplete && !replicationLogin) return [];
     const mayPass =
       !replicationLogin &&
       name === primary.name &&
       // Postpone the save (`mayPass`) only if a failover is possible. Otherwise the write fence will not return soon.
-      canRefuse &&
+      isReplaceable &&
       mayRevert(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
   });
-  return [...changes, ...(isMoving(primary.name) ? [] : dormancyChange(primary, canRefuse))];
+  return [...changes, ...(changesRole(primary.name) ? [] : dormancyChange(primary, isReplaceable))];
 }
 
 function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number): boolean {
@@ -151,7 +153,7 @@ function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>
 /** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
 function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
-  if (refused === undefined || Object.hasOwn(ownSettings, name) || refused.settings[name] !== value)
+  if (refused === undefined || Object.hasOwn(forcedSettings, name) || refused.settings[name] !== value)
     return false;
   return backoffLeftMs(refused, now) > 0;
 }
@@ -159,26 +161,26 @@ function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: nu
 /** Reports a setting of `spec.redis.config` that a server refuses or does not know. The other settings still apply. */
 export function refusedSetting(group: GroupFacts): Finding | undefined {
   const { nodes, spec } = group;
-  const found = firstAmong(nodes, (node) => {
+  const finding = firstAmong(nodes, (node) => {
     const why = whyNotSet(node, spec.redis.config);
     if (why === undefined) return undefined;
     const message = `Redis on ${node.name} refuses a setting of spec.redis.config: ${why}`;
     return { reason: Reason.SettingRefused, message };
   });
-  return found ?? recordedRefusal(group);
+  return finding ?? recordedRefusal(group);
 }
 
 /** Reads the refusal from status. Another process, such as `understudy status`, would see only a missing setting. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
   const message = status.internal?.refusedSetting;
   if (message === undefined || status.observedGeneration !== generation) return undefined;
-  const isOpen = nodes.some(
+  const stillDiffers = nodes.some(
     ({ data, memory }) =>
       data !== undefined &&
       memory.acceptedConfig === undefined &&
       Object.entries(spec.redis.config).some(([name, wanted]) => !isSame(data.config[name] ?? '', wanted)),
   );
-  return isOpen ? { reason: Reason.SettingRefused, message } : undefined;
+  return stillDiffers ? { reason: Reason.SettingRefused, message } : undefined;
 }
 
 /** Directives of a config file that CONFIG GET does not show. */
@@ -198,14 +200,14 @@ function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']
   if (view === undefined) return undefined;
   const names = Object.keys(config);
   const refused = memory.refusedConfig;
-  const open = names.filter((name) => refused?.settings[name] === config[name]);
-  if (refused !== undefined && open.length > 0) {
-    const startOnly = open.filter((name) => refused.startOnly?.includes(name));
+  const rejected = names.filter((name) => refused?.settings[name] === config[name]);
+  if (refused !== undefined && rejected.length > 0) {
+    const startOnly = rejected.filter((name) => refused.startOnly?.includes(name));
     const fix = `Fix ${startOnly.length === 0 ? 'that value' : 'any other value'}, or remove it. The controller tries again, less and less often.`;
     return [
       refused.message.replace(/\.?$/, '.'),
       ...(startOnly.length === 0 ? [] : [startOnlyAdvice(node, startOnly)]),
-      ...(startOnly.length === open.length ? [] : [fix]),
+      ...(startOnly.length === rejected.length ? [] : [fix]),
     ].join(' ');
   }
   // A server that shows no settings at all does not let the controller run CONFIG GET.
@@ -217,7 +219,7 @@ function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']
 }
 
 /** Notes in memory which settings Redis refused. They are retried with backoff, together with earlier refusals. */
-export function refuseConfig(
+export function noteRefusedConfig(
   before: Memory,
   action: EffectOf<'applyConfig'>,
   refusal: Refused,
@@ -230,7 +232,7 @@ export function refuseConfig(
     Object.fromEntries(
       Object.entries(action.settings).filter(([name]) => (names?.includes(name) ?? true) === isRefused),
     );
-  const memory = acceptConfig(before, node, settingsIf(false));
+  const memory = noteAcceptedConfig(before, node, settingsIf(false));
   const earlier = nodeMemory(memory, node).refusedConfig;
   const settings = { ...earlier?.settings, ...settingsIf(true) };
   const count = (earlier?.count ?? 0) + 1;
@@ -239,7 +241,7 @@ export function refuseConfig(
 }
 
 /** Notes in memory that Redis accepted `settings`. The values that it shows next count as the ones that were set. */
-export function acceptConfig(
+export function noteAcceptedConfig(
   memory: Memory,
   node: string,
   settings: Readonly<Record<string, string>>,

@@ -20,10 +20,10 @@ const reportMs = 24 * 3_600_000;
 const isTracked = (name: string): boolean => !implicitSettings.includes(name) && !/(-pass|auth)$/.test(name);
 
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
-  group.nodes.flatMap((node) => [...inSpec(group, node), ...leftOver(group, node)]);
+  group.nodes.flatMap((node) => [...specEntries(group, node), ...leftOver(group, node)]);
 
 /** Returns the node's entries of `status.settings`. A new entry is written before CONFIG SET, so it has the old value. */
-function inSpec(group: GroupFacts, facts: NodeFacts): Setting[] {
+function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
   const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
     const recorded = status.settings?.find((one) => one.node === node && one.name === name);

@@ -4,7 +4,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { hasDualChannelBug } from '../../facts/replication/server-bugs.ts';
 import { bufferLimit } from './override-record.ts';
 
-const defaultBytes = 268_435_456;
+const defaultHardLimit = 268_435_456;
 
 /** Parses the limit for replicas out of CONFIG GET's reply: `normal 0 0 0 slave HARD SOFT SECONDS pubsub …`. */
 export function replicaBuffer(shown = ''): { hard: number; soft: number; setting: string } | undefined {
@@ -18,7 +18,7 @@ export function widenedBuffer({ status }: GroupFacts, { name, primary }: NodeFac
   const limit = replicaBuffer(primary?.config[bufferLimit]);
   if (primary === undefined || limit === undefined || name !== status.currentPrimary) return undefined;
   const [{ hard, soft }, { maxMemoryBytes, usedMemoryBytes }] = [limit, primary];
-  const room = maxMemoryBytes === undefined ? defaultBytes : maxMemoryBytes - usedMemoryBytes;
+  const room = maxMemoryBytes === undefined ? defaultHardLimit : maxMemoryBytes - usedMemoryBytes;
   // A hard limit of 0 is unlimited already. Otherwise raise it, and remove the soft limit.
   return hard === 0 || (soft === 0 && room <= hard) ? undefined : `replica ${Math.max(hard, room)} 0 0`;
 }

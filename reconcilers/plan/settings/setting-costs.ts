@@ -12,10 +12,10 @@ export interface Load {
 }
 
 /** What is lost: room for the data (`memory`), the RDB or AOF, writes, or a safety `margin` whose use no probe shows. */
-type Kind = 'memory' | 'persistence' | 'writes' | 'margin';
+type CostKind = 'memory' | 'persistence' | 'writes' | 'margin';
 
 export interface Cost {
-  readonly kind: Kind;
+  readonly kind: CostKind;
   /** Completes "Redis would …". It has no figure, so that status stays the same between probes. */
   readonly effect: string;
 }
@@ -33,12 +33,12 @@ const isLowered = (from: string, to: string): boolean =>
 
 const noRoom: Cost = { kind: 'memory', effect: 'have no room for its data, and evict keys or refuse writes' };
 const diskErrors: Cost = { kind: 'writes', effect: 'refuse writes, because its snapshots fail' };
-const laterSync: Cost = { kind: 'margin', effect: 'lose more writes in a power cut' };
-const largeWrites: Rule = (from, to) =>
+const laterFsync: Cost = { kind: 'margin', effect: 'lose more writes in a power cut' };
+const refusesLargeWrites: Rule = (from, to) =>
   isLowered(from, to) && { kind: 'margin', effect: 'refuse large writes that it accepts now' };
 const evictsAsReplica: Rule = (_from, to, { usedBytes, limitBytes }) =>
   to === 'no' && isFull(usedBytes, limitBytes) && { kind: 'writes', effect: 'evict keys as a replica' };
-const lastSnapshot: Rule = (from, to) =>
+const skipsShutdownSave: Rule = (from, to) =>
   (to.includes('nosave') || (/\bsave/.test(from) && !/\bsave/.test(to))) && {
     kind: 'margin',
     effect: 'skip the snapshot when it stops',
@@ -82,23 +82,23 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>(
         kind: 'margin',
         effect: 'disconnect clients that it serves now',
       },
-    'proto-max-bulk-len': largeWrites,
-    'client-query-buffer-limit': largeWrites,
+    'proto-max-bulk-len': refusesLargeWrites,
+    'client-query-buffer-limit': refusesLargeWrites,
     'stop-writes-on-bgsave-error': (_from, to, { isDiskFailing }) =>
       to === 'yes' && isDiskFailing && diskErrors,
     appendonly: (_from, to) => to === 'no' && { kind: 'persistence', effect: 'stop its append-only file' },
     save: (from, to, { isDiskFailing }) => {
       if (to === '') return { kind: 'persistence', effect: 'stop taking snapshots' };
       if (from === '') return isDiskFailing && diskErrors;
-      const isKept = ([seconds, changes]: readonly [number, number]): boolean =>
+      const isCovered = ([seconds, changes]: readonly [number, number]): boolean =>
         savePoints(to).some((point) => point[0] <= seconds && point[1] <= changes);
-      return !savePoints(from).every(isKept) && { kind: 'margin', effect: 'take snapshots less often' };
+      return !savePoints(from).every(isCovered) && { kind: 'margin', effect: 'take snapshots less often' };
     },
     appendfsync: (from, to) =>
-      fsyncOrder.slice(0, Math.max(0, fsyncOrder.indexOf(from))).includes(to) && laterSync,
-    'no-appendfsync-on-rewrite': (_from, to) => to === 'yes' && laterSync,
-    'shutdown-on-sigterm': lastSnapshot,
-    'shutdown-on-sigint': lastSnapshot,
+      fsyncOrder.slice(0, Math.max(0, fsyncOrder.indexOf(from))).includes(to) && laterFsync,
+    'no-appendfsync-on-rewrite': (_from, to) => to === 'yes' && laterFsync,
+    'shutdown-on-sigterm': skipsShutdownSave,
+    'shutdown-on-sigint': skipsShutdownSave,
   } satisfies Record<string, Rule>),
 );
 

@@ -13,9 +13,9 @@ export const isDelayUseless = (group: GroupFacts, source: NodeFacts): boolean =>
 
 /** True if a running restore has yet to back up this primary's data (`before`), and may stop writes for that. */
 function awaitsUndoBackup({ status }: GroupFacts, source: NodeFacts): boolean {
-  const open = status.restores?.open;
-  if (open?.original.node !== source.name) return false;
-  return open.before === undefined && open.failure === undefined && isGuarded(source);
+  const restore = status.restores?.open;
+  if (restore?.original.node !== source.name) return false;
+  return restore.before === undefined && restore.failure === undefined && isGuarded(source);
 }
 
 /** True if a large full resync is due, and every other node is connected and allowed to sync by the resync guard. */
@@ -23,12 +23,12 @@ function hasAllReplicasWaiting({ nodes }: GroupFacts, source: NodeFacts): boolea
   const { name, primary } = source;
   if (primary === undefined || primary.isSaving === true || !isLarge(primary.usedMemoryBytes)) return false;
   const others = othersThan(nodes, source);
-  const isChecked = (node: NodeFacts): boolean =>
+  const isAllowedToSync = (node: NodeFacts): boolean =>
     node.follows === name && isGuarded(node) && admittedBy(source).includes(node.name);
   return (
     primary.replicas.length >= others.length &&
     primary.replicas.some(({ state }) => state !== 'online') &&
-    others.every(isChecked) &&
+    others.every(isAllowedToSync) &&
     others.some(({ replica, memory }) => replica?.link === 'down' && !isRepeated(memory.setbacks?.resyncs))
   );
 }

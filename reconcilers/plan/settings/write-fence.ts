@@ -27,14 +27,14 @@ import { unreachedNode } from '../../fencing/replica-contact.ts';
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
 
 /** Returns the `min-replicas-to-write` that `node` should have. */
-export function wantedFence(node: NodeFacts, primary: NodeFacts, canRefuse: boolean): string {
+export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: boolean): string {
   // A replica has no fence, so that it accepts writes as soon as it is promoted.
   if (node.primary === undefined) return fenceValues.off;
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
   if (node.name !== primary.name)
     return isClosedSinceStart(node.primary) ? fenceValues.closedAtStart : fenceValues.closedByController;
   // Fence the primary if a failover is possible, unless its replicas are known to be away (isolated-writes.ts).
-  return canRefuse && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
+  return isReplaceable && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
 /** True if a failover could use the primary's write fence. False if its replica is about to stop: the lift comes first. */
@@ -50,12 +50,12 @@ export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFact
 
 /** Plans to turn the fence off if it is no longer wanted. This is a separate action, because clients wait for it. */
 export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
-  const canRefuse = canBeReplaced(group, primary);
+  const isReplaceable = canBeReplaced(group, primary);
   const fence = fenceNamed(primary.primary?.config[fenceSetting]);
   // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other settings.
   const isFenced = fence === 'fenced' || fence === 'closedAtStart';
-  if (!isFenced || wantedFence(primary, primary, canRefuse) !== fenceValues.off) return undefined;
-  return { ...openToWrites(primary.name), ...(canRefuse ? { mayPass: true } : {}) };
+  if (!isFenced || wantedFence(primary, primary, isReplaceable) !== fenceValues.off) return undefined;
+  return { ...openToWrites(primary.name), ...(isReplaceable ? { mayPass: true } : {}) };
 }
 
 /** True if the lift can wait until status is written: the fence refuses no write now, and no node is about to stop. */
@@ -76,11 +76,11 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
 }
 
 /** Suspends the fence (`min-replicas-max-lag 0`, "dormant") while the node's watchdog can reactivate it, or ends that. */
-export function dormancyChange(node: NodeFacts, canRefuse: boolean): Effect[] {
+export function dormancyChange(node: NodeFacts, isReplaceable: boolean): Effect[] {
   const { name, primary } = node;
   // An active fence would refuse writes as soon as the standby's link closes, before the controller can lift it.
   // safeguard: dormant-if-watched
-  const maySleep = canRefuse && mayBeDormant(node);
+  const maySleep = isReplaceable && mayBeDormant(node);
   if (primary === undefined || isDormant(primary) === maySleep) return [];
   const settings = maySleep ? dormantFence : awakeFence;
   return [{ kind: 'applyConfig', node: name, settings, replicationLogin: false, isTransient: true }];

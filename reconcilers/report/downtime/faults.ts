@@ -13,7 +13,7 @@ import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import { instantOf, pastInstantOf, stamp } from '../../facts/time/wall-clock.ts';
-import { briefSeconds } from '../../findings/redis-limits.ts';
+import { briefBlockSeconds } from '../../findings/redis-limits.ts';
 import { lastingBlock } from '../../primary/blocked-writes.ts';
 import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
@@ -70,17 +70,17 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   if (restore !== undefined)
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
   const { hostHeardAt, redisHeardAt, redisDownSince } = primary.memory;
-  const answers = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
-  const atLeast = answers.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
-  const lost = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
-  if (lostCopy(pass) !== undefined) return lost(whyLost(primary));
+  const replyTimes = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
+  const atLeast = replyTimes.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
+  const lossFault = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
+  if (lostCopy(pass) !== undefined) return lossFault(whyLost(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
-    return lost(analysis.reason);
+    return lossFault(analysis.reason);
   // Check the write fence (`min-replicas-to-write`) directly: it is lifted before a test write could detect it.
   const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary.data) && (isFirstAnswer || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
-  const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefSeconds);
+  const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefBlockSeconds);
   if (block === undefined) return undefined;
   const cause = block === 'pause' || block === 'failover' ? Reason.WritesPaused : Reason.PrimaryRefusesWrites;
   const since = primary.memory.writeBlock?.since ?? pass.now;
@@ -91,8 +91,10 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
 function whyLost({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
   if (host.state === 'silent') return Reason.PrimaryHostDown;
-  const says = processEvidence(host);
-  return says === 'stopping' || says === 'stoppedCleanly' ? Reason.PrimaryStopped : Reason.PrimaryProcessDead;
+  const evidence = processEvidence(host);
+  return evidence === 'stopping' || evidence === 'stoppedCleanly'
+    ? Reason.PrimaryStopped
+    : Reason.PrimaryProcessDead;
 }
 
 /** When (ms) the primary was last alive. Replicas know better than a controller that was cut off or not probing. */
@@ -166,19 +168,20 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
     isBehindGate(unit) ||
     isCrashLooping(primary, unit.name) ||
     (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
-  const down = host.units.filter(
+  const downUnits = host.units.filter(
     (unit) =>
       wanted.some((one) => one.name === unit.name) &&
       unit.runsOnce !== true &&
       (isDown(unit) || (open === undefined && wasRestarted(pass, primary, unit.name))),
   );
-  if (down.length === 0) return undefined;
+  if (downUnits.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
   // A program that was just added or released has not been interrupted, unless another node holds up its start.
-  const recorded = before.nodes?.find((node) => node.name === name)?.units;
-  const exited = down.find(
+  const recordedUnits = before.nodes?.find((node) => node.name === name)?.units;
+  const exited = downUnits.find(
     (unit) =>
-      recorded?.some((one) => one.name === unit.name && one.state === 'running') ?? isHostBack(pass, name),
+      recordedUnits?.some((one) => one.name === unit.name && one.state === 'running') ??
+      isHostBack(pass, name),
   );
   if (exited !== undefined)
     return { ...notRunning, since: exitedAt(pass, primary, exited), atLeast: isHostBack(pass, name) };

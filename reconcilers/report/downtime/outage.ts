@@ -34,7 +34,7 @@ import { primaryRun, unseenStop } from './unseen-stops.ts';
 export function withOutage(pass: Pass): Status {
   const { before, wall } = pass;
   const amended = { ...pass, before: { ...before, outage: amendedOutage(pass) } };
-  const outage = before.currentPrimary === undefined ? undefined : outageAfter(amended);
+  const outage = before.currentPrimary === undefined ? undefined : advanceOutage(amended);
   const run = primaryRun(pass, nodeOf(pass, pass.status.currentPrimary ?? ''));
   const status = withInternal(withFields(pass.status, { outage }), { primaryRun: run });
   const { lastTransition: last, history = [] } = status;
@@ -61,14 +61,15 @@ function amendedOutage(pass: Pass): Outage | undefined {
     node.primary?.replicationId === before.primaryReplicationId &&
     !isTrue(before, 'PrimaryAvailable');
   let outage = wasOnlyCutOff ? undefined : before.outage;
-  const expired = freshWatchdogStops(before, status).find(({ to }) => to === node.name);
+  const watchdogStop = freshWatchdogStops(before, status).find(({ to }) => to === node.name);
   const at = (time: string | undefined): number => (time === undefined ? 0 : instantOf(wall, time));
   // An old stop looks fresh again once it has dropped out of the history.
-  if (at(expired?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
-    const fault = { cause: Reason.StoppedByWatch, since: at(expired?.startTime) };
+  if (at(watchdogStop?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
+    const fault = { cause: Reason.StoppedByWatch, since: at(watchdogStop?.startTime) };
     // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
-    const own = outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
-    outage = withFields(outageWith(pass, own, fault), { endTime: undefined });
+    const relatedOutage =
+      outage?.node === node.name || at(outage?.startTime) > fault.since ? outage : undefined;
+    outage = withFields(outageForFault(pass, relatedOutage, fault), { endTime: undefined });
   }
   // Merge in a reboot, Redis restart or write refusal that happened while the host was out of sight.
   const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
@@ -76,19 +77,19 @@ function amendedOutage(pass: Pass): Outage | undefined {
   const isRestart = stop.cause !== Reason.PrimaryRefusesWrites;
   if (!isRestart && stop.until < at(outage?.startTime) - slackMs) return outage;
   const since = isRestart && justResumed(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
-  outage = outageWith(pass, outage, { ...stop, since });
+  outage = outageForFault(pass, outage, { ...stop, since });
   const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
-  const isKnown = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
-  if (!isKnown) outage = withStop(pass, outage, { ...stop, since, atLeast: true });
+  const isStopRecorded = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
+  if (!isStopRecorded) outage = withWriteStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
     outage = { ...outage, writesStopTime: stamp(wall, since) };
-  const isOverUnseen =
-    lacksWrites(outage) && (!isKnown || justResumed(pass)) && node.primary && !isFenced(node.data);
-  return isOverUnseen ? resumedUnseen(pass, outage, stop.until) : outage;
+  const hasResumedUnseen =
+    lacksWrites(outage) && (!isStopRecorded || justResumed(pass)) && node.primary && !isFenced(node.data);
+  return hasResumedUnseen ? withUnseenResume(pass, outage, stop.until) : outage;
 }
 
 /** Returns the outage that a past fault belongs to: `last`, or a new one if `last` had ended before the fault. */
-function outageWith(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
+function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
   const { now, wall } = pass;
   if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
     return newOutage(pass, { ...fault, atLeast: true });
@@ -96,7 +97,7 @@ function outageWith(pass: Pass, last: Outage | undefined, fault: Fault): Outage 
   return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
 }
 
-function withStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
+function withWriteStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
   return withFields(open, {
     earlierStopSeconds: stoppedSeconds(open) || undefined,
     writesStopTime: stamp(wall, Math.max(since, instantOf(wall, open.writesResumeTime ?? open.startTime))),
@@ -108,50 +109,50 @@ function withStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outa
 }
 
 /** Ends a write stop whose end no probe saw, at the last time at which writes were certainly stopped. */
-function resumedUnseen({ before, wall }: Pass, open: Outage, until = 0): Outage {
+function withUnseenResume({ before, wall }: Pass, open: Outage, until = 0): Outage {
   const known = [open.writesStopTime, before.outage?.detectionTime, before.transition?.startTime];
   const at = Math.max(until, ...known.map((time) => (time === undefined ? 0 : instantOf(wall, time))));
   return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
 }
 
 /** Begins, updates or ends the outage according to this probe. */
-function outageAfter(pass: Pass): Outage | undefined {
+function advanceOutage(pass: Pass): Outage | undefined {
   const { before, verdict, now, wall } = pass;
   // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
   const { progress } = pass.memory;
   const open = before.outage?.endTime === undefined ? restamped(before.outage, wall) : undefined;
   const primary = nodeOf(pass, verdict.current ?? '');
-  if (!verdict.settled && isServedByHand(pass))
+  if (!verdict.settled && hasManualPrimary(pass))
     return open !== undefined && lacksWrites(open)
       ? { ...open, writesResumeTime: stamp(wall, now) }
       : before.outage;
   const stop = writeFault(pass, primary);
   if (stop !== undefined)
-    return lacksWrites(open) ? open : withStop(pass, open ?? newOutage(pass, stop), stop);
+    return lacksWrites(open) ? open : withWriteStop(pass, open ?? newOutage(pass, stop), stop);
   if (!verdict.settled || primary.primary === undefined) return before.outage;
   const fault = programFault(pass, primary, open);
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
   // True if writes resumed unobserved. A controller that inherits a change has probed once, so `justResumed` misses it.
-  const isUnseen =
+  const isResumeUnseen =
     promotedAt === undefined &&
     (justResumed(pass) ||
       (isPromoted && pass.previous.nodes[primary.name]?.knownRole === 'primary' && progress !== undefined));
   const { openedAt = 0 } = primary.memory;
-  const isOpenedByUs =
+  const hasLiftedFence =
     openedAt >=
     Math.max(instantOf(wall, open.writesStopTime ?? open.startTime), primary.memory.run?.since ?? 0);
-  const resumed = isUnseen
-    ? resumedUnseen(pass, open)
-    : { ...open, writesResumeTime: stamp(wall, promotedAt ?? (isOpenedByUs ? openedAt : pass.begunAt)) };
+  const resumed = isResumeUnseen
+    ? withUnseenResume(pass, open)
+    : { ...open, writesResumeTime: stamp(wall, promotedAt ?? (hasLiftedFence ? openedAt : pass.begunAt)) };
   const outage = lacksWrites(open) ? resumed : open;
   const { unitsStartTime: _started, ...unstarted } = outage;
   return fault === undefined ? withRecovery(pass, primary, outage) : unstarted;
 }
 
 /** Whether a standby was promoted by hand and accepts writes, while the recorded primary is down. */
-const isServedByHand = ({ nodes, before, verdict }: Pass): boolean =>
+const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
   verdict.analysis !== undefined &&
   nodes.some(
     ({ name, primary }) =>

@@ -13,70 +13,70 @@ import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;
-  const began = instantOf(wall, outage.startTime);
-  const resumed = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
+  const outageBeganAt = instantOf(wall, outage.startTime);
+  const resumedAt = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
   // A new controller has not seen the start that its predecessor recorded.
   const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
-  const isUnseen = (unit: string): boolean =>
+  const isStartUnseen = (unit: string): boolean =>
     outage.unitsStartTime === undefined &&
     unitRuns?.[unit]?.upSince === now &&
     isHostBack(pass, primary.name);
   const startOf = (unit: string): number => {
     const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
-    if (isUnseen(unit)) return age === undefined ? resumed : now - age * 1000;
+    if (isStartUnseen(unit)) return age === undefined ? resumedAt : now - age * 1000;
     // Until the outcome of a slow start arrives, `upSince` is the last probe that found the program down.
-    const last = pass.previous.nodes[primary.name]?.unitRuns?.[unit];
-    if (last?.isGated) return now;
+    const previousRun = pass.previous.nodes[primary.name]?.unitRuns?.[unit];
+    if (previousRun?.isGated) return now;
     const upSince = Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
-    return last?.seen === 'down' && last.restingSince === undefined
+    return previousRun?.seen === 'down' && previousRun.restingSince === undefined
       ? Math.max(upSince, now - (age ?? 0) * 1000)
       : upSince;
   };
   const programs = wantedPrograms(pass);
-  const started = programs.filter(({ name }) => startOf(name) >= began);
+  const restarted = programs.filter(({ name }) => startOf(name) >= outageBeganAt);
   const affectsAll = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
   // The heartbeat time (ms) of each affected program, or NaN while its heartbeat is still awaited.
-  const beats = (affectsAll ? programs : started).flatMap(({ name, heartbeat }) => {
-    const known = memory.heartbeats?.[name];
+  const beats = (affectsAll ? programs : restarted).flatMap(({ name, heartbeat }) => {
+    const beatMemory = memory.heartbeats?.[name];
     // A heartbeat that has never worked, or cannot be read, may never come.
     if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];
-    if (known !== undefined && isUnreadable(known, heartbeat, began)) return [];
+    if (beatMemory !== undefined && isUnreadable(beatMemory, heartbeat, outageBeganAt)) return [];
     // A heartbeat source may have failed together with the writes, so count its timeout from when they resumed.
-    const goodAt = Math.max(known?.goodAt ?? now, resumed);
+    const goodAt = Math.max(beatMemory?.goodAt ?? now, resumedAt);
     if (isUnreadable({ goodAt }, heartbeat, now)) return [];
     const view = reports.heartbeats?.find(({ unit }) => unit === name);
     // A key without a timestamp outlives the program that wrote it.
-    const isLeftOver = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
-    if (isLeftOver && outage.unitsStartTime === undefined && startOf(name) >= began) return [];
-    const beat = known === undefined ? undefined : lastBeatAt(known, view);
-    return beat !== undefined && beat > Math.max(resumed, startOf(name)) ? beat : Number.NaN;
+    const mayBeOldKey = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
+    if (mayBeOldKey && outage.unitsStartTime === undefined && startOf(name) >= outageBeganAt) return [];
+    const beat = beatMemory === undefined ? undefined : lastBeatAt(beatMemory, view);
+    return beat !== undefined && beat > Math.max(resumedAt, startOf(name)) ? beat : Number.NaN;
   });
-  const starts = started.map(({ name }) => startOf(name));
+  const starts = restarted.map(({ name }) => startOf(name));
   if (outage.unitsStartTime !== undefined) starts.push(latestStart);
-  const recorded = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
+  const recordedUnits = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
   // Count downtime until now if a unit was slow to start, or an operator has just stopped one on purpose (`hold`).
-  const wasStarting = started.some(({ name }) =>
-    recorded.some((one) => one.name === name && one.state === 'starting'),
+  const wasStarting = restarted.some(({ name }) =>
+    recordedUnits.some((one) => one.name === name && one.state === 'starting'),
   );
   const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
   if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
   // The first heartbeat that a new controller reads may be far from the program's first.
   const observedFrom = run?.since ?? 0;
   const isBeatUnseen =
-    Math.max(resumed, ...starts) < observedFrom - slackMs &&
+    Math.max(resumedAt, ...starts) < observedFrom - slackMs &&
     beats.length > 0 &&
     beats.every((beat) => beat < observedFrom + slackMs);
   const seenBeats = isBeatUnseen ? [] : beats;
-  const running = withFields(outage, {
+  const withStartTime = withFields(outage, {
     unitsStartTime: starts.length === 0 ? undefined : stamp(wall, Math.max(...starts)),
-    atLeast: isBeatUnseen || programs.some(({ name }) => isUnseen(name)) || outage.atLeast,
+    atLeast: isBeatUnseen || programs.some(({ name }) => isStartUnseen(name)) || outage.atLeast,
   });
-  if (beats.some(Number.isNaN)) return running;
-  const end = isJustHeld ? now : Math.max(resumed, ...starts, ...seenBeats);
+  if (beats.some(Number.isNaN)) return withStartTime;
+  const end = isJustHeld ? now : Math.max(resumedAt, ...starts, ...seenBeats);
   // `relapsed` means that a program exited again soon after its start. A heartbeat or `recoveryMs` of uptime clears it.
-  const { relapsed: _relapsed, ...proven } = running;
+  const { relapsed: _relapsed, ...proven } = withStartTime;
   return {
-    ...(beats.length > 0 || now - end >= recoveryMs ? proven : running),
+    ...(beats.length > 0 || now - end >= recoveryMs ? proven : withStartTime),
     ...(seenBeats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
     endTime: stamp(wall, end),
   };

@@ -32,21 +32,24 @@ const needsPerson = ({ reason, until, condition }: ReportedFinding): boolean =>
   traitsOf(reason).waitsFor === 'person' && until === undefined && condition !== 'FailoverReady';
 
 type Deadline = Settling['awaited'][number];
-type Need = Omit<Deadline, 'until'>;
+type Wait = Omit<Deadline, 'until'>;
 
-interface Reported {
+interface SettlingInput {
   /** `group.status` is the new status of this pass, and `before` the stored one. */
   readonly group: GroupFacts;
   readonly verdict: PrimaryVerdict;
   readonly before: Status;
 }
 
-export function withSettling(pass: Reported): Status {
+export function withSettling(pass: SettlingInput): Status {
   const { group, before } = pass;
   if (group.spec.paused) return withFields(group.status, { settling: undefined });
   const nodes = group.nodes
     .filter((node) => isAwaited(pass, node))
-    .flatMap((node) => [{ subject: node.name, seconds: secondsFor(pass, node) }, ...needOfPod(group, node)]);
+    .flatMap((node) => [
+      { subject: node.name, seconds: allowedSeconds(pass, node) },
+      ...waitsForPod(group, node),
+    ]);
   return withDeadlines(group, before, group.status, nodes);
 }
 
@@ -55,14 +58,14 @@ export const withGroupSettling = (clocks: Clocks, before: Status, status: Status
   withDeadlines(clocks, before, status, []);
 
 /** Whether the group waits for this node. Without a primary to replicate from, a standby only has to answer. */
-function isAwaited({ verdict }: Reported, node: NodeFacts): boolean {
+function isAwaited({ verdict }: SettlingInput, node: NodeFacts): boolean {
   if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
   if (node.name === verdict.current) return !verdict.settled;
   return verdict.settled && node.inSyncWith !== verdict.current;
 }
 
-function secondsFor({ group, before }: Reported, node: NodeFacts): number {
+function allowedSeconds({ group, before }: SettlingInput, node: NodeFacts): number {
   const { status, reports } = group;
   if (isMovingData(group, node) || status.restores?.open !== undefined) return dataSeconds;
   const recorded = before.nodes?.find(({ name }) => name === node.name);
@@ -77,7 +80,7 @@ function secondsFor({ group, before }: Reported, node: NodeFacts): number {
   return isExpected ? startSeconds : recoverySeconds;
 }
 
-function needOfPod({ reports }: GroupFacts, { name, data, redis }: NodeFacts): Need[] {
+function waitsForPod({ reports }: GroupFacts, { name, data, redis }: NodeFacts): Wait[] {
   const pod = reports.pods?.[name];
   const lacksRedis =
     pod?.state === 'placed' && !pod.isReady && data === undefined && redis.state !== 'loading';
@@ -101,11 +104,11 @@ const isNewSpec = (before: Status, status: Status): boolean =>
     conditionOf(status, 'Ready')?.reason !== Reason.Unconnected);
 
 /** Waiting does not end a drain. An outdated CRD drops `settling`, so writing that field would keep CrdTooOld alive. */
-const notAwaited: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
+const reasonsWithoutDeadline: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
 
-function needOfGroup(status: Status): Need[] {
+function waitsForGroup(status: Status): Wait[] {
   const [ready, request] = [conditionOf(status, 'Ready'), conditionOf(status, 'PrimaryAsRequested')];
-  const isUnready = ready?.status === 'False' && !notAwaited.includes(ready.reason);
+  const isUnready = ready?.status === 'False' && !reasonsWithoutDeadline.includes(ready.reason);
   const seconds = Math.max(
     isUnready ? (workSeconds(ready.reason) ?? recoverySeconds) : 0,
     request?.status === 'False' ? (workSeconds(request.reason) ?? 0) : 0,
@@ -113,12 +116,12 @@ function needOfGroup(status: Status): Need[] {
   return seconds === 0 ? [] : [{ subject: wholeGroup, seconds }];
 }
 
-function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: readonly Need[]): Status {
-  const needs = nodes.length > 0 ? nodes : needOfGroup(status);
-  if (needs.length === 0) return withFields(status, { settling: undefined });
-  const awaited = needs.map((need) => {
-    const recorded = before.settling?.awaited.find(({ subject }) => subject === need.subject);
-    return deadlineFor(clocks, need, recorded, isNewSpec(before, status));
+function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: readonly Wait[]): Status {
+  const waits = nodes.length > 0 ? nodes : waitsForGroup(status);
+  if (waits.length === 0) return withFields(status, { settling: undefined });
+  const awaited = waits.map((wait) => {
+    const recorded = before.settling?.awaited.find(({ subject }) => subject === wait.subject);
+    return deadlineFor(clocks, wait, recorded, isNewSpec(before, status));
   });
   const isStuck =
     awaited.some(({ until }) => instantOf(clocks.wall, until) <= clocks.now) ||
@@ -131,14 +134,14 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
 /** Keeps the recorded deadline, to bound the total wait. A longer kind of wait, or an edit (maybe a fix), extends it. */
 function deadlineFor(
   { now, wall }: Clocks,
-  need: Need,
+  wait: Wait,
   recorded: Deadline | undefined,
   isEdit: boolean,
 ): Deadline {
-  const end = now + need.seconds * 1000;
+  const end = now + wait.seconds * 1000;
   const isExtended =
     recorded === undefined ||
-    need.seconds > recorded.seconds ||
+    wait.seconds > recorded.seconds ||
     (isEdit && end > instantOf(wall, recorded.until));
-  return isExtended ? { ...need, until: stamp(wall, end) } : recorded;
+  return isExtended ? { ...wait, until: stamp(wall, end) } : recorded;
 }

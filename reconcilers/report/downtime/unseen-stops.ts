@@ -15,10 +15,10 @@ export function primaryRun(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
 ): Internal['primaryRun'] {
-  const known = before.internal?.primaryRun?.node === name ? before.internal.primaryRun : undefined;
-  if (host.state !== 'answers' || host.uptimeSeconds === undefined) return known;
-  const runId = data?.runId ?? known?.runId ?? '';
-  const since = known?.bootId === host.bootId ? known.since : stamp(wall, now);
+  const lastRun = before.internal?.primaryRun?.node === name ? before.internal.primaryRun : undefined;
+  if (host.state !== 'answers' || host.uptimeSeconds === undefined) return lastRun;
+  const runId = data?.runId ?? lastRun?.runId ?? '';
+  const since = lastRun?.bootId === host.bootId ? lastRun.since : stamp(wall, now);
   return { node: name, bootId: host.bootId, since, runId, refusedFrom: host.refusal?.from ?? 0 };
 }
 
@@ -27,18 +27,19 @@ export function unseenStop(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
 ): UnseenStop | undefined {
-  const known = before.internal?.primaryRun;
-  if (known?.node !== name || host.state !== 'answers' || host.uptimeSeconds === undefined) return undefined;
+  const lastRun = before.internal?.primaryRun;
+  if (lastRun?.node !== name || host.state !== 'answers' || host.uptimeSeconds === undefined)
+    return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;
   // A container may show the uptime of its hypervisor.
-  const bootedAt = at(0) > instantOf(wall, known.since) ? at(0) : undefined;
-  const age = redisUnit?.startedSeconds;
-  const startedAt = age === undefined ? (bootedAt ?? now) : now - age * 1000;
-  if (host.bootId !== known.bootId)
+  const bootedAt = at(0) > instantOf(wall, lastRun.since) ? at(0) : undefined;
+  const redisAgeSeconds = redisUnit?.startedSeconds;
+  const startedAt = redisAgeSeconds === undefined ? (bootedAt ?? now) : now - redisAgeSeconds * 1000;
+  if (host.bootId !== lastRun.bootId)
     return { cause: Reason.PrimaryHostDown, since: bootedAt ?? startedAt, until: startedAt };
-  if (refusal !== undefined && refusal.from !== known.refusedFrom)
+  if (refusal !== undefined && refusal.from !== lastRun.refusedFrom)
     return { cause: Reason.PrimaryRefusesWrites, since: at(refusal.from), until: at(refusal.until) };
-  const hasRestarted = age !== undefined && (data?.runId ?? known.runId) !== known.runId;
+  const hasRestarted = redisAgeSeconds !== undefined && (data?.runId ?? lastRun.runId) !== lastRun.runId;
   return hasRestarted ? { cause: Reason.PrimaryProcessDead, since: startedAt, until: startedAt } : undefined;
 }

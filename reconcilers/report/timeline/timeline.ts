@@ -24,7 +24,7 @@ const milestones: readonly (readonly string[])[] = [
   [Reason.FailoverStarted, Reason.FailoverCompleted, Reason.LossRecounted, Reason.PrimaryRestartedStale],
   [Reason.SwitchoverCompleted, Reason.FailbackCompleted, Reason.AdoptionCompleted, Reason.ChangeRolledBack],
 ];
-const keptMilestones = 8;
+const maxPinnedPerList = 8;
 const isMilestone = ({ reason }: RecordedEvent): boolean =>
   milestones.some((reasons) => reasons.includes(reason));
 
@@ -41,9 +41,9 @@ export function withEvents(
     const old = foldedInto(all, event);
     if (old !== undefined) all.splice(all.indexOf(old), 1);
     const repeats = old && { count: (old.count ?? 1) + 1, firstTime: old.firstTime ?? old.time };
-    all.push({ id, time: stamp(wall, at), ...event, message: storable(event.message), ...repeats });
+    all.push({ id, time: stamp(wall, at), ...event, message: storableText(event.message), ...repeats });
   }
-  return withinLimits(all);
+  return trimToLimits(all);
 }
 
 /** Returns the entry that a repeated event replaces, if any. Entries up to the last milestone are never replaced. */
@@ -52,16 +52,16 @@ export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent
   const from = timeline.findLastIndex(isMilestone);
   // Reason and subject identify a fault, whose figures may differ each time.
   const isFault = kind === 'observed' && severity !== 'info';
-  const same = timeline
+  const earlierRepeats = timeline
     .slice(from + 1)
     .filter((old) => old.reason === reason && old.subject === subject && old.severity === severity)
-    .filter((old) => isFault || old.message === storable(event.message));
+    .filter((old) => isFault || old.message === storableText(event.message));
   // The first occurrence stays in place, next to its cause.
-  return same.length < 2 ? undefined : same.at(-1);
+  return earlierRepeats.length < 2 ? undefined : earlierRepeats.at(-1);
 }
 
 /** PostgreSQL rejects JSON with a NUL or half a surrogate pair, and a rejected status would block a failover. */
-function storable(message: string): string {
+function storableText(message: string): string {
   const cut =
     message.length > timelineLimits.message ? `${message.slice(0, timelineLimits.message - 1)}…` : message;
   return cut.toWellFormed().replaceAll('\0', '\ufffd');
@@ -69,20 +69,20 @@ function storable(message: string): string {
 
 const bytesOf = (value: object): number => new TextEncoder().encode(JSON.stringify(value)).length;
 
-function withinLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
+function trimToLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   const pinned = milestones.flatMap((reasons) =>
-    timeline.filter(({ reason }) => reasons.includes(reason)).slice(-keptMilestones),
+    timeline.filter(({ reason }) => reasons.includes(reason)).slice(-maxPinnedPerList),
   );
   // The newest event always stays, since the next ID follows from it.
   const expendable = timeline.slice(0, -1).filter((event) => !pinned.includes(event));
-  const kept = new Set(timeline);
+  const keptEvents = new Set(timeline);
   let bytes = bytesOf(timeline);
   for (const event of [...expendable, ...pinned.toSorted((one, other) => one.id - other.id)]) {
-    if (kept.size <= timelineLimits.events && bytes <= timelineLimits.bytes) break;
-    kept.delete(event);
+    if (keptEvents.size <= timelineLimits.events && bytes <= timelineLimits.bytes) break;
+    keptEvents.delete(event);
     bytes -= bytesOf(event);
   }
-  return [...kept];
+  return [...keptEvents];
 }
 
 /** Returns the time after which the timeline is complete, or undefined if no event is known to be missing. */
@@ -98,8 +98,8 @@ export function completeAfter({ events = [], history = [] }: Status): string | u
     return beganLate ? first.time : undefined;
   }
   // Only milestones outlast newer events, so later gaps in the IDs are counted repetitions.
-  const ordinary = events.findIndex((event) => !isMilestone(event));
-  const oldest = ordinary === -1 ? events : events.slice(0, ordinary + 1);
+  const firstOrdinary = events.findIndex((event) => !isMilestone(event));
+  const oldest = firstOrdinary === -1 ? events : events.slice(0, firstOrdinary + 1);
   return oldest.findLast(({ id }, at) => events[at - 1]?.id !== id - 1)?.time;
 }
 

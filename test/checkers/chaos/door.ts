@@ -36,7 +36,7 @@ export class Door {
   }
 
   /**
-   * `nameOf`: who it is that comes from this address; `asking`: who only asks, so that the server sends it nothing on
+   * `sequenceNameOf`: who it is that comes from this address; `asking`: who only asks, so that the server sends it nothing on
    * its own. Open once the server behind it is up.
    */
   static open(ports: Ports, nameOf: (address: string) => string, asking: string): Door {

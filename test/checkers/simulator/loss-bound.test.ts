@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { failoverSpec } from '../../../crd/spec/policy-spec.ts';
-import { longestUnreplicatedSeconds } from '../../../reconcilers/primary/enough-data.ts';
+import { maxUnreplicatedSeconds } from '../../../reconcilers/primary/enough-data.ts';
 import { read } from '../../docs/pages.ts';
 import { estimateErrorSeconds, unreplicatedSeconds } from './promotions.ts';
 
@@ -19,6 +19,6 @@ test("the manual's example follows from the formula and the defaults", () => {
 });
 
 test('the controller asks short of the bound by the error of its estimate', () => {
-  assert.equal(longestUnreplicatedSeconds + estimateErrorSeconds, unreplicatedSeconds);
+  assert.equal(maxUnreplicatedSeconds + estimateErrorSeconds, unreplicatedSeconds);
   assert.equal(stated(/asks (\d+) s short of the bound/), estimateErrorSeconds);
 });

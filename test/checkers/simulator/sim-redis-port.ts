@@ -36,7 +36,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
       if (reply.kind === 'late') return { state: 'silent' };
       const answer = reply.kind === 'answered' ? reply.answers[0] : undefined;
       if (answer === undefined || !('value' in answer)) continue;
-      this.#lastProbe.over(opened.connection);
+      this.#lastProbe.noteConnection(opened.connection);
       return { ...(answer.value as RedisView), ...(this.#isStopping() && { isStopping: true }) };
     }
     return { state: 'unusable', detail: 'it closes its connections' };
@@ -104,7 +104,7 @@ export class SimRedisPort extends RedisCalls implements RedisNodePort {
     const answer = reply.kind === 'answered' ? reply.answers.at(-1) : undefined;
     if (answer === undefined || !('value' in answer))
       return { kind: 'unknown', reason: 'OutcomeUnknown', message: 'no position' };
-    this.#lastProbe.over(connection);
+    this.#lastProbe.noteConnection(connection);
     return { kind: 'done', value: answer.value as ReplicationPosition };
   }
 }

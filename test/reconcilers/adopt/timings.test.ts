@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lanLines, pairLines } from '../../../reconcilers/adopt/group-draft.ts';
-import { type Link, timingsFor } from '../../../reconcilers/adopt/timings.ts';
+import { type MeasuredLink, timingsFor } from '../../../reconcilers/adopt/timings.ts';
 
-const near: Link = { from: 'a', to: 'b', ms: 0.3 };
+const near: MeasuredLink = { from: 'a', to: 'b', ms: 0.3 };
 
 test('a group on a LAN gets the fast timings for its kind of controller', () => {
   assert.deepEqual(timingsFor([near], 'one'), {

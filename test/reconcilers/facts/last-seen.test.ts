@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { endedHistories, fastestPace, lastSeenNow, measured } from '../../../reconcilers/facts/last-seen.ts';
+import {
+  endedHistories,
+  lastSeenNow,
+  measurePace,
+  peakWriteRate,
+} from '../../../reconcilers/facts/last-seen.ts';
 import type { Pace } from '../../../reconcilers/facts/memory.ts';
 import { ago, crashed, groupOf, type NodeOptions, now, primaryView, replicaOf } from '../group-of.ts';
 
@@ -79,12 +84,12 @@ const cases: readonly (readonly [string, Pace | undefined, ReturnType<typeof at>
 ];
 
 for (const [sentence, before, view, later, pace] of cases)
-  test(sentence, () => assert.deepEqual(measured(before, view, now + later), pace));
+  test(sentence, () => assert.deepEqual(measurePace(before, view, now + later), pace));
 
 test('the fastest of all nodes counts, and lately means the last minute', () => {
   const slow: Pace = { ...fast, bytesPerSecond: 100, measuredAt: now + 50_000 };
   const memory = { nodes: { ct100: { pace: fast }, ct101: { pace: slow }, ct102: {} } };
-  assert.equal(fastestPace(memory, now + 60_000), 900);
-  assert.equal(fastestPace(memory, now + 60_001), 100);
-  assert.equal(fastestPace({ nodes: { ct102: {} } }, now), undefined);
+  assert.equal(peakWriteRate(memory, now + 60_000), 900);
+  assert.equal(peakWriteRate(memory, now + 60_001), 100);
+  assert.equal(peakWriteRate({ nodes: { ct102: {} } }, now), undefined);
 });

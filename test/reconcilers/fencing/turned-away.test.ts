@@ -8,8 +8,8 @@ import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { cannotBeClosed } from '../../../reconcilers/fencing/lease.ts';
 import { leaseTimes } from '../../../reconcilers/fencing/watchdog-times.ts';
 import { noteProbe } from '../../../reconcilers/note-probe.ts';
-import { failedStops, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
-import { ofAnotherNode } from '../../../reconcilers/transition/progress.ts';
+import { killsAfterFailedStop, replacedPrimaryStops } from '../../../reconcilers/plan/replaced-primary.ts';
+import { withoutNodeFields } from '../../../reconcilers/transition/progress.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import { endProcess, isShut, takesWrites } from '../../support/node/server.ts';
 import { killWatchdogUnit, restartWatchdog } from '../../support/node/watchdog.ts';
@@ -169,7 +169,7 @@ test('with the script of 0.4.0, no controller promotes beside a primary that has
 
 test("a new primary is not credited with its predecessor's write fence", () => {
   const probe = { replicationId: 'id-1', offset: 5_000, time: ago(1), refusesAlone: true };
-  assert.equal(ofAnotherNode(probe)?.refusesAlone, undefined);
+  assert.equal(withoutNodeFields(probe)?.refusesAlone, undefined);
 });
 
 /** b has replaced a, which is full, has a write of its own, and is still cut off. */
@@ -302,7 +302,7 @@ test('a replaced primary that still replies long after its stop is killed, and o
     const memory = { redisProcess: { says: 'stopping', since: now - seconds * 1000 } } as const;
     const nodes = { ct101: { ...wrongPassword, redis, host, memory } };
     const group = groupOf({ nodes, status: { history: [failover] } });
-    return failedStops(group, nodeOf(group, 'ct100')).length;
+    return killsAfterFailedStop(group, nodeOf(group, 'ct100')).length;
   };
   assert.deepEqual([kills(wrongPassword.redis), kills(wrongPassword.redis, 5), kills()], [1, 0, 0]);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runOn, say } from '../../../reconcilers/facts/advice.ts';
 import { withCauses } from '../../../reconcilers/findings/causes.ts';
-import { type Found, listed, underCauses } from '../../../reconcilers/findings/reported.ts';
+import { type Found, findingsForStatus, underCauses } from '../../../reconcilers/findings/reported.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
 
 const found = (reason: Reason, subject: string, more: Partial<Found> = {}): Found => ({
@@ -12,7 +12,7 @@ const found = (reason: Reason, subject: string, more: Partial<Found> = {}): Foun
   ...more,
 });
 const shown = (...all: Found[]) =>
-  underCauses(listed({}, withCauses(all))).map(({ reason, cause, remedies, message }) => {
+  underCauses(findingsForStatus({}, withCauses(all))).map(({ reason, cause, remedies, message }) => {
     assert.equal(message.includes('mend'), remedies !== undefined);
     return `${reason} ${remedies ? 'advises' : `follows ${cause}`}`;
   });

@@ -4,7 +4,7 @@ import type { SinkSpec } from '../../../crd/spec/notify-spec.ts';
 import type { Notice } from '../../../crd/status/notice-status.ts';
 import type { SinkReport } from '../../../reconcilers/facts/observation.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { afterDeliveries, longestTryMs } from '../../../reconcilers/notices/with-notices.ts';
+import { afterDeliveries, maxRetryMs } from '../../../reconcilers/notices/with-notices.ts';
 import { ago, groupOf, now } from '../group-of.ts';
 
 const urlFrom = { env: 'URL' };
@@ -38,7 +38,7 @@ test('the messages of a sink that was removed go to no other', () => {
 });
 
 test('after a long outage of the controller, old messages are still sent', () => {
-  const old = notice(['ntfy'], ago(longestTryMs / 1000 + 60));
+  const old = notice(['ntfy'], ago(maxRetryMs / 1000 + 60));
   const sinks = [{ ntfy: { urlFrom } }];
   assert.deepEqual(waiting(sinks, old).to, ['ntfy']);
   const failing = { failing: { since: now - 60_000, problem: 'it is away.' } };

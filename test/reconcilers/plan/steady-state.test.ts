@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { Plan } from '../../../reconcilers/plan/plan.ts';
-import { arrangeAround } from '../../../reconcilers/plan/steady-state.ts';
+import { steadyStatePlan } from '../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
 import type { GroupOptions } from '../group-of.ts';
 import {
@@ -19,7 +19,7 @@ import { actionLabel } from './action-label.ts';
 
 const around = (options: GroupOptions, primary = 'ct100'): Plan => {
   const group = groupOf(options);
-  return arrangeAround(group, nodeOf(group, primary));
+  return steadyStatePlan(group, nodeOf(group, primary));
 };
 
 const redisStopped = {

@@ -4,7 +4,7 @@ import type { Fence, Status } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { NodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { proofsByFence } from '../../../reconcilers/plan/power-off.ts';
-import { switchedOff, switchOn } from '../../../reconcilers/plan/switched-off.ts';
+import { poweredOffFinding, switchOn } from '../../../reconcilers/plan/switched-off.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import { ago, groupOf, now, openSwitchover, powerFence, unreachableFor } from '../group-of.ts';
 
@@ -84,7 +84,7 @@ for (const [what, off, expected] of cases)
   });
 
 test('whoever finds a node switched off reads how to switch it on', () => {
-  const message = (off: Off) => switchedOff(nodeOf(groupWith(off), 'ct101'))?.message;
+  const message = (off: Off) => poweredOffFinding(nodeOf(groupWith(off), 'ct101'))?.message;
   assert.match(message({ proof: 'PoweredOff' }) ?? '', /run: ssh root@power pct start 101$/);
   assert.match(
     message({ proof: 'PoweredOff', powerOn }) ?? '',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FailedAttempt } from '../../../crd/status.ts';
-import { askedInstead, requestOf } from '../../../reconcilers/primary/request.ts';
+import { requestedPrimary, requestOf } from '../../../reconcilers/primary/request.ts';
 import type { GroupOptions } from '../group-of.ts';
 import { ago, groupOf, now, openSwitchover } from '../group-of.ts';
 
@@ -89,7 +89,7 @@ for (const [what, options, expected] of cases)
   });
 
 test('in place of a dead primary, only what a person asks for counts, never the failback policy', () => {
-  const asked = (options: GroupOptions) => askedInstead(groupOf(options), 'ct100');
+  const asked = (options: GroupOptions) => requestedPrimary(groupOf(options), 'ct100');
   assert.equal(asked({ spec }), 'ct101');
   assert.equal(asked({ spec, status: failedOver, overrides: { failbackEpoch: 3 } }), 'ct101');
   assert.equal(asked({ spec: automatic, status: failedOver, nodes: inSyncFor(30) }), undefined);

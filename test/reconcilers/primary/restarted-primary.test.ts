@@ -4,7 +4,7 @@ import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../reconcilers/lineage/content.ts';
-import { admissible, heldBack } from '../../../reconcilers/plan/admission.ts';
+import { admissibleNodes, heldBack } from '../../../reconcilers/plan/admission.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import {
   ago,
@@ -148,7 +148,7 @@ test('the size of an append-only file admits no replica, and no snapshot begins 
   const stepAfter = (content: ContentResult) => {
     const group = groupOf({ nodes: { ct100: restarted({}, 2), ct101: standby(content) } });
     const [primary, replica] = [nodeOf(group, 'ct100'), nodeOf(group, 'ct101')];
-    assert.deepEqual(admissible(group, primary), [primary]);
+    assert.deepEqual(admissibleNodes(group, primary), [primary]);
     const held = heldBack(group, replica, primary);
     return [held?.finding.reason, held?.action?.step];
   };
@@ -169,7 +169,7 @@ test('a replica of a second primary loses its earlier admission, through which i
       ct102: { redis: replicaOf('ct101', own) },
     },
   });
-  const names = admissible(group, nodeOf(group, 'ct100')).map(({ name }) => name);
+  const names = admissibleNodes(group, nodeOf(group, 'ct100')).map(({ name }) => name);
   assert.deepEqual(names, ['ct100', 'ct101']);
 });
 

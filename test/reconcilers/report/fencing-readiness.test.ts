@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
-import { besideStandby, unfenced } from '../../../reconcilers/report/fencing-readiness.ts';
+import { controllerOnStandby, missingFencing } from '../../../reconcilers/report/fencing-readiness.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 import type { GroupOptions } from '../group-of.ts';
 import { crashed, groupOf, machine, powerFence, unreachableFor } from '../group-of.ts';
@@ -74,12 +74,12 @@ for (const [what, options, reason] of cases)
   test(`fencing ct100 is ${reason === undefined ? 'possible' : `in doubt (${reason})`} when ${what}`, () => {
     const group = groupOf(options);
     const place = { group, node: nodeOf(group, 'ct100') };
-    assert.equal((unfenced(place) ?? besideStandby(place))?.reason, reason);
+    assert.equal((missingFencing(place) ?? controllerOnStandby(place))?.reason, reason);
   });
 
 function adviceFor(failover: NonNullable<GroupOptions['failover']>, host = machine('running')): string {
   const group = groupOf({ spec: { units: [] }, failover, nodes: { ct100: { ...noWatchdog, host } } });
-  return unfenced({ group, node: nodeOf(group, 'ct100') })?.message ?? '';
+  return missingFencing({ group, node: nodeOf(group, 'ct100') })?.message ?? '';
 }
 
 test('a group without programs is told the line that gives it a lease, and its price', () => {

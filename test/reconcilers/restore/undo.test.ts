@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { undoOf } from '../../../controller/adapters/backup/undo.ts';
+import { undoBackupOf } from '../../../controller/adapters/backup/undo.ts';
 import type { RestoreResult, Restores } from '../../../crd/requests/restore-request.ts';
 import { withResult } from '../../../reconcilers/restore/undo.ts';
 
@@ -31,7 +31,7 @@ for (const [later, isUndone] of [
       last: results.success,
       undo,
     });
-    const answer = () => undoOf({}, { restores });
+    const answer = () => undoBackupOf({}, { restores });
     if (isUndone) assert.deepEqual(answer(), undo);
     else assert.throws(answer, /nothing to undo.*earlier restore is in january.*understudy backups/);
   });

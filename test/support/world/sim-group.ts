@@ -200,7 +200,7 @@ export class SimGroup {
           store: { get: () => this.#stored(), writeStatus: async (_key, status) => this.#write(status) },
           wall: this.wall,
           emit: (event) => {
-            if (event.kind === 'decided') this.#tracker.decided = event.decision;
+            if (event.kind === 'decided') this.#tracker.lastDecision = event.decision;
             this.events.push(event);
           },
         },

@@ -47,15 +47,15 @@ async function firstDifference(
   for (const database of new Set([...replica.databases, ...primary.databases])) {
     await Promise.all([replica.select(database), primary.select(database)]);
     for await (const keys of replica.scan()) {
-      const unequal = await diffTwice(keys, replica, primary);
-      if (unequal.length > 0)
-        return (await primary.read('EXISTS', unequal)).includes(':0') ? 'missingKey' : 'other';
+      const unequalKeys = await diffTwice(keys, replica, primary);
+      if (unequalKeys.length > 0)
+        return (await primary.read('EXISTS', unequalKeys)).includes(':0') ? 'missingKey' : 'other';
     }
     // Check the other direction too: a key that only the primary has may mean that the primary has lost a deletion.
     for await (const keys of primary.scan()) {
-      const found = await replica.read('EXISTS', keys);
-      const absent = keys.filter((_, at) => found[at] === ':0');
-      if ((await diffTwice(absent, replica, primary)).length > 0) return 'other';
+      const existsReplies = await replica.read('EXISTS', keys);
+      const absentKeys = keys.filter((_, at) => existsReplies[at] === ':0');
+      if ((await diffTwice(absentKeys, replica, primary)).length > 0) return 'other';
     }
   }
   return undefined;
@@ -73,14 +73,14 @@ async function differing(keys: readonly Buffer[], replica: LiveKeys, primary: Li
   // A match allows a resync, so a field counts as expired only if the clocks of both servers agree on that.
   const now = Math.min(replica.now, primary.now);
   return keys.filter((_, at) => {
-    if (isGone(own.payloads[at], now) && isGone(theirs.payloads[at], now)) return false;
+    if (isAbsent(own.payloads[at], now) && isAbsent(theirs.payloads[at], now)) return false;
     const [one = -1, other = -1] = [own.expiries[at], theirs.expiries[at]];
     const hasSameExpiry = one < 0 || other < 0 ? one === other : Math.abs(one - other) <= slackMs;
     return !hasSameExpiry || !isSamePayload(own.payloads[at], theirs.payloads[at], now);
   });
 }
 
-const isGone = (payload: BulkReply | undefined, now: number): boolean =>
+const isAbsent = (payload: BulkReply | undefined, now: number): boolean =>
   payload === null || (payload instanceof Buffer && hasOnlyExpiredFields(fromPayload(payload), now));
 
 function isSamePayload(one: BulkReply | undefined, other: BulkReply | undefined, now: number): boolean {

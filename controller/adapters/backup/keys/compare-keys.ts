@@ -30,7 +30,7 @@ export async function compareBatches(
   primary: LivePrimary,
   maxNames: number,
 ): Promise<Comparison> {
-  const found = {
+  const comparison = {
     compared: 0,
     expired: 0,
     missing: new KeyNames(maxNames),
@@ -41,32 +41,32 @@ export async function compareBatches(
   for await (const batch of batches) {
     const payloads = await primary.read('DUMP', batch);
     const now = primary.now();
-    const same: Entry[] = [];
+    const sameValued: Entry[] = [];
     for (const [index, entry] of batch.entries()) {
       const payload = payloads[index];
       if (hasExpired(entry, now)) {
-        found.expired += 1;
+        comparison.expired += 1;
         continue;
       }
-      found.compared += 1;
+      comparison.compared += 1;
       if (!(payload instanceof Buffer)) {
-        found.missing.add(entry);
+        comparison.missing.add(entry);
         continue;
       }
       const value = fromPayload(payload);
       const isLarge = entry.body.length + value.body.length > sliceBytes;
       if (isLarge ? await isSameLargeValue(entry, value, now) : isSameValue(entry, value, now))
-        same.push(entry);
-      else found.otherValue.add(entry);
+        sameValued.push(entry);
+      else comparison.otherValue.add(entry);
     }
     // Test once whether the server accepts PEXPIRETIME. Redis 6.2 has only PTTL.
-    hasAbsoluteExpiry ??= !(await primary.each(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])).some(
-      isRefusal,
-    );
-    const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(same, primary);
-    for (const entry of primary.unexpired(changed)) found.otherExpiry.add(entry);
+    hasAbsoluteExpiry ??= !(
+      await primary.sendEach(batch.slice(0, 1), ({ key }) => ['PEXPIRETIME', key])
+    ).some(isRefusal);
+    const changed = await (hasAbsoluteExpiry ? withOtherExpiry : withOtherTtl)(sameValued, primary);
+    for (const entry of primary.unexpired(changed)) comparison.otherExpiry.add(entry);
   }
-  return found;
+  return comparison;
 }
 
 async function withOtherExpiry(entries: readonly Entry[], primary: LivePrimary): Promise<Entry[]> {

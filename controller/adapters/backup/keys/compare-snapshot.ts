@@ -9,7 +9,7 @@ import { LiveKeys } from './live-keys.ts';
 import { LivePrimary } from './live-primary.ts';
 
 /** DUMP blocks the primary while it serializes a value, so larger ones than this are not compared. */
-const largestValueBytes = 16 * 1024 * 1024;
+const maxValueBytes = 16 * 1024 * 1024;
 
 /**
  * Compares a preserved snapshot (an RDB saved before a full resync) with the primary, and counts missing and changed keys.
@@ -24,7 +24,7 @@ export async function compareSnapshot(
   async function* smallEntries(): AsyncGenerator<readonly Entry[]> {
     for await (const batch of batchesOf(preservedCopy({ nodes }, snapshot).open(), reader)) {
       signal.throwIfAborted();
-      const small = batch.filter(({ body }) => body.length <= largestValueBytes);
+      const small = batch.filter(({ body }) => body.length <= maxValueBytes);
       hasLargeValue ||= small.length < batch.length;
       if (small.length > 0) yield small;
     }

@@ -8,7 +8,7 @@ import { rdbDatabase, rdbEntry, rdbFile, rdbHeader } from '../rdb/write-rdb.ts';
 import { LiveKeys } from './live-keys.ts';
 
 /** The RDB version of Redis 6.2. Later servers report theirs in FUNCTION DUMP. */
-const redis6Version = 9;
+const redis6RdbVersion = 9;
 /** What PTTL and PEXPIRETIME return. */
 const [noExpiry, noKey] = [-1, -2];
 /** How many keys to remember for deduplication. When its table shrinks, SCAN repeats only the bucket it returned last. */
@@ -29,26 +29,26 @@ export async function dumpReplica(
 ): Promise<RdbStream> {
   const keys = new LiveKeys(node, signal);
   try {
-    const start = await stateOf(keys, runId);
+    const start = await readState(keys, runId);
     const { replicationId, offset } = start;
-    return { replicationId, offset, content: rdbFile(partsOf(keys, runId, start)) };
+    return { replicationId, offset, content: rdbFile(rdbParts(keys, runId, start)) };
   } catch (cause) {
     keys.close();
     throw cause;
   }
 }
 
-async function stateOf(keys: LiveKeys, runId: string): Promise<State> {
+async function readState(keys: LiveKeys, runId: string): Promise<State> {
   const counts = await keys.open(runId);
-  const position = positionOfInfo(parseInfo(String(await ask(keys, 'INFO', 'default'))));
+  const position = positionOfInfo(parseInfo(String(await query(keys, 'INFO', 'default'))));
   if (position?.role !== 'replica') throw new Error('it is no longer a replica');
   return { replicationId: position.replicationId, offset: position.offset, counts };
 }
 
-const summaryOf = ({ replicationId, offset, counts }: State): string =>
+const fingerprintOf = ({ replicationId, offset, counts }: State): string =>
   [replicationId, offset, ...[...counts].filter(([, count]) => count > 0)].join(' ');
 
-async function* partsOf(keys: LiveKeys, runId: string, start: State): AsyncGenerator<readonly Buffer[]> {
+async function* rdbParts(keys: LiveKeys, runId: string, start: State): AsyncGenerator<readonly Buffer[]> {
   try {
     yield await headerAndFunctions(keys);
     for (const [database, count] of start.counts) {
@@ -61,7 +61,7 @@ async function* partsOf(keys: LiveKeys, runId: string, start: State): AsyncGener
           `database ${database} has ${plural(count, 'key')}, but ${written} ${forCount(written, 'was', 'were')} read`,
         );
     }
-    if (summaryOf(await stateOf(keys, runId)) !== summaryOf(start))
+    if (fingerprintOf(await readState(keys, runId)) !== fingerprintOf(start))
       throw new Error('its data changed while it was read');
   } finally {
     keys.close();
@@ -69,20 +69,20 @@ async function* partsOf(keys: LiveKeys, runId: string, start: State): AsyncGener
 }
 
 async function headerAndFunctions(keys: LiveKeys): Promise<Buffer[]> {
-  const server = String(await ask(keys, 'INFO', 'server'));
+  const server = String(await query(keys, 'INFO', 'server'));
   const valkey = /^valkey_version:(\S+)/m.exec(server)?.[1];
   const writer = valkey ?? /^redis_version:(\S+)/m.exec(server)?.[1] ?? '';
   const flavor = valkey === undefined ? 'Redis' : 'Valkey';
-  if (writer.startsWith('6.')) return rdbHeader({ flavor, writer, version: redis6Version });
+  if (writer.startsWith('6.')) return rdbHeader({ flavor, writer, version: redis6RdbVersion });
   // FUNCTION DUMP encodes the libraries as an RDB file does, so only its footer has to be cut off.
-  const functions = await ask(keys, 'FUNCTION', 'DUMP');
+  const functions = await query(keys, 'FUNCTION', 'DUMP');
   const { version } = fromPayload(functions);
   return [...rdbHeader({ flavor, writer, version }), functions.subarray(0, -footerBytes)];
 }
 
 /** Yields the keys of the selected database as RDB entries. Returns how many have no TTL. */
 async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], number> {
-  let persistent = 0;
+  let keysWithoutTtl = 0;
   for await (const names of withoutRepeats(keys.scan())) {
     const { payloads, expiries } = await keys.values(names);
     yield names.flatMap((key, at) => {
@@ -91,7 +91,7 @@ async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], num
       if (!(payload instanceof Buffer) || expiry === noKey) return [];
       const { metadata, type, body } = fromPayload(payload);
       if (type >= Opcode.lowest) throw new Error(`a value has the unknown format ${type}`);
-      if (expiry === noExpiry) persistent += 1;
+      if (expiry === noExpiry) keysWithoutTtl += 1;
       return rdbEntry({
         key,
         metadata,
@@ -101,24 +101,24 @@ async function* entriesOf(keys: LiveKeys): AsyncGenerator<readonly Buffer[], num
       });
     });
   }
-  return persistent;
+  return keysWithoutTtl;
 }
 
 async function* withoutRepeats(batches: AsyncIterable<readonly Buffer[]>): AsyncGenerator<Buffer[]> {
   let [older, recent] = [new Set<string>(), new Set<string>()];
   for await (const batch of batches) {
     if (recent.size >= rememberedKeys) [older, recent] = [recent, new Set()];
-    const fresh = batch.filter((key) => {
+    const newKeys = batch.filter((key) => {
       const name = key.toString('latin1');
       const isRepeat = recent.has(name) || older.has(name);
       recent.add(name);
       return !isRepeat;
     });
-    if (fresh.length > 0) yield fresh;
+    if (newKeys.length > 0) yield newKeys;
   }
 }
 
-async function ask(keys: LiveKeys, command: string, argument: string): Promise<Buffer> {
+async function query(keys: LiveKeys, command: string, argument: string): Promise<Buffer> {
   const [reply] = await keys.read(command, [Buffer.from(argument)]);
   if (reply instanceof Buffer) return reply;
   throw new Error(`${command} ${argument} gave an unexpected reply`);

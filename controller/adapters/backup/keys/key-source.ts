@@ -21,10 +21,10 @@ export interface KeySelection {
 /** Each call reads the selected keys again, in batches that stay within one database. */
 export type KeySource = () => AsyncIterable<readonly Entry[]>;
 
-const batchKeys = 1_000;
-const batchMemoryBytes = 524_288;
+const maxBatchKeys = 1_000;
+const maxBatchMemoryBytes = 524_288;
 /** An entry keeps its whole input chunk in memory, so a batch may span only this much of the file. */
-const batchSpanBytes = 4_194_304;
+const maxBatchSpanBytes = 4_194_304;
 
 class UnknownFormat extends Error {}
 
@@ -66,9 +66,9 @@ export async function* batchesOf(
     position += chunk.length;
     for (const entry of reader.feed(chunk)) {
       const isFull =
-        batch.length >= batchKeys ||
-        memoryBytes >= batchMemoryBytes ||
-        position - batchStart >= batchSpanBytes;
+        batch.length >= maxBatchKeys ||
+        memoryBytes >= maxBatchMemoryBytes ||
+        position - batchStart >= maxBatchSpanBytes;
       if (isFull || batch[0]?.database !== entry.database) {
         if (batch.length > 0) yield batch.splice(0);
         [batchStart, memoryBytes] = [position, 0];

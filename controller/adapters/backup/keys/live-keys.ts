@@ -6,10 +6,10 @@ import { isRefusal } from './live-primary.ts';
 
 /** A batch aims at this many bytes of values, and starts small because their sizes are unknown. */
 const batchBytes = 4_000_000;
-const [firstBatch, largestBatch] = [8, 2_000];
+const [firstBatch, maxBatch] = [8, 2_000];
 
 /** Commands that the controller sends. They write no keys, so they need no COMMAND INFO, which the ACL may forbid. */
-const ownCommands =
+const controllerCommands =
   /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
 
 export interface Values {
@@ -34,7 +34,7 @@ export class LiveKeys {
   #isRedis6 = false;
   /** The server's clock, less `performance.now()`. */
   #clockOffsetMs = Number.NaN;
-  #batch = firstBatch;
+  #scanCount = firstBatch;
 
   constructor(node: Pick<GroupNode, 'direct' | 'bulk'>, signal: AbortSignal) {
     this.#node = node;
@@ -73,7 +73,7 @@ export class LiveKeys {
   async *scan(): AsyncGenerator<readonly Buffer[]> {
     let cursor = '0';
     do {
-      const [next, keys] = (await this.#call('SCAN', cursor, 'COUNT', this.#batch)) as [Buffer, Buffer[]];
+      const [next, keys] = (await this.#call('SCAN', cursor, 'COUNT', this.#scanCount)) as [Buffer, Buffer[]];
       cursor = String(next);
       if (keys.length > 0) yield keys;
     } while (cursor !== '0');
@@ -88,7 +88,7 @@ export class LiveKeys {
       .map((reply) => Number(String(reply).slice(1)))
       .map((ms) => (ms < 0 ? ms : base + ms));
     const bytes = payloads.reduce((sum, payload) => sum + (payload?.length ?? 0), 1);
-    this.#batch = Math.min(largestBatch, 2 * this.#batch, Math.ceil((batchBytes * keys.length) / bytes));
+    this.#scanCount = Math.min(maxBatch, 2 * this.#scanCount, Math.ceil((batchBytes * keys.length) / bytes));
     return { payloads, expiries, isRelative };
   }
 
@@ -118,10 +118,10 @@ export class LiveKeys {
     // CONFIG RESETSTAT counts itself, and erases the others.
     if (names.includes('config|resetstat')) return true;
     // Ignore `emptyWrite`, with which the controller probes every primary. A client may send it too, so this is an estimate.
-    const others = names.filter((name) => !ownCommands.test(name) && name !== emptyWrite[0]);
+    const others = names.filter((name) => !controllerCommands.test(name) && name !== emptyWrite[0]);
     if (others.length === 0) return false;
-    const described = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);
-    return (described as ([Buffer, number, Buffer[]] | null)[]).some(
+    const commandInfos = await this.#call('COMMAND', 'INFO', ...others).catch(() => [null]);
+    return (commandInfos as ([Buffer, number, Buffer[]] | null)[]).some(
       (command) => command === null || command[2].some((flag) => String(flag) === 'write'),
     );
   }

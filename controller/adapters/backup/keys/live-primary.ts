@@ -13,7 +13,7 @@ export const isRefusal = (reply: BulkReply | undefined): boolean =>
 export const relativeSlackMs = 1_000;
 
 /** A connection that has been idle for this long, in ms, may have been closed by the server's `timeout`. */
-const idleMs = 900;
+const maxIdleMs = 900;
 
 interface Session {
   readonly client: BulkClient;
@@ -59,14 +59,14 @@ export class LivePrimary {
   }
 
   /** Pipelines one command per entry. All entries must be in one database. Error replies are returned, not thrown. */
-  async each(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
+  async sendEach(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
     const database = entries[0]?.database;
     if (database === undefined) return [];
     const session = await this.#session(this.#login);
     // SELECT is not pipelined: if it were refused, the commands would run in the wrong database.
     if (database !== session.database) {
       const [reply] = await this.#send(session, [['SELECT', String(database)]]);
-      if (reply !== '+OK') throw this.refusal(`SELECT ${database}`, reply);
+      if (reply !== '+OK') throw this.refusalError(`SELECT ${database}`, reply);
       session.database = database;
     }
     return this.#send(session, commandsFor(entries, command));
@@ -74,16 +74,16 @@ export class LivePrimary {
 
   /** Runs a read command for each key, and throws on an error reply. */
   async read(command: string, entries: readonly Entry[]): Promise<BulkReply[]> {
-    const replies = await this.each(entries, ({ key }) => [command, key]);
+    const replies = await this.sendEach(entries, ({ key }) => [command, key]);
     const refused = replies.find(isRefusal);
-    if (refused !== undefined) throw this.refusal(command, refused);
+    if (refused !== undefined) throw this.refusalError(command, refused);
     return replies;
   }
 
   /** Runs INFO, and returns a lookup for its numeric fields. A missing field reads as 0. */
   async info(): Promise<(field: string) => number> {
     const [reply] = await this.#send(await this.#session(undefined), [['INFO']]);
-    if (isRefusal(reply)) throw this.refusal('INFO', reply);
+    if (isRefusal(reply)) throw this.refusalError('INFO', reply);
     return (field) => Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(String(reply))?.[1] ?? 0);
   }
 
@@ -98,7 +98,7 @@ export class LivePrimary {
     return Math.min(...limits);
   }
 
-  refusal(what: string, reply: BulkReply | undefined): UnderstudyError {
+  refusalError(what: string, reply: BulkReply | undefined): UnderstudyError {
     const why = terminalText(String(reply).replace(/^-|\.$/g, ''));
     const message = `${this.name} refused ${what}: ${why}.`;
     if (why.startsWith('NOPERM'))
@@ -117,9 +117,9 @@ export class LivePrimary {
   }
 
   async #session(login: OtherLogin | undefined): Promise<Session> {
-    const known = this.#sessions.get(login);
-    if (known !== undefined && performance.now() - known.usedAt < idleMs) return known;
-    known?.client.close();
+    const cached = this.#sessions.get(login);
+    if (cached !== undefined && performance.now() - cached.usedAt < maxIdleMs) return cached;
+    cached?.client.close();
     const client = await this.#node.bulk?.(login).catch((cause: unknown) => {
       throw failureAt(`Cannot connect to the primary ${this.name}`, cause);
     });

@@ -49,7 +49,7 @@ export async function restoreKeys(
       if (total === 0) return;
       selection.progress.step(`copying its keys to ${primary.name}`);
       for await (const batch of source()) await restoreBatch(restore, batch);
-      await guard?.require(0);
+      await guard?.requireRoom(0);
     });
     return restore.counts;
   } catch (cause) {
@@ -73,8 +73,8 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
     // One key shows whether the database exists and the user has access.
     if (batch[0]?.database !== database) await primary.read('EXISTS', batch.slice(0, 1));
     database = batch[0]?.database ?? 0;
-    const live = primary.unexpired(batch);
-    const oversized = live.filter(({ key, body }) => key.length + body.length + commandBytes > limit);
+    const unexpired = primary.unexpired(batch);
+    const oversized = unexpired.filter(({ key, body }) => key.length + body.length + commandBytes > limit);
     const [tooLarge] = replace ? oversized : await missingOn(primary, oversized);
     if (tooLarge !== undefined)
       throw new UnderstudyError(
@@ -82,11 +82,11 @@ async function precheck({ primary, replace, guard }: Restore, source: KeySource)
         `${terminalText(tooLarge.key)} has ${formatBytes(tooLarge.body.length)}, and ${primary.name} accepts at most ${formatBytes(limit)} in one command. Raise proto-max-bulk-len and client-query-buffer-limit on every node.`,
       );
     if (guard === undefined) continue;
-    const added = await missingOn(primary, live);
-    growth += memoryOf(added);
-    margin = Math.max(margin, marginOf(replace ? live : added));
+    const newEntries = await missingOn(primary, unexpired);
+    growth += memoryOf(newEntries);
+    margin = Math.max(margin, marginOf(replace ? unexpired : newEntries));
   }
-  await guard?.require(growth + margin);
+  await guard?.requireRoom(growth + margin);
   return total;
 }
 
@@ -98,13 +98,13 @@ async function missingOn(primary: LivePrimary, entries: readonly Entry[]): Promi
 async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<void> {
   const { primary, replace, guard, counts } = restore;
   // With REPLACE, restoring an expired key would delete the live one.
-  const live = primary.unexpired(batch);
-  const entries = replace ? live : await missingOn(primary, live);
-  counts.expired += batch.length - live.length;
-  counts.kept += live.length - entries.length;
-  await guard?.require(memoryOf(entries) + marginOf(entries));
+  const unexpired = primary.unexpired(batch);
+  const entries = replace ? unexpired : await missingOn(primary, unexpired);
+  counts.expired += batch.length - unexpired.length;
+  counts.kept += unexpired.length - entries.length;
+  await guard?.requireRoom(memoryOf(entries) + marginOf(entries));
   restore.inFlight = entries.length;
-  const replies = await primary.each(entries, (entry) => {
+  const replies = await primary.sendEach(entries, (entry) => {
     const command = ['RESTORE', entry.key, String(entry.expiresAt ?? 0), toPayload(entry), 'ABSTTL'];
     if (replace) command.push('REPLACE');
     return command;
@@ -115,7 +115,7 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<
     const reply = replies[index];
     if (reply === '+OK') counts.restored += 1;
     else if (String(reply).startsWith('-BUSYKEY')) counts.kept += 1;
-    else failure ??= primary.refusal(`the key ${terminalText(key)}`, reply);
+    else failure ??= primary.refusalError(`the key ${terminalText(key)}`, reply);
   });
   if (failure !== undefined) throw failure;
 }
@@ -137,7 +137,7 @@ class MemoryGuard {
   }
 
   /** Throws UnderstudyError if `bytes` more do not fit, or if keys were evicted since the first call. */
-  async require(bytes: number): Promise<void> {
+  async requireRoom(bytes: number): Promise<void> {
     const { name } = this.#primary;
     const info = await this.#primary.info();
     this.#evictedBefore ??= info('evicted_keys');

@@ -17,23 +17,23 @@ export class SidecarStore implements FileStore {
   }
 
   async names(): Promise<readonly string[]> {
-    return String(await this.#ask('list'))
+    return String(await this.#request('list'))
       .split('\n')
       .filter(Boolean);
   }
 
   async freeBytes(): Promise<number> {
-    return Number(String(await this.#ask('free')));
+    return Number(String(await this.#request('free')));
   }
 
   async write(name: string, content: AsyncIterable<Buffer>): Promise<void> {
     const digest = createHash('sha256');
-    await this.#ask(`begin ${name}`);
+    await this.#request(`begin ${name}`);
     for await (const block of inBlocks(content, blockBytes)) {
       digest.update(block);
-      await this.#ask(`append ${name} ${block.length}`, block);
+      await this.#request(`append ${name} ${block.length}`, block);
     }
-    await this.#ask(`commit ${name} ${digest.digest('hex')}`);
+    await this.#request(`commit ${name} ${digest.digest('hex')}`);
   }
 
   async read(name: string): Promise<AsyncIterable<Buffer>> {
@@ -41,7 +41,7 @@ export class SidecarStore implements FileStore {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#ask(`remove ${name}`);
+    await this.#request(`remove ${name}`);
   }
 
   close(): void {
@@ -50,14 +50,14 @@ export class SidecarStore implements FileStore {
 
   async *#blocksOf(name: string): AsyncGenerator<Buffer> {
     for (let index = 0; ; index += 1) {
-      const block = await this.#ask(`read ${name} ${index}`);
+      const block = await this.#request(`read ${name} ${index}`);
       yield block;
       if (block.length < blockBytes) return;
     }
   }
 
   /** Sends the sidecar a request and returns its output. A reply ends with + for success or - for failure. */
-  async #ask(request: string, input?: Buffer): Promise<Buffer> {
+  async #request(request: string, input?: Buffer): Promise<Buffer> {
     const id = randomUUID();
     if (input !== undefined) await this.#client.callBuffer('SET', `input:${id}`, input, 'EX', replySeconds);
     await this.#client.callBuffer('RPUSH', 'requests', `${id} ${request}`);

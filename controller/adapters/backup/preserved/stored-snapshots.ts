@@ -30,7 +30,7 @@ interface StoredOptions {
 }
 
 /** How often (ms) a store with snapshots is listed, in case somebody has deleted one there. */
-const listingMs = 30_000;
+const listIntervalMs = 30_000;
 
 /** Names a snapshot's label: a marker file, written last, whose name has the size and replication position. */
 const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
@@ -104,14 +104,14 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 
   async refresh(): Promise<void> {
-    this.#listingDueAt = performance.now() + listingMs;
+    this.#listingDueAt = performance.now() + listIntervalMs;
     if (this.#copying?.state === 'running') return;
-    const used = this.#options.places.filter(
+    const placesToList = this.#options.places.filter(
       (place) =>
         (place.getsDamagedFiles === true && this.#listedRunId !== this.#runId) ||
         this.#copies.some(({ path }) => this.#placeOf(path) === place),
     );
-    await Promise.allSettled(used.map((place) => this.#runAndList(place, async () => undefined)));
+    await Promise.allSettled(placesToList.map((place) => this.#runAndList(place, async () => undefined)));
   }
 
   async pull(command: PullCommand): Promise<Outcome> {
@@ -175,13 +175,13 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     const [{ folder }, listing, runId] = [place, {}, this.#runId];
     this.#listings.set(folder, listing);
     const names = await store.names();
-    const found = names.flatMap((name) => parseLabel(folder, name) ?? []);
+    const listed = names.flatMap((name) => parseLabel(folder, name) ?? []);
     if (place === this.#options.places[0]) this.#freeBytes = await store.freeBytes?.();
     if (this.#listings.get(folder) !== listing) return;
     if (place.getsDamagedFiles === true) this.#listedRunId = runId;
     const others = this.#copies.filter(({ path }) => dirname(path) !== folder);
     this.#ranks.set(folder, ranksIn(names));
-    this.#copies = [...found, ...others].sort((one, other) => this.#rankOf(other) - this.#rankOf(one));
+    this.#copies = [...listed, ...others].sort((one, other) => this.#rankOf(other) - this.#rankOf(one));
   }
 
   #rankOf({ path }: HostCopy): number {
@@ -191,30 +191,30 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   async #save({ folder }: SnapshotPlace, store: FileStore, command: PullCommand): Promise<void> {
     const [{ epoch, keep }, { signal }] = [command, this.#closed];
     const name = `${new Date(Date.now()).toISOString().replaceAll(':', '-')}-epoch${epoch}-dump.rdb`;
-    const made = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
+    const snapshot = { path: `${folder}/${name}`, bytes: 0, epoch, replicationId: '', offset: 0 };
     const { open } = this.#options;
     // Open the stream lazily, so that Redis forks only once the store is ready for the data.
     async function* content(): AsyncGenerator<Buffer> {
       const { content: chunks, ...position } = await open(command, signal);
-      Object.assign(made, position);
+      Object.assign(snapshot, position);
       yield* tapped(chunks, ({ length }) => {
         signal.throwIfAborted();
-        made.bytes += length;
+        snapshot.bytes += length;
       });
     }
     const ranks = [...ranksIn(await store.names()).values(), ...this.#copies.map((one) => this.#rankOf(one))];
     const rank = Math.max(0, ...ranks) + 1;
     await store.write(name, content());
     if (rank > dateIn(name)) await store.write(`${name}_rank_${rank}`, oneChunk('\n'));
-    await store.write(labelOf(made), oneChunk('\n'));
-    const older = this.#copies.filter(({ path }) => path !== made.path);
-    for (const { path } of splitByRetention(made, older, keep).surplus)
+    await store.write(labelOf(snapshot), oneChunk('\n'));
+    const older = this.#copies.filter(({ path }) => path !== snapshot.path);
+    for (const { path } of splitByRetention(snapshot, older, keep).surplus)
       if (dirname(path) === folder) await removeFrom(store, path);
   }
 }
 
 /** Deletes a snapshot's files, the label before the data: a label without its snapshot would allow a resync. */
 async function removeFrom(store: FileStore, path: string): Promise<void> {
-  const own = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
-  for (const name of own.sort().reverse()) await store.remove(name);
+  const fileNames = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
+  for (const name of fileNames.sort().reverse()) await store.remove(name);
 }

@@ -2,7 +2,7 @@ import { Damaged } from '../failures.ts';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
 import { hasOnlyExpiredFields, type StoredValue } from './stored-value.ts';
-import { keyMetadata, keyMetadataOpcode, moduleData, typeOf, ValueType, value } from './value-grammar.ts';
+import { keyMetadata, keyMetadataOpcode, moduleData, readValue, typeOf, ValueType } from './value-grammar.ts';
 
 export interface RdbSummary {
   readonly flavor: 'Redis' | 'Valkey';
@@ -61,7 +61,7 @@ export class RdbReader {
   /** A module has stored data outside any key. */
   hasModuleState = false;
   readonly #scanner = new Scanner((input) => this.#readFile(input));
-  readonly #wants: ((key: Buffer) => boolean) | undefined;
+  readonly #keyFilter: ((key: Buffer) => boolean) | undefined;
   readonly #modules = new Set<string>();
   readonly #crc = new Crc64();
   readonly #entries: Entry[] = [];
@@ -75,8 +75,8 @@ export class RdbReader {
   #databases = 1;
   #isKnownFormat = true;
 
-  constructor(wants?: (key: Buffer) => boolean) {
-    this.#wants = wants;
+  constructor(keyFilter?: (key: Buffer) => boolean) {
+    this.#keyFilter = keyFilter;
   }
 
   /** Parses a chunk, and returns the keys that it completes and that pass `keyFilter`. Throws Damaged. */
@@ -144,20 +144,20 @@ export class RdbReader {
         yield 8;
         expiresAt = input.bytes.readBigInt64LE();
       } else if (typeOf(type, version) === keyMetadataOpcode) {
-        input.record();
+        input.startRecording();
         yield* keyMetadata(input, this.#modules);
-        metadata = Buffer.concat([Buffer.of(type), input.recorded()]);
+        metadata = Buffer.concat([Buffer.of(type), input.stopRecording()]);
       } else {
         if (type > ValueType.array) throw new RangeError(`unknown type ${type}`);
         // Keys and strings are read here, because a generator for each costs more than reading them.
         input.memoryBytes = 0;
-        yield this.#wants === undefined ? Token.skippedString : Token.string;
+        yield this.#keyFilter === undefined ? Token.skippedString : Token.string;
         const key = input.bytes;
-        const isWanted = this.#wants?.(key) === true;
-        if (isWanted) input.record();
+        const isWanted = this.#keyFilter?.(key) === true;
+        if (isWanted) input.startRecording();
         if (type === ValueType.string) yield Token.skippedString;
         else if (type === ValueType.module) this.#modules.add(yield* moduleData(input));
-        else yield* value(input, typeOf(type, version));
+        else yield* readValue(input, typeOf(type, version));
         this.#keys += 1;
         const { memoryBytes } = input;
         if (isWanted)
@@ -169,7 +169,7 @@ export class RdbReader {
             metadata,
             type,
             version,
-            body: input.recorded(),
+            body: input.stopRecording(),
           });
         expiresAt = undefined;
         metadata = undefined;

@@ -24,7 +24,7 @@ export class Scanner {
   #at = 0;
   #recorded: Buffer[] | undefined;
   #recordFrom = 0;
-  #hasExcess = false;
+  #hasExtraInput = false;
   #isSkipping = false;
 
   constructor(grammar: (scanner: Scanner) => Grammar) {
@@ -33,7 +33,7 @@ export class Scanner {
 
   /** True if the grammar has ended exactly at the end of the input. */
   get isComplete(): boolean {
-    return this.#next?.done === true && this.#at === this.#buffer.length && !this.#hasExcess;
+    return this.#next?.done === true && this.#at === this.#buffer.length && !this.#hasExtraInput;
   }
 
   /** The number of buffered bytes that no token has consumed yet. */
@@ -44,7 +44,7 @@ export class Scanner {
   /** Advances the grammar as far as this chunk allows. Throws RangeError on input that the grammar does not know. */
   feed(chunk: Buffer): void {
     this.#next ??= this.#grammar.next(0);
-    if (this.#next.done === true) this.#hasExcess ||= chunk.length > 0;
+    if (this.#next.done === true) this.#hasExtraInput ||= chunk.length > 0;
     else this.#append(chunk);
     while (this.#next.done !== true) {
       const start = this.#at;
@@ -64,13 +64,13 @@ export class Scanner {
     return Number.isSafeInteger(length) ? BigInt(length) : this.#buffer.readBigUInt64BE(this.#at - 8);
   }
 
-  record(): void {
+  startRecording(): void {
     this.#recorded = [];
     this.#recordFrom = this.#at;
   }
 
   /** Returns the raw input since `startRecording`. */
-  recorded(): Buffer {
+  stopRecording(): Buffer {
     const parts = this.#recorded ?? [];
     const last = this.#buffer.subarray(this.#recordFrom, this.#at);
     this.#recorded = undefined;
@@ -87,18 +87,18 @@ export class Scanner {
 
   #read(token: number): number {
     if (token === Token.byte) return this.#buffer[this.#at++] ?? incomplete;
-    if (token === Token.length) return this.#length();
-    return token > 0 ? this.#raw(token) : this.#string(token === Token.skippedString);
+    if (token === Token.length) return this.#readLength();
+    return token > 0 ? this.#readRaw(token) : this.#readString(token === Token.skippedString);
   }
 
-  #raw(count: number): number {
+  #readRaw(count: number): number {
     if (this.#at + count > this.#buffer.length) return incomplete;
     this.bytes = this.#buffer.subarray(this.#at, this.#at + count);
     this.#at += count;
     return 0;
   }
 
-  #length(): number {
+  #readLength(): number {
     const at = this.#at;
     const tag = this.#buffer[at];
     if (tag === undefined) return incomplete;
@@ -110,15 +110,15 @@ export class Scanner {
     return tag === 0x80 ? this.#buffer.readUInt32BE(at + 1) : Number(this.#buffer.readBigUInt64BE(at + 1));
   }
 
-  #string(isSkipped: boolean): number {
+  #readString(isSkipped: boolean): number {
     const tag = this.#buffer[this.#at] ?? 0;
     const isInteger = tag >= 0xc0 && tag < lzfTag;
     if (isInteger || tag === lzfTag) this.#at += 1;
-    const storedBytes = isInteger ? 1 << (tag & 3) : this.#length();
-    const fullBytes = tag === lzfTag ? this.#length() : storedBytes;
+    const storedBytes = isInteger ? 1 << (tag & 3) : this.#readLength();
+    const fullBytes = tag === lzfTag ? this.#readLength() : storedBytes;
     if (storedBytes === incomplete || fullBytes === incomplete) return incomplete;
     if (isSkipped) this.#at += storedBytes;
-    else if (this.#raw(storedBytes) === incomplete) return incomplete;
+    else if (this.#readRaw(storedBytes) === incomplete) return incomplete;
     else if (isInteger) this.bytes = Buffer.from(String(this.bytes.readIntLE(0, storedBytes)));
     else if (tag === lzfTag) this.bytes = lzf(this.bytes, fullBytes);
     this.memoryBytes += fullBytes + stringOverhead;

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { attempt } from '../../../ports/error-code.ts';
 import { Crc64 } from './crc64.ts';
 import { type Grammar, Scanner, Token } from './scanner.ts';
-import { keyMetadata, keyMetadataOpcode, typeOf, ValueType, type Visit, value } from './value-grammar.ts';
+import { keyMetadata, keyMetadataOpcode, readValue, typeOf, ValueType, type Visit } from './value-grammar.ts';
 
 /** A serialized value. RDB files, DUMP and RESTORE share this form. */
 export interface StoredValue {
@@ -18,7 +18,7 @@ export interface StoredValue {
 /** A DUMP payload ends with the RDB version and a checksum. */
 export const footerBytes = 10;
 
-const none: Buffer = Buffer.alloc(0);
+const noBytes: Buffer = Buffer.alloc(0);
 
 export function fromPayload(payload: Buffer): StoredValue {
   const metadata = payload[0] === keyMetadataOpcode ? attempt(() => metadataOf(payload)) : undefined;
@@ -37,7 +37,7 @@ function metadataOf(payload: Buffer): Buffer | undefined {
   return scanner.pendingBytes > footerBytes ? payload.subarray(0, -scanner.pendingBytes) : undefined;
 }
 
-export function toPayload({ metadata = none, type, body, version }: StoredValue): Buffer {
+export function toPayload({ metadata = noBytes, type, body, version }: StoredValue): Buffer {
   const payload = Buffer.allocUnsafe(metadata.length + 1 + body.length + footerBytes);
   payload.set(metadata);
   payload[metadata.length] = type;
@@ -71,7 +71,7 @@ function runToEnd<T>(steps: Steps<T>): T {
 }
 
 function* compareSteps(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
-  if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? none)) return false;
+  if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? noBytes)) return false;
   if (one.type === other.type && one.body.equals(other.body)) return true;
   // Compare strings as buffers: the largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
   if (one.type === ValueType.string || other.type === ValueType.string)
@@ -127,7 +127,7 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
 
 /** Calls `visit` for each element of the value. Returns false if the format is unknown. */
 function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
-  const scanner = new Scanner((input) => value(input, typeOf(type, version), visit));
+  const scanner = new Scanner((input) => readValue(input, typeOf(type, version), visit));
   try {
     for (let at = 0; at < body.length; ) {
       // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic time.

@@ -6,7 +6,7 @@ type Visit = (parts: readonly string[]) => void;
 const idBytes = 16;
 const timeBytes = 8;
 /** Approximate memory of a pending entry in a server. */
-const pendingBytes = 128;
+const pendingEntryBytes = 128;
 const EntryFlag = { deleted: 1, sameFields: 2 } as const;
 
 /**
@@ -21,14 +21,14 @@ export function* stream(input: Scanner, revision: number, visit?: Visit): Gramma
     if (visit !== undefined) visitEntries(firstId, listpack(input.bytes), visit);
   }
   yield Token.length; // entries
-  const lastId = yield* id(input);
+  const lastId = yield* readId(input);
   visit?.(['last', lastId]);
   if (revision >= 2) yield* skipLengths(5); // first ID, highest deleted ID, entries added
-  for (let left = yield Token.length; left > 0; left -= 1) yield* group(input, revision, visit);
+  for (let left = yield Token.length; left > 0; left -= 1) yield* readGroup(input, revision, visit);
   if (revision >= 4) yield* skipProducers();
 }
 
-function* id(input: Scanner): Grammar<string> {
+function* readId(input: Scanner): Grammar<string> {
   return `${input.exact(yield Token.length)}-${input.exact(yield Token.length)}`;
 }
 
@@ -36,26 +36,26 @@ function* skipLengths(count: number): Grammar {
   for (let left = count; left > 0; left -= 1) yield Token.length;
 }
 
-function* group(input: Scanner, revision: number, visit?: Visit): Grammar {
+function* readGroup(input: Scanner, revision: number, visit?: Visit): Grammar {
   yield Token.string;
-  const parts = ['group', input.bytes.toString('latin1'), yield* id(input)];
+  const parts = ['group', input.bytes.toString('latin1'), yield* readId(input)];
   visit?.(parts);
   if (revision >= 2) yield Token.length; // entries read
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield idBytes + timeBytes;
     yield Token.length; // deliveries
-    input.memoryBytes += pendingBytes;
+    input.memoryBytes += pendingEntryBytes;
   }
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield Token.string;
     const consumer = input.bytes.toString('latin1');
     yield revision >= 3 ? 2 * timeBytes : timeBytes;
-    yield* pending(input, ['pending', consumer], visit);
+    yield* readPending(input, ['pending', consumer], visit);
   }
-  if (revision >= 5) yield* pending(input, ['released'], visit);
+  if (revision >= 5) yield* readPending(input, ['released'], visit);
 }
 
-function* pending(input: Scanner, owner: readonly string[], visit?: Visit): Grammar {
+function* readPending(input: Scanner, owner: readonly string[], visit?: Visit): Grammar {
   for (let left = yield Token.length; left > 0; left -= 1) {
     yield idBytes;
     visit?.([...owner, input.bytes.toString('hex')]);

@@ -52,18 +52,18 @@ const plainListNode = 1;
 const textOf = (input: Scanner): string => input.bytes.toString('latin1');
 
 /** Parses one RDB collection of a built-in type; each `yield` reads a token. Without `visit`, the value is only skipped. */
-export function* value(input: Scanner, type: number, visit?: Visit): Grammar {
-  const string = visit === undefined ? Token.skippedString : Token.string;
+export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar {
+  const stringToken = visit === undefined ? Token.skippedString : Token.string;
   switch (type) {
     case ValueType.set:
-      for (let left = yield Token.length; left > 0; left -= 1) {
-        yield string;
+      for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
+        yield stringToken;
         visit?.('set', [textOf(input)]);
       }
       return;
     case ValueType.zset:
-      for (let left = yield Token.length; left > 0; left -= 1) {
-        yield string;
+      for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
+        yield stringToken;
         const member = input.bytes;
         yield 8;
         visit?.('zset', [member.toString('latin1'), String(input.bytes.readDoubleLE())]);
@@ -71,9 +71,9 @@ export function* value(input: Scanner, type: number, visit?: Visit): Grammar {
       return;
     case ValueType.listZiplists:
     case ValueType.listListpacks:
-      for (let left = yield Token.length; left > 0; left -= 1) {
+      for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
         const isPlain = type === ValueType.listListpacks && (yield Token.length) === plainListNode;
-        yield string;
+        yield stringToken;
         if (visit === undefined) continue;
         const decode = type === ValueType.listZiplists ? ziplist : listpack;
         for (const element of isPlain ? [textOf(input)] : decode(input.bytes)) visit('list', [element]);
@@ -82,11 +82,11 @@ export function* value(input: Scanner, type: number, visit?: Visit): Grammar {
     case ValueType.hash:
     case ValueType.hashWithTtls:
     case ValueType.valkeyHashWithTtls:
-      return yield* hash(input, type, visit);
+      return yield* readHash(input, type, visit);
     case ValueType.array:
-      return yield* array(input, visit);
+      return yield* readArray(input, visit);
     default:
-      if (!streams.includes(type)) return yield* compact(input, type, visit);
+      if (!streams.includes(type)) return yield* readCompact(input, type, visit);
       return yield* stream(input, streams.indexOf(type) + 1, visit && ((parts) => visit('stream', parts)));
   }
 }
@@ -104,7 +104,7 @@ const layouts: Readonly<Record<number, Layout>> = {
 };
 
 /** Parses a small collection that is stored as one string: an intset, ziplist or listpack. */
-function* compact(input: Scanner, type: number, visit?: Visit): Grammar {
+function* readCompact(input: Scanner, type: number, visit?: Visit): Grammar {
   const layout = layouts[type];
   if (layout === undefined) throw new RangeError(`unknown type ${type & 0xff}`);
   if (type === ValueType.hashListpackWithTtls) yield 8; // earliest expiry
@@ -119,31 +119,31 @@ function* compact(input: Scanner, type: number, visit?: Visit): Grammar {
   }
 }
 
-function* hash(input: Scanner, type: number, visit?: Visit): Grammar {
-  const string = visit === undefined ? Token.skippedString : Token.string;
-  const earliest = type === ValueType.hashWithTtls ? yield* time(input) : undefined;
-  for (let left = yield Token.length; left > 0; left -= 1) {
+function* readHash(input: Scanner, type: number, visit?: Visit): Grammar {
+  const stringToken = visit === undefined ? Token.skippedString : Token.string;
+  const earliest = type === ValueType.hashWithTtls ? yield* readTime(input) : undefined;
+  for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
     const offset = earliest === undefined ? 0 : yield Token.length;
-    yield string;
+    yield stringToken;
     const field = input.bytes;
-    yield string;
+    yield stringToken;
     const content = input.bytes;
     let expiry = offset === 0 ? 0 : (earliest ?? 0) + offset - 1;
-    if (type === ValueType.valkeyHashWithTtls) expiry = Math.max(0, yield* time(input));
+    if (type === ValueType.valkeyHashWithTtls) expiry = Math.max(0, yield* readTime(input));
     visit?.('hash', [field.toString('latin1'), content.toString('latin1'), String(expiry)]);
   }
 }
 
-function* time(input: Scanner): Grammar<number> {
+function* readTime(input: Scanner): Grammar<number> {
   yield 8;
   return Number(input.bytes.readBigInt64LE());
 }
 
-function* array(input: Scanner, visit?: Visit): Grammar {
+function* readArray(input: Scanner, visit?: Visit): Grammar {
   const count = yield Token.length;
   const cursor = (yield Token.length) === 1 ? input.exact(yield Token.length) : -1;
   visit?.('array', [String(cursor)]);
-  for (let left = count; left > 0; left -= 1) {
+  for (let remaining = count; remaining > 0; remaining -= 1) {
     const index = input.exact(yield Token.length);
     const tag = yield Token.length;
     const isNumber = tag === 1 || tag === 2;
@@ -159,7 +159,7 @@ const moduleFields = [undefined, Token.length, Token.length, 4, 8, Token.skipped
 export function* moduleData(input: Scanner): Grammar<string> {
   const id = Buffer.alloc(8);
   id.writeBigUInt64BE(input.exact(yield Token.length));
-  yield* moduleValue(input);
+  yield* skipModuleValue(input);
   return id.toString('base64url').slice(0, 9);
 }
 
@@ -168,16 +168,16 @@ export const keyMetadataOpcode = 243;
 
 /** Skips the data after `keyMetadataOpcode`. Adds to `required` each metadata class that a server needs to load the key. */
 export function* keyMetadata(input: Scanner, required?: Set<string>): Grammar {
-  for (let left = yield Token.length; left > 0; left -= 1) {
+  for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {
     yield 4;
     // 24 bits of name, 5 of version and 3 of flags. The lowest flag lets a server ignore the class.
     const spec = Buffer.from(input.bytes).reverse();
     if ((spec.readUInt8(3) & 1) === 0) required?.add(`META-${spec.toString('base64url', 0, 3)}`);
-    yield* moduleValue(input);
+    yield* skipModuleValue(input);
   }
 }
 
-function* moduleValue(input: Scanner): Grammar {
+function* skipModuleValue(input: Scanner): Grammar {
   for (let opcode = yield Token.length; opcode !== 0; opcode = yield Token.length) {
     const field = moduleFields[opcode];
     if (field === undefined) throw new RangeError(`unknown module opcode ${opcode}`);

@@ -76,16 +76,16 @@ export class AgentFence implements FencePort {
       const said = lastErrors(run.stderr, call.secrets);
       return unknown(`${agent.name} off: not confirmed within ${limitMs / 1_000} s${said && `: ${said}`}.`);
     }
-    if (run.kind === 'unstarted') return unusable(this.#failure(call, 'off', run));
+    if (run.kind === 'unstarted') return unusable(this.#failureText(call, 'off', run));
     switch (commandResult(agent.name, run)) {
       case 'switchedOff':
         return { kind: 'done', switchedOff: true };
       case 'alreadyOff':
         return { kind: 'done', switchedOff: false };
       case 'unsent':
-        return unusable(this.#failure(call, 'off', run));
+        return unusable(this.#failureText(call, 'off', run));
       case 'failed':
-        return unknown(this.#failure(call, 'off', run));
+        return unknown(this.#failureText(call, 'off', run));
       case 'unconfirmed': {
         const after = await this.#status(call);
         return after.kind === 'done' ? done : unknown(`${agent.name} off is not confirmed: ${after.message}`);
@@ -103,7 +103,7 @@ export class AgentFence implements FencePort {
     if ('kind' in call) return call;
     const run = await this.#run(call, 'on');
     if (run.kind === 'exited' && run.code === 0) return done;
-    const message = this.#failure(call, 'on', run);
+    const message = this.#failureText(call, 'on', run);
     return run.kind === 'killed' ? unknown(message) : refused('PowerOnFailed', message);
   }
 
@@ -117,14 +117,14 @@ export class AgentFence implements FencePort {
     if (run.kind === 'exited' && run.code === 2 && /^Status: OFF$/m.test(run.stdout)) return done;
     if (run.kind === 'exited' && run.code === 0 && /^Status: ON$/m.test(run.stdout))
       return refused('FenceNotConfirmed', `${this.#options.agent.name} reports that the machine is on.`);
-    const message = this.#failure(call, 'status', run);
+    const message = this.#failureText(call, 'status', run);
     if (run.kind === 'killed') return unknown(message);
     const isVague = run.kind === 'exited' && /Connection failed$/m.test(run.stderr);
-    return unusable(isVague ? await this.#withCause(message, call) : message);
+    return unusable(isVague ? await this.#withDiagnosis(message, call) : message);
   }
 
   /** Appends a diagnosis: fence_pve says "Connection failed" for a bad certificate, a closed port and a hung API alike. */
-  async #withCause(message: string, { deadline }: Call): Promise<string> {
+  async #withDiagnosis(message: string, { deadline }: Call): Promise<string> {
     const { agent, trustStore } = this.#options;
     const { ip, ipport = '8006', ssl_insecure: insecure = '0' } = agent.parameters ?? {};
     const port = Number(ipport);
@@ -139,7 +139,7 @@ export class AgentFence implements FencePort {
     return runAgent(path, [...lines, `action=${action}`, ''].join('\n'), limit, this.#closed.signal);
   }
 
-  #failure({ secrets }: Call, action: string, run: AgentRun): string {
+  #failureText({ secrets }: Call, action: string, run: AgentRun): string {
     const { agent, limitMs } = this.#options;
     const subject = `${agent.name} ${action}`;
     if (run.kind === 'unstarted') return `${subject}: the agent cannot be started (${run.code}).`;
@@ -155,7 +155,7 @@ export class AgentFence implements FencePort {
     try {
       const secrets = await deadline.race(this.#readSecrets(), undefined);
       if (secrets === undefined) return unusable(`${field}.parametersFrom could not be read in time.`);
-      const lines = [...Object.entries(agent.parameters ?? {}), ...secrets].flatMap(lineOf);
+      const lines = [...Object.entries(agent.parameters ?? {}), ...secrets].flatMap(parameterLine);
       if (inCluster && usesMachineLogin(agent.name, lines))
         return unusable(`${field} needs its own credentials: in a cluster it cannot use the controller's.`);
       return { path, lines, secrets: secrets.map(([, value]) => value), deadline };
@@ -189,7 +189,7 @@ function usesMachineLogin(name: string, lines: readonly string[]): boolean {
 
 const isFalse = (value: string): boolean => /^(0|no|off|false)$/i.test(value);
 
-function lineOf([name, value]: readonly [string, string]): string[] {
+function parameterLine([name, value]: readonly [string, string]): string[] {
   if (flagParameters.includes(name) && isFalse(value)) return [];
   // Agents strip white space and one pair of quotes, so quote a value that would lose either.
   return [/^["\s]|\s$/.test(value) ? `${name}="${value}"` : `${name}=${value}`];

@@ -12,8 +12,8 @@ const unescaped = (text: string, escapes: RegExp): string =>
   text.replace(escapes, (_all, character = '') => (character === '\n' ? '' : character));
 
 /** Parses an EnvironmentFile= into name-value pairs, with the quoting rules of systemd.exec(5). Throws UnitInvalid. */
-export function parseEnvironmentFile(saved: string, path: string): [string, string][] {
-  const text = saved.replace(/\r\n?/g, '\n');
+export function parseEnvironmentFile(content: string, path: string): [string, string][] {
+  const text = content.replace(/\r\n?/g, '\n');
   const statements = [...text.matchAll(statement)];
   const parsed = statements.map(([whole]) => whole).join('');
   if (parsed !== text)

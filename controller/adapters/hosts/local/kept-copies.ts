@@ -35,7 +35,7 @@ export class KeptCopies {
   /** Copies an RDB file, waiting up to `foregroundMs`. Throws PreserveImpossible. A failed copy leaves no partial file. */
   async begin(folder: string, command: CopyCommand): Promise<CopiedFile | 'underway'> {
     const { path, replicationId, offset } = command;
-    const write = (target: string) => copyWhole(path, target).then(() => ({ replicationId, offset }));
+    const write = (target: string) => cloneOrCopy(path, target).then(() => ({ replicationId, offset }));
     return new Deadline(foregroundMs).race(this.start(folder, command, { path, write }), 'underway' as const);
   }
 
@@ -65,7 +65,7 @@ export class KeptCopies {
   view(folder: string): SnapshotDisk {
     const index = readIndex(folder);
     return {
-      ...(index === undefined ? {} : listedCopies(existing(index, folder))),
+      ...(index === undefined ? {} : listedCopies(entriesOnDisk(index, folder))),
       ...(this.#running === undefined ? {} : { copying: { state: 'running' } }),
       ...(this.#failure === undefined ? {} : { copying: { state: 'failed', message: this.#failure } }),
     };
@@ -82,7 +82,7 @@ function readIndex(folder: string): HostCopy[] | undefined {
   return lines.map((line) => parseIndexLine(line, folder)).filter((copy) => copy !== undefined);
 }
 
-function existing(index: readonly HostCopy[], folder: string): HostCopy[] {
+function entriesOnDisk(index: readonly HostCopy[], folder: string): HostCopy[] {
   const names = new Set(readdirSync(folder));
   return index.filter(({ path }) => names.has(basename(path)));
 }
@@ -99,8 +99,8 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
     const { replicationId, offset } = await source.write(partial);
     await flushPath(partial);
     const bytes = await sizeOf(partial);
-    const made = { path, bytes, epoch, replicationId, offset, time };
-    const { kept, surplus } = splitByRetention(made, await copiesIn(folder), keep);
+    const snapshot = { path, bytes, epoch, replicationId, offset, time };
+    const { kept, surplus } = splitByRetention(snapshot, await copiesIn(folder), keep);
     // The index comes first: a probe ignores entries whose file does not exist yet.
     await writeIndex(folder, kept);
     await rename(partial, path);
@@ -115,7 +115,7 @@ async function copyInto(folder: string, { epoch, keep }: CopyOptions, source: So
 }
 
 /** Copies a file, as a reflink if the file system can. Otherwise it first checks that the disk has room. */
-async function copyWhole(source: string, target: string): Promise<void> {
+async function cloneOrCopy(source: string, target: string): Promise<void> {
   try {
     return await copyFile(source, target, constants.COPYFILE_FICLONE_FORCE);
   } catch {
@@ -130,17 +130,17 @@ async function copyWhole(source: string, target: string): Promise<void> {
 
 /** Lists the snapshots on disk, newest first. Older versions wrote no index, so some snapshots may not be in it. */
 async function copiesIn(folder: string): Promise<HostCopy[]> {
-  const known = readIndex(folder) ?? [];
+  const index = readIndex(folder) ?? [];
   const names = (await readdir(folder)).filter((name) => snapshotName.test(name));
   // Prefer the index's order, which is the order of creation. The date in a name may be wrong.
-  const listed = known.map(({ path }) => basename(path)).filter((name) => names.includes(name));
-  const found = [...new Set([...listed, ...names.toSorted().reverse()])];
+  const indexedNames = index.map(({ path }) => basename(path)).filter((name) => names.includes(name));
+  const orderedNames = [...new Set([...indexedNames, ...names.toSorted().reverse()])];
   return Promise.all(
-    found.map(async (name) => {
+    orderedNames.map(async (name) => {
       const path = join(folder, name);
       const epoch = Number(/-epoch(\d+)-/.exec(name)?.[1]);
       return (
-        known.find((copy) => copy.path === path) ?? { path, bytes: await sizeOf(path), epoch, offset: 0 }
+        index.find((copy) => copy.path === path) ?? { path, bytes: await sizeOf(path), epoch, offset: 0 }
       );
     }),
   );

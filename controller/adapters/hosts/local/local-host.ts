@@ -32,7 +32,7 @@ import {
   takesRedisOptions,
 } from './redis/start-record.ts';
 import { type ParsedUnit, parseUnitFile, type UnitDefinition } from './unit-file.ts';
-import { acceptEpoch, readEpoch, UnitFolder, type UnitPlace } from './unit-folder.ts';
+import { acceptEpoch, readEpoch, UnitFolder, type UnitPaths } from './unit-folder.ts';
 import { lastExitOf, probeUnit } from './unit-probe.ts';
 import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
@@ -50,7 +50,7 @@ export interface LocalHostOptions {
 }
 
 /** A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are waiting. */
-const fenceSeconds = 3;
+const maxFenceSeconds = 3;
 
 interface CachedUnit {
   /** The inode, size and timestamps of the file when it was parsed. */
@@ -71,9 +71,9 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #startRecord: LocalStartRecord;
   readonly #cache = new Map<string, CachedUnit>();
   readonly #stopping = new Set<string>();
-  readonly #shutOut = new Set<string>();
+  readonly #gateIgnorers = new Set<string>();
   #folder: UnitFolder | undefined;
-  #closed = false;
+  #isClosed = false;
 
   constructor(options: LocalHostOptions) {
     this.#options = options;
@@ -82,10 +82,10 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async observe(): Promise<HostView> {
     try {
-      const folder = this.#open();
+      const folder = this.#openFolder();
       const { units, redisUnit } = this.#options;
       const [redis, ...views] = await Promise.all(
-        [redisUnit, ...units].map((name) => this.#view(folder, name)),
+        [redisUnit, ...units].map((name) => this.#unitView(folder, name)),
       );
       const hooked = this.#hookedUnit();
       const { bavail, bsize } = statfsSync(folder.directory);
@@ -137,7 +137,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   /** Stops units that ignore their gates, and flags them until this process exits: no `node install` resets that here. */
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    for (const name of units) this.#shutOut.add(name);
+    for (const name of units) this.#gateIgnorers.add(name);
     return this.beginStop(units, epoch);
   }
 
@@ -145,12 +145,12 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#locked('programs', epoch, async (folder) => {
       const places = [...new Set(units)]
         .map((name) => folder.place(name))
-        .filter(({ name, gate }) => this.#shutOut.has(name) || !new LocalGate(gate).isShut);
+        .filter(({ name, gate }) => this.#gateIgnorers.has(name) || !new LocalGate(gate).isShut);
       const stops = places.map((place) =>
         this.#trackStop([place.name], stopProcesses(place, stopOptionsOf(place))),
       );
-      const ends = await Promise.allSettled(stops);
-      for (const end of ends) if (end.status === 'rejected') throw end.reason;
+      const results = await Promise.allSettled(stops);
+      for (const result of results) if (result.status === 'rejected') throw result.reason;
     });
   }
 
@@ -215,15 +215,15 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     const { redisUnit } = this.#options;
     return this.#locked('redis', epoch, async (folder) => {
       const place = folder.place(redisUnit);
-      const known = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
+      const hasUnitFile = statSync(place.file, { throwIfNoEntry: false }) !== undefined;
       // This host never started the unit, so it can neither stop it nor prove it stopped.
-      if (!known && (await probeUnit(place)).record === undefined)
+      if (!hasUnitFile && (await probeUnit(place)).record === undefined)
         throw new HostFault(
           'UnknownUnit',
           `There is no unit file ${place.file}: Redis is run by somebody else.`,
         );
       const { killSignal, stopSeconds } = stopOptionsOf(place);
-      await stopProcesses(place, { killSignal, stopSeconds: Math.min(stopSeconds, fenceSeconds) });
+      await stopProcesses(place, { killSignal, stopSeconds: Math.min(stopSeconds, maxFenceSeconds) });
       const parsed = this.#readUnit(place);
       if (parsed?.ok === true && (await answersOutsideUnit(parsed.definition)))
         throw new HostFault(
@@ -239,7 +239,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async removeCopy(path: string): Promise<Outcome> {
     try {
-      await this.#copies.remove(this.#open().preserved, path);
+      await this.#copies.remove(this.#openFolder().preserved, path);
       return { kind: 'done' };
     } catch (cause) {
       return failureOf(cause);
@@ -251,7 +251,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     const accepted = await this.#locked('redis', command.epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
     try {
-      return { kind: 'done', value: await this.#copies.begin(this.#open().preserved, command) };
+      return { kind: 'done', value: await this.#copies.begin(this.#openFolder().preserved, command) };
     } catch (cause) {
       return failureOf(cause);
     }
@@ -266,7 +266,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
     try {
-      const folder = this.#open();
+      const folder = this.#openFolder();
       const views = await Promise.all(checks.map((name) => checkResult(folder.place(name))));
       const hashes = await Promise.all(files.map(async (path) => [path, await digestOf(path)] as const));
       return { kind: 'done', value: { checks: views, files: Object.fromEntries(hashes) } };
@@ -293,7 +293,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
 
   recordStart(record: StartRecord, epoch: number): Promise<void> {
     return this.#startRecord.store(record, epoch, () => {
-      const folder = this.#open();
+      const folder = this.#openFolder();
       const hooked = epoch >= readEpoch(folder.epochFile) ? this.#hookedUnit() : undefined;
       return hooked && { ...hooked, command: prepareUnit(folder.place(this.#options.redisUnit)).command };
     });
@@ -303,27 +303,27 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   #hookedUnit(): HookedUnit | undefined {
     const unit = this.#redisDefinition();
     if (unit === undefined || !takesRedisOptions(unit.command)) return undefined;
-    return { ...unit, recordFile: this.#open().place(this.#options.redisUnit).startRecord };
+    return { ...unit, recordFile: this.#openFolder().place(this.#options.redisUnit).startRecord };
   }
 
   #redisDefinition(): UnitDefinition | undefined {
-    const unit = attempt(() => this.#readUnit(this.#open().place(this.#options.redisUnit)));
+    const unit = attempt(() => this.#readUnit(this.#openFolder().place(this.#options.redisUnit)));
     return unit?.ok === true ? unit.definition : undefined;
   }
 
   onChange(listener: () => void): void {
     this.#watch.add(listener);
     // Ignore a failure here: `observe` reports what is wrong with the folder.
-    attempt(() => this.#open());
+    attempt(() => this.#openFolder());
   }
 
   close(): void {
-    this.#closed = true;
+    this.#isClosed = true;
     this.#startRecord.close();
     this.#watch.close();
   }
 
-  #open(): UnitFolder {
+  #openFolder(): UnitFolder {
     if (
       this.#folder === undefined ||
       statSync(this.#folder.records, { throwIfNoEntry: false }) === undefined
@@ -331,7 +331,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       this.#watch.close();
       this.#folder = new UnitFolder(this.#options.directory);
     }
-    if (!this.#closed) this.#watch.follow(this.#folder.records);
+    if (!this.#isClosed) this.#watch.follow(this.#folder.records);
     return this.#folder;
   }
 
@@ -342,7 +342,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     work: (folder: UnitFolder) => Promise<void>,
   ): Promise<Outcome> {
     try {
-      const folder = this.#open();
+      const folder = this.#openFolder();
       const accept = (): Promise<void> => acceptEpoch(folder.epochFile, epoch);
       const accepted = (): Promise<void> => withFolderLock(folder.directory, accept, 'epoch');
       await withFolderLock(folder.directory, () => accepted().then(() => work(folder)), lock);
@@ -352,13 +352,13 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     }
   }
 
-  async #view(folder: UnitFolder, name: string): Promise<UnitView> {
+  async #unitView(folder: UnitFolder, name: string): Promise<UnitView> {
     const place = folder.place(name);
     const parsed = this.#readUnit(place);
     const probe = await probeUnit(place);
-    const down = probe.state === 'stopped' || probe.state === 'failed';
+    const isDown = probe.state === 'stopped' || probe.state === 'failed';
     const definition = parsed?.ok === true ? parsed.definition : undefined;
-    const isStopRequested = !down && this.#stopping.has(name);
+    const isStopRequested = !isDown && this.#stopping.has(name);
     const isStopping = isStopRequested || (probe.state === 'stopping' && probe.result !== 'unrecorded');
     const common = {
       name,
@@ -367,7 +367,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       enabledAtBoot: false,
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
-      ...(this.#options.units.includes(name) ? { gate: await this.#gate(place, probe.record) } : {}),
+      ...(this.#options.units.includes(name) ? { gate: await this.#gateState(place, probe.record) } : {}),
       ...(isStopping ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
@@ -376,26 +376,26 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       ...(probe.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - probe.ended, 0) }),
     };
     // A running unit is reported as running, whatever its file says. A stopped one without a valid file is unknown.
-    if (down && definition === undefined)
+    if (isDown && definition === undefined)
       return { ...common, state: 'unknownUnit', result: parsed === undefined ? 'success' : 'bad-setting' };
     return { ...common, state: isStopRequested ? 'stopping' : probe.state, result: probe.result };
   }
 
-  async #gate(place: UnitPlace, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
-    if (this.#shutOut.has(place.name)) return 'ignored';
+  async #gateState(place: UnitPaths, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
+    if (this.#gateIgnorers.has(place.name)) return 'ignored';
     return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
   }
 
   /** Parses the unit file, with a cache. Returns undefined if there is no file. */
-  #readUnit({ name, file }: UnitPlace): ParsedUnit | undefined {
+  #readUnit({ name, file }: UnitPaths): ParsedUnit | undefined {
     const stat = statSync(file, { throwIfNoEntry: false });
     if (stat === undefined) {
       this.#cache.delete(name);
       return undefined;
     }
     const stamp = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}`;
-    const known = this.#cache.get(name);
-    if (known?.stamp === stamp) return known.parsed;
+    const cached = this.#cache.get(name);
+    if (cached?.stamp === stamp) return cached.parsed;
     const parsed = parseUnitFile(readFileSync(file, 'utf8'), file);
     this.#cache.set(name, { stamp, parsed });
     return parsed;

@@ -6,13 +6,13 @@ import { pipeline } from 'node:stream/promises';
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckView } from '../../../../reconcilers/facts/observation.ts';
 import { uptimeSeconds } from './process-stat.ts';
-import type { UnitPlace } from './unit-folder.ts';
+import type { UnitPaths } from './unit-folder.ts';
 import { probeUnit } from './unit-probe.ts';
 
 const maxLogLength = 500;
 
 /** Returns the result of the last run of a `check` unit, which tests on a standby that a program could run there. */
-export async function checkResult(place: UnitPlace): Promise<CheckView> {
+export async function checkResult(place: UnitPaths): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
   const { state, record, ended } = await probeUnit(place);
@@ -38,9 +38,9 @@ export async function digestOf(path: string): Promise<string | null> {
     .filter((entry) => entry.isFile() && !entry.parentPath.includes('__pycache__'))
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
-  const all = createHash('sha256');
-  for (const file of files) all.update(`${await hashOf(file)} ${file.slice(path.length)}\n`);
-  return all.digest('hex');
+  const folderHash = createHash('sha256');
+  for (const file of files) folderHash.update(`${await hashOf(file)} ${file.slice(path.length)}\n`);
+  return folderHash.digest('hex');
 }
 
 async function hashOf(file: string): Promise<string> {

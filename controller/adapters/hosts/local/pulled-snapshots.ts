@@ -21,7 +21,7 @@ interface PullOptions {
 /** A download leaves this much disk space free: a controller that cannot write its status cannot fail over. */
 const statusReserveBytes = 67_108_864;
 /** The file is flushed in steps of this size, so that a status write never waits behind much of it. */
-const stepBytes = 8_388_608;
+const flushBytes = 8_388_608;
 
 /** Preserves a node's diverged data before a full resync, by downloading an RDB into the controller's state directory. */
 export class PulledSnapshots implements PulledSnapshotsPort {
@@ -43,15 +43,15 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   view(): SnapshotDisk {
     if (this.#emptyView !== undefined) return this.#emptyView;
     try {
-      const own = this.#copies.view(this.#folder);
+      const current = this.#copies.view(this.#folder);
       const previous = this.#previousFolders.flatMap((folder) => this.#copies.view(folder).copies ?? []);
-      const copies = [...(own.copies ?? []), ...previous];
-      if (copies.length === 0 && own.copying?.state !== 'running') {
-        this.#emptyView = { ...own, copies };
+      const copies = [...(current.copies ?? []), ...previous];
+      if (copies.length === 0 && current.copying?.state !== 'running') {
+        this.#emptyView = { ...current, copies };
         return this.#emptyView;
       }
       const { bavail, bsize } = statfsSync(this.#options.stateDir);
-      return { ...own, copies, freeDiskBytes: bavail * bsize };
+      return { ...current, copies, freeDiskBytes: bavail * bsize };
     } catch {
       // A CLI command run by another user may lack permission to read the folder.
       return {};
@@ -95,7 +95,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
         signal.throwIfAborted();
         await file.appendFile(chunk);
         unflushed += chunk.length;
-        if (unflushed < stepBytes) continue;
+        if (unflushed < flushBytes) continue;
         unflushed = 0;
         await file.datasync();
         await this.#checkRoom();
@@ -109,6 +109,6 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   async #checkRoom(): Promise<void> {
     const { stateDir, reserveBytes = statusReserveBytes } = this.#options;
     const { bavail, bsize } = await statfs(stateDir);
-    if (bavail * bsize < reserveBytes + stepBytes) throw new Error("the controller's disk is nearly full");
+    if (bavail * bsize < reserveBytes + flushBytes) throw new Error("the controller's disk is nearly full");
   }
 }

@@ -104,8 +104,8 @@ export function parseUnitFile(text: string, file: string): ParsedUnit {
     const setter = section === 'Service' && Object.hasOwn(serviceKeys, key) ? serviceKeys[key] : undefined;
     const expanded = setter === undefined ? '' : expandSpecifiers(value, basename(file));
     if (expanded === undefined) return fault(`${key}= holds an unknown specifier; write %% for a %`);
-    const wrong = setter?.(draft, expanded);
-    if (wrong !== undefined) return fault(`${key}= ${wrong}`);
+    const problem = setter?.(draft, expanded);
+    if (problem !== undefined) return fault(`${key}= ${problem}`);
   }
   if (draft.command.length === 0)
     return { ok: false, problem: `${file}: [Service] has no ExecStart=: name the program to run` };
@@ -114,36 +114,36 @@ export function parseUnitFile(text: string, file: string): ParsedUnit {
 
 /** Drops comments and blank lines, and joins lines that end with a backslash (systemd.syntax(7)). */
 function logicalLines(text: string): { line: number; content: string }[] {
-  const found: { line: number; content: string }[] = [];
-  let open: { line: number; content: string } | undefined;
+  const lines: { line: number; content: string }[] = [];
+  let pending: { line: number; content: string } | undefined;
   for (const [index, raw] of text.split(/\r?\n/).entries()) {
     const content = raw.trim();
-    if (/^[#;]/.test(content) || (content === '' && open === undefined)) continue;
+    if (/^[#;]/.test(content) || (content === '' && pending === undefined)) continue;
     const isContinued = content.replaceAll('\\\\', '').endsWith('\\');
     const part = isContinued ? content.slice(0, -1) : content;
-    open =
-      open === undefined
+    pending =
+      pending === undefined
         ? { line: index + 1, content: part }
-        : { ...open, content: `${open.content} ${part}` };
+        : { ...pending, content: `${pending.content} ${part}` };
     if (isContinued) continue;
-    found.push(open);
-    open = undefined;
+    lines.push(pending);
+    pending = undefined;
   }
-  return open === undefined ? found : [...found, open];
+  return pending === undefined ? lines : [...lines, pending];
 }
 
 /** Replaces the supported specifiers of systemd.unit(5); undefined when the value has another one. */
 function expandSpecifiers(value: string, unit: string): string | undefined {
   const name = unit.replace(/\.service$/, '');
   const at = name.indexOf('@');
-  const known: Readonly<Record<string, string>> = {
+  const specifiers: Readonly<Record<string, string>> = {
     '%': '%',
     n: unit,
     N: name,
     p: at < 0 ? name : name.slice(0, at),
     i: at < 0 ? '' : name.slice(at + 1),
   };
-  const meaning = (letter: string) => (Object.hasOwn(known, letter) ? known[letter] : undefined);
+  const meaning = (letter: string) => (Object.hasOwn(specifiers, letter) ? specifiers[letter] : undefined);
   if ([...value.matchAll(/%(.?)/gs)].some(([, letter = '']) => meaning(letter) === undefined))
     return undefined;
   return value.replace(/%(.)/gs, (_all, letter: string) => meaning(letter) ?? '');
@@ -173,8 +173,8 @@ function addEnvironment(draft: Draft, value: string): string | undefined {
   if (!split.ok) return split.problem;
   const pairs = split.words.map((word) => /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s.exec(word));
   // The value may be a secret, so the message gives only its position.
-  const bad = pairs.indexOf(null);
-  if (bad >= 0) return `has no NAME=value in word ${bad + 1}; quote values that hold spaces`;
+  const badIndex = pairs.indexOf(null);
+  if (badIndex >= 0) return `has no NAME=value in word ${badIndex + 1}; quote values that hold spaces`;
   const added = pairs.map((pair): readonly [string, string] => [pair?.[1] ?? '', pair?.[2] ?? '']);
   draft.environment = [...draft.environment, ...added];
   return undefined;
@@ -233,9 +233,9 @@ function addSuccessCodes(draft: Draft, value: string): undefined {
   const codes = value.split(/\s+/).flatMap((word) => {
     if (/^\d+$/.test(word)) return Number(word);
     if (word === 'FAILURE') return 1;
-    const named = exitNames.split(' ').indexOf(word);
+    const nameIndex = exitNames.split(' ').indexOf(word);
     const signal = Object.entries(constants.signals).find(([name]) => name === word || name === `SIG${word}`);
-    if (named >= 0) return 64 + named;
+    if (nameIndex >= 0) return 64 + nameIndex;
     return signal === undefined ? [] : 128 + signal[1];
   });
   draft.successCodes = value === '' ? [] : [...draft.successCodes, ...codes];

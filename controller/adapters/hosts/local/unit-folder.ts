@@ -6,7 +6,7 @@ import { errorText } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { HostFault } from './host-fault.ts';
 
-export interface UnitPlace {
+export interface UnitPaths {
   readonly name: string;
   /** `<directory>/<name>`: the unit file. */
   readonly file: string;
@@ -47,7 +47,7 @@ export class UnitFolder {
   }
 
   /** Returns the paths of a unit's files. Throws UnitInvalid for a name that could lead out of the folder. */
-  place(name: string): UnitPlace {
+  place(name: string): UnitPaths {
     const checked = unitName.safeParse(name);
     if (!checked.success)
       throw new HostFault('UnitInvalid', `${JSON.stringify(name)} is no name of a unit (NAME.service).`);

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { UnitState, UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
-import type { UnitPlace } from './unit-folder.ts';
+import type { UnitPaths } from './unit-folder.ts';
 import { readRecord, type UnitRecord } from './unit-record.ts';
 
 /** The state of a local unit, from /proc and from the record (state file) that its supervisor script writes. */
@@ -24,7 +24,7 @@ const recordingMs = 50;
 const launcher = 'setsid';
 
 /** Returns a unit's state. If its main process has just exited, waits briefly for the supervisor to record how. */
-export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
+export async function probeUnit(place: UnitPaths): Promise<UnitProbe> {
   const deadline = performance.now() + recordingMs;
   for (;;) {
     const probe = probeOnce(place);
@@ -35,7 +35,7 @@ export async function probeUnit(place: UnitPlace): Promise<UnitProbe> {
 }
 
 /** Reads the unit's record. Ignores one from before the last reboot, whose processes are all gone. */
-export function recordOf(place: UnitPlace): UnitRecord | undefined {
+export function recordOf(place: UnitPaths): UnitRecord | undefined {
   const record = readRecord(place.record);
   return record?.boot === bootId() ? record : undefined;
 }
@@ -47,7 +47,7 @@ export function isLaunched(main: ProcessId): boolean {
 }
 
 /** Returns undefined if the record is stale: it names a process that has exited or is exiting. */
-function probeOnce(place: UnitPlace): UnitProbe | undefined {
+function probeOnce(place: UnitPaths): UnitProbe | undefined {
   const record = recordOf(place);
   if (record === undefined) return neverStarted;
   const { phase, restarts } = record;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { attempt } from '../../../ports/error-code.ts';
 import { allPids, livingProcess, type ProcessStat, processStat } from './process-stat.ts';
-import type { UnitPlace } from './unit-folder.ts';
+import type { UnitPaths } from './unit-folder.ts';
 import type { UnitRecord } from './unit-record.ts';
 
 const pidsPerTurn = 16;
@@ -16,8 +16,8 @@ interface Candidate extends ProcessStat {
  * it has the unit's marker variable in its environment (which survives `setsid`), is in the main process's session (Redis
  * overwrites its environment with its title), or descends from such a process.
  */
-export function processesOf(place: UnitPlace, record: UnitRecord | undefined): ProcessStat[] {
-  return membersOf(candidates(allPids(), place), record);
+export function processesOf(place: UnitPaths, record: UnitRecord | undefined): ProcessStat[] {
+  return membersOf(readCandidates(allPids(), place), record);
 }
 
 /**
@@ -25,22 +25,22 @@ export function processesOf(place: UnitPlace, record: UnitRecord | undefined): P
  * machine, a blocking scan of /proc would make concurrent Redis probes time out.
  */
 export async function someProcessOf(
-  place: UnitPlace,
+  place: UnitPaths,
   record: UnitRecord | undefined,
-  passes: (pid: number) => boolean,
+  predicate: (pid: number) => boolean,
 ): Promise<boolean> {
   const main = record?.main === undefined ? undefined : livingProcess(record.main);
-  if (main !== undefined && passes(main.pid)) return true;
+  if (main !== undefined && predicate(main.pid)) return true;
   const pids = allPids();
   const all: Candidate[] = [];
   while (pids.length > 0) {
     await nextTurn();
-    all.push(...candidates(pids.splice(0, pidsPerTurn), place));
+    all.push(...readCandidates(pids.splice(0, pidsPerTurn), place));
   }
-  return membersOf(all, record).some(({ pid }) => passes(pid));
+  return membersOf(all, record).some(({ pid }) => predicate(pid));
 }
 
-function candidates(pids: readonly number[], { marker }: UnitPlace): Candidate[] {
+function readCandidates(pids: readonly number[], { marker }: UnitPaths): Candidate[] {
   return pids
     .map((pid) => processStat(pid))
     .filter((stat) => stat !== undefined)
@@ -53,8 +53,8 @@ function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): P
   const members = new Set(
     all.filter((stat) => (session !== undefined && stat.session === session) || stat.isMarked),
   );
-  for (let before = -1; before < members.size; ) {
-    before = members.size;
+  for (let previousSize = -1; previousSize < members.size; ) {
+    previousSize = members.size;
     const pids = new Set([...members].map(({ pid }) => pid));
     for (const stat of all) if (pids.has(stat.parent)) members.add(stat);
   }
@@ -65,8 +65,8 @@ function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): P
 function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined): number | undefined {
   const main = record?.main;
   if (main === undefined || record?.phase === 'ended') return undefined;
-  const holder = all.find(({ pid }) => pid === main.pid);
-  return holder === undefined || holder.startTicks === main.startTicks ? main.pid : undefined;
+  const pidOwner = all.find(({ pid }) => pid === main.pid);
+  return pidOwner === undefined || pidOwner.startTicks === main.startTicks ? main.pid : undefined;
 }
 
 function hasMarker(pid: number, marker: string): boolean {

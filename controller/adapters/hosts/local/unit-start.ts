@@ -10,7 +10,7 @@ import { HostFault } from './host-fault.ts';
 import { processStat } from './process-stat.ts';
 import { takesRedisOptions } from './redis/start-record.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
-import { UnitFolder, type UnitPlace } from './unit-folder.ts';
+import { UnitFolder, type UnitPaths } from './unit-folder.ts';
 import { isLaunched, probeUnit, recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { usualCleanCodes } from './unit-record.ts';
@@ -18,9 +18,9 @@ import { stopProcesses } from './unit-stop.ts';
 
 const supervisorScript = shippedFile('deploy/local-unit.sh');
 /** How long the supervisor may take to exec the unit's command. */
-const launchMs = 5_000;
+const launchTimeoutMs = 5_000;
 /** A log larger than this (bytes) is rotated at the next start. One older log is kept. */
-const logBytes = 10 * 1024 * 1024;
+const maxLogBytes = 10 * 1024 * 1024;
 /** Exit codes of setsid: the command was not found, or cannot be run. */
 const notRunCodes: readonly (number | undefined)[] = [126, 127];
 /** Exit code of the supervisor's subshell when it could not write the record. */
@@ -28,21 +28,21 @@ const notRecordedCode = 125;
 
 /** A unit that can be started: its file is valid and its program exists. */
 export interface StartableUnit {
-  readonly place: UnitPlace;
+  readonly place: UnitPaths;
   readonly definition: UnitDefinition;
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 }
 
 /** Validates a unit as a service (`on`) or oneshot check (`once`), and starts nothing. Throws UnknownUnit or UnitInvalid. */
-export function prepareUnit(place: UnitPlace, runs: 'on' | 'once' = 'on'): StartableUnit {
+export function prepareUnit(place: UnitPaths, runs: 'on' | 'once' = 'on'): StartableUnit {
   let text: string;
   try {
     text = readFileSync(place.file, 'utf8');
   } catch (cause) {
-    const missing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    const message = missing ? `There is no unit file ${place.file}.` : `${place.file}: ${errorText(cause)}`;
-    throw new HostFault(missing ? 'UnknownUnit' : 'UnitInvalid', message, { cause });
+    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    const message = isMissing ? `There is no unit file ${place.file}.` : `${place.file}: ${errorText(cause)}`;
+    throw new HostFault(isMissing ? 'UnknownUnit' : 'UnitInvalid', message, { cause });
   }
   const parsed = parseUnitFile(text, place.file);
   if (!parsed.ok) throw new HostFault('UnitInvalid', parsed.problem);
@@ -106,11 +106,11 @@ function launch({ place, definition, command, environment }: StartableUnit): num
   }
 }
 
-async function untilLaunched(place: UnitPlace, supervisor: number): Promise<void> {
-  const deadline = performance.now() + launchMs;
+async function untilLaunched(place: UnitPaths, supervisor: number): Promise<void> {
+  const deadline = performance.now() + launchTimeoutMs;
   for (;;) {
     // The order matters: the record is read last, so that it includes what an ended supervisor wrote.
-    const gone = processStat(supervisor)?.zombie ?? true;
+    const hasSupervisorExited = processStat(supervisor)?.zombie ?? true;
     const record = recordOf(place);
     if (record?.supervisor.pid === supervisor) {
       if (record.main !== undefined && isLaunched(record.main)) return;
@@ -122,27 +122,27 @@ async function untilLaunched(place: UnitPlace, supervisor: number): Promise<void
       // The program ran and has already exited. A later probe reports how.
       if (record.code !== undefined && record.code !== notRecordedCode) return;
     }
-    if (gone)
+    if (hasSupervisorExited)
       throw new HostFault('UnitDoesNotStart', `${place.name}: nothing could be started; see ${place.log}.`);
     if (performance.now() >= deadline)
-      throw new HostFault('OutcomeUnknown', `${place.name}: not seen running after ${launchMs} ms.`);
+      throw new HostFault('OutcomeUnknown', `${place.name}: not seen running after ${launchTimeoutMs} ms.`);
     await delay(1);
   }
 }
 
 function rotate(log: string): void {
   const size = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
-  if (size > logBytes) renameSync(log, `${log}.1`);
+  if (size > maxLogBytes) renameSync(log, `${log}.1`);
 }
 
 /**
  * The environment of a unit: the variables that systemd always sets, Environment= and EnvironmentFile=. The controller's
  * own environment is left out, since it may hold passwords. Throws UnitInvalid when a file cannot be read.
  */
-function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<string, string>> {
+function environmentOf(unit: UnitDefinition, place: UnitPaths): Readonly<Record<string, string>> {
   const { username, homedir, shell } = userInfo();
   const files = unit.environmentFiles.flatMap(({ path, optional }) => readEnvironmentFile(path, optional));
-  const marker = place.marker.indexOf('=');
+  const equalsAt = place.marker.indexOf('=');
   return Object.fromEntries([
     ['PATH', '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
     ['LANG', 'C.UTF-8'],
@@ -154,7 +154,7 @@ function environmentOf(unit: UnitDefinition, place: UnitPlace): Readonly<Record<
     ...files,
     // The unit must not override this. The program waits on that file, and with another path would work on a standby.
     ['UNDERSTUDY_GATE', place.gate],
-    [place.marker.slice(0, marker), place.marker.slice(marker + 1)],
+    [place.marker.slice(0, equalsAt), place.marker.slice(equalsAt + 1)],
   ]);
 }
 
@@ -165,9 +165,9 @@ export function expandArgs(
 ): readonly string[] {
   const variable = (name: string): string => environment[name] ?? '';
   return args.flatMap((word) => {
-    const alone = /^\$([A-Za-z_][A-Za-z0-9_]*)$/.exec(word);
-    if (alone !== null)
-      return variable(alone[1] ?? '')
+    const loneVariable = /^\$([A-Za-z_][A-Za-z0-9_]*)$/.exec(word);
+    if (loneVariable !== null)
+      return variable(loneVariable[1] ?? '')
         .split(/\s+/)
         .filter((part) => part !== '');
     return [

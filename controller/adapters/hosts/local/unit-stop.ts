@@ -3,11 +3,11 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { attempt } from '../../../ports/error-code.ts';
-import { answersPlainly } from '../../redis/transport/port-checks.ts';
+import { answersWithoutTls } from '../../redis/transport/port-checks.ts';
 import { HostFault } from './host-fault.ts';
 import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
 import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
-import type { UnitPlace } from './unit-folder.ts';
+import type { UnitPaths } from './unit-folder.ts';
 import { recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
@@ -21,7 +21,7 @@ export interface StopOptions {
 const defaultStopOptions: StopOptions = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
 /** The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
-export function stopOptionsOf(place: UnitPlace): StopOptions {
+export function stopOptionsOf(place: UnitPaths): StopOptions {
   const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
   return parsed?.ok === true ? parsed.definition : defaultStopOptions;
 }
@@ -29,79 +29,79 @@ export function stopOptionsOf(place: UnitPlace): StopOptions {
 /** How long to wait for a process to exit after SIGKILL. One that is blocked on disk I/O may never exit. */
 const killWaitMs = 5_000;
 /** How long the supervisor script gets to record the unit's exit before it is killed. */
-const supervisorMs = 1_000;
+const supervisorGraceMs = 1_000;
 
 /**
  * Stops a local unit as `systemctl stop` would: sends KillSignal=, and SIGKILL after the timeout. Resolves once all its
  * processes and its supervisor have exited. Needs the folder's lock. Throws UnitDoesNotStop if one survives SIGKILL.
  */
-export async function stopProcesses(place: UnitPlace, options: StopOptions): Promise<void> {
+export async function stopProcesses(place: UnitPaths, options: StopOptions): Promise<void> {
   const record = recordOf(place);
   if (processesOf(place, record).length === 0) {
     recordExit(place, {});
     return;
   }
   // Signal the supervisor first, so that it does not restart the unit.
-  signal(supervisorOf(place, record), 'SIGTERM');
+  sendSignal(supervisorOf(place, record), 'SIGTERM');
   const begunAt = performance.now();
   const killAt = begunAt + options.stopSeconds * 1_000;
   const giveUpAt = killAt + killWaitMs;
   let timedOut = false;
   let signalled: readonly ProcessId[] = [];
   for (;;) {
-    const left = othersLeft(place, record);
-    if (left.length === 0) break;
+    const survivors = supervisedProcesses(place, record);
+    if (survivors.length === 0) break;
     const now = performance.now();
-    if (now >= giveUpAt) throw doesNotStop(place, left);
+    if (now >= giveUpAt) throw doesNotStop(place, survivors);
     if (now >= killAt) timedOut = true;
     // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that it runs.
     if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
-      signalled = left;
-      for (const process of left) {
-        signal(process, timedOut ? 'SIGKILL' : options.killSignal);
+      signalled = survivors;
+      for (const process of survivors) {
+        sendSignal(process, timedOut ? 'SIGKILL' : options.killSignal);
         // Resume a suspended process, which could not exit otherwise.
-        signal(process, 'SIGCONT');
+        sendSignal(process, 'SIGCONT');
       }
     }
-    await untilOneIsGone(left, timedOut ? giveUpAt : killAt);
+    await untilOneIsGone(survivors, timedOut ? giveUpAt : killAt);
   }
   await endSupervisor(place, supervisorOf(place, record));
   recordExit(place, { code: 0, timedOut });
 }
 
 /** Kills the main process to simulate a crash. The supervisor then applies the unit's Restart= policy. */
-export function killMain(place: UnitPlace): void {
+export function killMain(place: UnitPaths): void {
   const main = recordOf(place)?.main;
-  if (main !== undefined) signal(livingProcess(main), 'SIGKILL');
+  if (main !== undefined) sendSignal(livingProcess(main), 'SIGKILL');
 }
 
 /** Lists the unit's processes except the supervisor, which still has to record how they exited. */
-function othersLeft(place: UnitPlace, record: UnitRecord | undefined): readonly ProcessId[] {
+function supervisedProcesses(place: UnitPaths, record: UnitRecord | undefined): readonly ProcessId[] {
   const supervisor = supervisorOf(place, record);
   return processesOf(place, recordOf(place) ?? record).filter(({ pid }) => pid !== supervisor?.pid);
 }
 
 /** The recorded supervisor, if it is alive. One without a record has started nothing yet, and is killed like the rest. */
-function supervisorOf(place: UnitPlace, record: UnitRecord | undefined): ProcessId | undefined {
-  const known = (recordOf(place) ?? record)?.supervisor;
-  return known === undefined ? undefined : livingProcess(known);
+function supervisorOf(place: UnitPaths, record: UnitRecord | undefined): ProcessId | undefined {
+  const supervisor = (recordOf(place) ?? record)?.supervisor;
+  return supervisor === undefined ? undefined : livingProcess(supervisor);
 }
 
 /** Waits for the supervisor to record the unit's exit and quit. Then kills whatever is left. */
-async function endSupervisor(place: UnitPlace, supervisor: ProcessId | undefined): Promise<void> {
-  const exitDueAt = performance.now() + supervisorMs;
+async function endSupervisor(place: UnitPaths, supervisor: ProcessId | undefined): Promise<void> {
+  const exitDueAt = performance.now() + supervisorGraceMs;
   if (supervisor !== undefined) await untilOneIsGone([supervisor], exitDueAt);
   for (;;) {
-    const left = processesOf(place, recordOf(place));
-    if (left.length === 0) return;
-    if (performance.now() >= exitDueAt + killWaitMs) throw doesNotStop(place, left);
-    for (const process of left) signal(process, 'SIGKILL');
-    await untilOneIsGone(left, exitDueAt + killWaitMs);
+    const survivors = processesOf(place, recordOf(place));
+    if (survivors.length === 0) return;
+    if (performance.now() >= exitDueAt + killWaitMs) throw doesNotStop(place, survivors);
+    for (const process of survivors) sendSignal(process, 'SIGKILL');
+    await untilOneIsGone(survivors, exitDueAt + killWaitMs);
   }
 }
 
-/** Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not record. */
-function recordExit(place: UnitPlace, known: { code?: number; timedOut?: boolean }): void {
+/** Records that the unit has ended, if its supervisor did not. `supervisor` fills in what the supervisor did not record. */
+function recordExit(place: UnitPaths, known: { code?: number; timedOut?: boolean }): void {
   const record = recordOf(place);
   if (record === undefined || (record.phase === 'ended' && known.timedOut !== true)) return;
   const ended = record.ended ?? uptimeSeconds();
@@ -112,21 +112,21 @@ function recordExit(place: UnitPlace, known: { code?: number; timedOut?: boolean
 async function untilOneIsGone(processes: readonly ProcessId[], deadline: number): Promise<void> {
   let pause = 1;
   while (processes.every((process) => livingProcess(process) !== undefined)) {
-    const left = deadline - performance.now();
-    if (left <= 0) return;
-    await delay(Math.min(pause, Math.ceil(left)));
+    const remainingMs = deadline - performance.now();
+    if (remainingMs <= 0) return;
+    await delay(Math.min(pause, Math.ceil(remainingMs)));
     // Most processes end within milliseconds; after that, polling more slowly is enough.
     pause = Math.min(pause * 1.5, 50);
   }
 }
 
-function signal(process: ProcessId | undefined, name: NodeJS.Signals): void {
+function sendSignal(process: ProcessId | undefined, name: NodeJS.Signals): void {
   if (process === undefined || livingProcess(process) === undefined) return;
   attempt(() => globalThis.process.kill(process.pid, name)); // It may be gone meanwhile.
 }
 
-function doesNotStop(place: UnitPlace, left: readonly ProcessId[]): HostFault {
-  const pids = left.map(({ pid }) => pid).join(', ');
+function doesNotStop(place: UnitPaths, survivors: readonly ProcessId[]): HostFault {
+  const pids = survivors.map(({ pid }) => pid).join(', ');
   return new HostFault('UnitDoesNotStop', `${place.name}: still there after SIGKILL: process ${pids}.`);
 }
 
@@ -140,5 +140,5 @@ export async function answersOutsideUnit({ command, workingDirectory }: UnitDefi
   const setting = (name: string): string | undefined =>
     [...text.matchAll(new RegExp(`^\\s*${name}\\s+-?([\\w.:]+)`, 'gm'))].at(-1)?.[1];
   const endpoint = { host: setting('bind') ?? '127.0.0.1', port: Number(setting('port')) };
-  return endpoint.port > 0 && answersPlainly(endpoint, AbortSignal.timeout(timeoutMs));
+  return endpoint.port > 0 && answersWithoutTls(endpoint, AbortSignal.timeout(timeoutMs));
 }

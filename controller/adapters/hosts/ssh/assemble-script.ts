@@ -19,10 +19,10 @@ async function inline(text: string, folder: string): Promise<string> {
     const [, indent, command, name] = reference.exec(line) ?? [];
     const part = name === undefined ? undefined : await readFile(join(folder, name), 'utf8');
     if (part === undefined) lines.push(line);
-    else if (command === '.') lines.push(await inline(withoutLayout(part), folder));
+    else if (command === '.') lines.push(await inline(minify(part), folder));
     else {
       // An awk program is only run, while the other parts become files that people read.
-      const content = name?.endsWith('.awk') ? withoutLayout(part) : part;
+      const content = name?.endsWith('.awk') ? minify(part) : part;
       lines.push(`${indent}cat <<'END_OF_PART'\n${content}END_OF_PART`);
     }
   }
@@ -30,7 +30,7 @@ async function inline(text: string, folder: string): Promise<string> {
 }
 
 /** Strips comments and indentation, since the script may be sent over SSH with each call. Keeps here-documents intact. */
-const withoutLayout = (code: string): string =>
+const minify = (code: string): string =>
   code.replace(
     /(<<'?(END\w*)'?.*\n[\s\S]*?^\2$)|^ *#.*\n|(?<=^\w+\(\) [{(](?: .*; \})?) #.*|^ +|^\n/gm,
     '$1',

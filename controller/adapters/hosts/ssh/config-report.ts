@@ -15,7 +15,7 @@ export function decodedWord(word: string): Buffer {
   );
 }
 
-const text = (word: string): string => remoteText(decodedWord(word).toString());
+const decodedText = (word: string): string => remoteText(decodedWord(word).toString());
 
 /** Parses redis-declarations.sh's report of a node's redis.conf: its `replicaof` and, from newer scripts, other settings. */
 export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined {
@@ -24,12 +24,12 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
   const declared = lines.flatMap((line): Declaration[] => {
     const [, word, name = '', place = ''] = /^declares (\S+) (\S+) (.+)$/.exec(line) ?? [];
     const kind = declarationKinds.find((one) => one === word);
-    return kind === undefined ? [] : [{ kind, name: text(name), place: text(place) }];
+    return kind === undefined ? [] : [{ kind, name: decodedText(name), place: decodedText(place) }];
   });
   const [, keepalive] = lines.flatMap((line) => /^keepalive (\d+)/.exec(line) ?? []);
   return {
-    file: text(file),
-    replicaOf: text(replicaOf),
+    file: decodedText(file),
+    replicaOf: decodedText(replicaOf),
     ...(lines.includes('declarations') ? { declared } : {}),
     ...(keepalive === undefined ? {} : { keepalive }),
   };
@@ -39,7 +39,7 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
 export function leftoversIn(lines: readonly string[]): Leftover[] | undefined {
   if (!lines.includes('leftovers')) return undefined;
   return lines.flatMap((line): Leftover[] => {
-    const [first, word, name = '', file = '', number, other, otherNumber] = line.split(' ').map(text);
+    const [first, word, name = '', file = '', number, other, otherNumber] = line.split(' ').map(decodedText);
     const kind = leftoverKinds.find((one) => one === word);
     if (first !== 'leftover' || kind === undefined) return [];
     const overrides = other === undefined ? undefined : { file: other, line: Number(otherNumber) };

@@ -6,7 +6,7 @@ import { loginMs } from './transport/ssh-login.ts';
 
 interface Starting {
   readonly limit: Deadline;
-  due?: Promise<unknown>;
+  pendingReply?: Promise<unknown>;
 }
 
 type Reply = Answer | 'late' | 'starting' | undefined;
@@ -14,10 +14,10 @@ type Reply = Answer | 'late' | 'starting' | undefined;
 /** Keeps a remote program (`understudy-node serve`) running on one SSH channel, so that a call needs no new session. */
 export class HeldProgram {
   readonly #ssh: NodeSSH;
-  #channel: QuestionChannel | undefined;
+  #channel: QueryChannel | undefined;
   /** Set until the program first replies in time: the deadline for its start, and the reply that is outstanding. */
   #starting: Starting | undefined;
-  #hasRoom = true;
+  #mayKeepChannel = true;
   #isExecuting = false;
 
   constructor(ssh: NodeSSH) {
@@ -26,7 +26,7 @@ export class HeldProgram {
 
   /** True if the program was started on this connection, and its channel was not given up. */
   get isInUse(): boolean {
-    return this.#channel !== undefined && this.#hasRoom;
+    return this.#channel !== undefined && this.#mayKeepChannel;
   }
 
   /**
@@ -34,25 +34,25 @@ export class HeldProgram {
    * `late`: timed out. The channel is closed, so that the reply cannot be mistaken for that of a later query.
    * `starting`: timed out while the program was still starting. The channel stays open, and the late reply is dropped.
    */
-  async ask(question: string, command: string, deadline: Deadline): Promise<Reply> {
+  async ask(query: string, command: string, deadline: Deadline): Promise<Reply> {
     // The script exits without a reply when its file was replaced. In that case, start the new one and ask again.
-    const answer = this.#channel && (await this.#askOn(this.#channel, question, deadline));
+    const answer = this.#channel && (await this.#askOn(this.#channel, query, deadline));
     if (answer !== undefined) return answer;
     const channel = await this.#open(command, deadline);
     if (channel === 'late' || channel === undefined) return channel;
     this.#channel = channel;
     this.#starting = { limit: new Deadline(loginMs) };
-    return this.#askOn(channel, question, deadline);
+    return this.#askOn(channel, query, deadline);
   }
 
-  async #askOn(channel: QuestionChannel, question: string, deadline: Deadline): Promise<Reply> {
+  async #askOn(channel: QueryChannel, query: string, deadline: Deadline): Promise<Reply> {
     const starting = this.#starting;
-    if (starting === undefined) return answerOf(channel, question, deadline);
-    const isBusy = (await deadline.race(starting.due ?? Promise.resolve(), 'late')) === 'late';
+    if (starting === undefined) return askOrClose(channel, query, deadline);
+    const isBusy = (await deadline.race(starting.pendingReply ?? Promise.resolve(), 'late')) === 'late';
     if (!isBusy) {
-      const due = channel.ask(question);
-      starting.due = due;
-      const answer = await deadline.race(due, 'late' as const);
+      const pendingReply = channel.ask(query);
+      starting.pendingReply = pendingReply;
+      const answer = await deadline.race(pendingReply, 'late' as const);
       if (answer !== 'late') {
         this.#starting = undefined;
         return answer;
@@ -71,34 +71,34 @@ export class HeldProgram {
     const channel = this.#channel;
     if (channel?.isOpen !== true || this.#starting !== undefined) return undefined;
     this.#isExecuting = true;
-    const answer = await answerOf(channel, command, deadline);
+    const answer = await askOrClose(channel, command, deadline);
     this.#isExecuting = false;
-    if (!this.#hasRoom) channel.close();
+    if (!this.#mayKeepChannel) channel.close();
     return answer ?? 'cut';
   }
 
   /** Gives up the channel, because the host allows too few sessions. A running command finishes first. */
   makeRoom(): void {
-    this.#hasRoom = false;
+    this.#mayKeepChannel = false;
     if (!this.#isExecuting) this.#channel?.close();
   }
 
-  async #open(command: string, deadline: Deadline): Promise<QuestionChannel | 'late' | undefined> {
-    if (!this.#hasRoom) return undefined;
+  async #open(command: string, deadline: Deadline): Promise<QueryChannel | 'late' | undefined> {
+    if (!this.#mayKeepChannel) return undefined;
     const opening = this.#start(command);
     const channel = await deadline.race(opening, 'late' as const);
     if (channel === 'late') void opening.then((opened) => opened?.close());
     return channel;
   }
 
-  async #start(command: string): Promise<QuestionChannel | undefined> {
+  async #start(command: string): Promise<QueryChannel | undefined> {
     const { connection } = this.#ssh;
     if (connection === null) return undefined;
     try {
       const channel = await new Promise<ClientChannel>((resolve, reject) => {
         connection.exec(command, (error, opened) => (error === undefined ? resolve(opened) : reject(error)));
       });
-      return new QuestionChannel(channel);
+      return new QueryChannel(channel);
     } catch {
       // The host opens no further session, or the connection has just been lost.
       return undefined;
@@ -106,12 +106,12 @@ export class HeldProgram {
   }
 }
 
-async function answerOf(
-  channel: QuestionChannel,
-  question: string,
+async function askOrClose(
+  channel: QueryChannel,
+  query: string,
   deadline: Deadline,
 ): Promise<Answer | 'late' | undefined> {
-  const answer = await deadline.race(channel.ask(question), 'late' as const);
+  const answer = await deadline.race(channel.ask(query), 'late' as const);
   if (answer === 'late') channel.close();
   return answer;
 }
@@ -125,12 +125,12 @@ export interface Answer {
 
 const maxAnswerBytes = 1_048_576;
 /** Query numbers start at a random value below this, so that a line injected into an answer cannot forge its end. */
-const highestFirstNumber = 2 ** 47;
+const maxFirstNumber = 2 ** 47;
 
 /** Frames queries on an SSH channel. It sends `NUMBER QUERY`, and reads lines up to `end NUMBER`. */
-class QuestionChannel {
+class QueryChannel {
   readonly #channel: ClientChannel;
-  #number = randomInt(highestFirstNumber);
+  #queryNumber = randomInt(maxFirstNumber);
   #received = '';
   #settle: ((stdout: string | undefined) => void) | undefined;
   isOpen = true;
@@ -145,14 +145,14 @@ class QuestionChannel {
   }
 
   /** Sends a query; only one may be pending. Returns undefined if the channel closes without a reply. */
-  async ask(question: string): Promise<Answer | undefined> {
+  async ask(query: string): Promise<Answer | undefined> {
     if (!this.isOpen) return undefined;
-    this.#number += 1;
+    this.#queryNumber += 1;
     this.#received = '';
     const sentAt = performance.now();
     const stdout = await new Promise<string | undefined>((resolve) => {
       this.#settle = resolve;
-      this.#channel.write(`${this.#number} ${question}\n`);
+      this.#channel.write(`${this.#queryNumber} ${query}\n`);
     });
     return stdout === undefined ? undefined : { stdout, sentAt, heardAt: performance.now() };
   }
@@ -168,7 +168,7 @@ class QuestionChannel {
     const settle = this.#settle;
     // Decoded once at the end: a character may be torn between two chunks.
     this.#received += chunk.toString('latin1');
-    const end = `\nend ${this.#number}\n`;
+    const end = `\nend ${this.#queryNumber}\n`;
     if (settle === undefined || this.#received.length > maxAnswerBytes) this.close();
     else if (this.#received.endsWith(end)) {
       this.#settle = undefined;

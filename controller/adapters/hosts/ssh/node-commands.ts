@@ -2,7 +2,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { Deadline } from '../../time/deadline.ts';
 import type { NodeScript, ScriptCall, ScriptMode } from './node-script.ts';
 import { isScriptArg } from './script-args.ts';
-import { failureOf, formerGreeting, greeting, type ScriptReply, scriptReply } from './script-reply.ts';
+import { failureOf, greeting, previousGreeting, type ScriptReply, scriptReply } from './script-reply.ts';
 import type { SshConnection } from './transport/ssh-connection.ts';
 import { loginMs, type Unreached } from './transport/ssh-login.ts';
 import { type Ran, SshSession } from './transport/ssh-session.ts';
@@ -13,19 +13,19 @@ export interface CallResult {
 }
 
 /** A shell's exit code for an unknown command. */
-const notFound = 127;
+const notFoundCode = 127;
 
-/** How often a host without `serve` is checked again: `node install` may have been run since. */
+/** How often a host without `serveCommand` is checked again: `node install` may have been run since. */
 const recheckMs = 600_000;
 /** A `hello` that takes longer means that every command starts slowly, as with a heavy shell profile or sudo with LDAP. */
 const slowStartMs = 500;
 /** A call is not sent if the login has left it less than this part of its time: its timeout would close the connection. */
 const minTimeShare = 0.25;
 /** The long-running form of an installed script. Its SSH channel stays open, and is called the held channel below. */
-const serve = 'understudy-node serve';
-/** The read-only verbs that `serve` accepts. */
+const serveCommand = 'understudy-node serve';
+/** The read-only verbs that `serveCommand` accepts. */
 const probeVerbs = ['observe', 'role-at-start'];
-/** The verbs that the current `serve` also accepts: those that clients and programs wait for. */
+/** The verbs that the current `serveCommand` also accepts: those that clients and programs wait for. */
 const commandVerbs = [
   'start',
   'stop',
@@ -36,8 +36,8 @@ const commandVerbs = [
   'allow-stop',
 ];
 
-/** What `hello` revealed about a host's script: whether it is installed (`forced`) or `piped`, and what `serve` accepts. */
-interface Remote {
+/** What `hello` revealed about a host's script: whether it is installed (`forced`) or `piped`, and what `serveCommand` accepts. */
+interface ScriptInfo {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
   readonly servesCommands: boolean;
@@ -57,8 +57,8 @@ export class NodeCommands {
   readonly #script: NodeScript;
   readonly #user: string;
   /** Cached per connection, since the host may have been reinstalled before the next one. */
-  readonly #remotes = new WeakMap<SshSession, Remote>();
-  readonly #greetings = new WeakMap<SshSession, Promise<Remote | Unreached>>();
+  readonly #scriptInfos = new WeakMap<SshSession, ScriptInfo>();
+  readonly #greetings = new WeakMap<SshSession, Promise<ScriptInfo | Unreached>>();
 
   constructor(connection: SshConnection, script: NodeScript, user: string) {
     this.#connection = connection;
@@ -77,16 +77,16 @@ export class NodeCommands {
       const detail = `${args.find((word) => !isScriptArg(word))} cannot be said to a host`;
       return { state: 'unusable', detail };
     }
-    const leastMs = deadline.left * minTimeShare;
+    const minMs = deadline.left * minTimeShare;
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) return session;
-    const remote = await this.#remoteOf(session, deadline);
+    const remote = await this.#scriptInfoOf(session, deadline);
     if ('state' in remote) return remote;
-    if (deadline.left < leastMs) return this.#loggingIn();
-    const known = remote.isFormer ? withoutDeadline(call) : call;
-    const command = this.#script.command(remote.mode, this.#user, known);
+    if (deadline.left < minMs) return this.#loginPending();
+    const supportedCall = remote.isFormer ? withoutDeadline(call) : call;
+    const command = this.#script.command(remote.mode, this.#user, supportedCall);
     const ran =
-      (await this.#tryHeldChannel(session, remote, known, deadline)) ??
+      (await this.#tryHeldChannel(session, remote, supportedCall, deadline)) ??
       (await session.run({ ...command, limitMs: limitOf(session, deadline) }));
     return { ran, reply: scriptReply(ran) };
   }
@@ -96,13 +96,13 @@ export class NodeCommands {
     const deadline = this.deadline(3 * loginMs);
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) return session;
-    const remote = await this.#remoteOf(session, deadline);
+    const remote = await this.#scriptInfoOf(session, deadline);
     if ('state' in remote) return remote;
     // `hello` has already run an installed script. A piped script has yet to be tested through sudo.
     if (remote.mode === 'forced') return undefined;
-    const asked = await this.ask({ verb: 'hello', args: [], limitSeconds: loginMs / 1000 }, deadline);
-    if ('state' in asked) return asked;
-    const { ran, reply } = asked;
+    const result = await this.ask({ verb: 'hello', args: [], limitSeconds: loginMs / 1000 }, deadline);
+    if ('state' in result) return result;
+    const { ran, reply } = result;
     if (reply.kind === 'done') return undefined;
     const detail = `${this.#connection.name}: ${reply.message}`;
     return { state: ran.kind === 'lost' ? 'silent' : 'unusable', detail };
@@ -112,7 +112,7 @@ export class NodeCommands {
   async stream(call: ScriptCall, deadline: Deadline): Promise<AsyncIterable<Buffer> & { destroy(): void }> {
     const session = await this.#connection.session(deadline);
     if (!(session instanceof SshSession)) throw new UnderstudyError('BackupFailed', session.detail);
-    const remote = await this.#remoteOf(session, deadline);
+    const remote = await this.#scriptInfoOf(session, deadline);
     if ('state' in remote) throw new UnderstudyError('BackupFailed', remote.detail);
     const { command, stdin } = this.#script.command(remote.mode, this.#user, call);
     return session.stream(command, stdin);
@@ -124,54 +124,54 @@ export class NodeCommands {
    */
   async #tryHeldChannel(
     session: SshSession,
-    remote: Remote,
+    remote: ScriptInfo,
     { verb, args }: ScriptCall,
     deadline: Deadline,
   ): Promise<Ran | undefined> {
-    if (!remote.servesProbes || session.isAsked) return undefined;
+    if (!remote.servesProbes || session.isHeldBusy) return undefined;
     const line = [verb, ...args].join(' ');
     if (remote.servesCommands && commandVerbs.includes(verb)) {
-      const done = await session.runHeld(line, limitOf(session, deadline));
+      const result = await session.runHeld(line, limitOf(session, deadline));
       // The script may have been replaced with an older one, which accepts no commands on this channel.
-      if (done?.kind === 'lost') this.#remotes.delete(session);
-      return done;
+      if (result?.kind === 'lost') this.#scriptInfos.delete(session);
+      return result;
     }
     if (!probeVerbs.includes(verb)) return undefined;
-    const ran = await session.ask(line, serve, limitOf(session, deadline));
+    const ran = await session.ask(line, serveCommand, limitOf(session, deadline));
     if (ran === undefined)
-      this.#remotes.set(session, { ...remote, servesProbes: false, foundAt: performance.now() });
+      this.#scriptInfos.set(session, { ...remote, servesProbes: false, foundAt: performance.now() });
     return ran;
   }
 
-  async #remoteOf(session: SshSession, deadline: Deadline): Promise<Remote | Unreached> {
-    const known = this.#remotes.get(session);
-    if (known !== undefined && (known.servesProbes || performance.now() - known.foundAt < recheckMs))
-      return known;
+  async #scriptInfoOf(session: SshSession, deadline: Deadline): Promise<ScriptInfo | Unreached> {
+    const cached = this.#scriptInfos.get(session);
+    if (cached !== undefined && (cached.servesProbes || performance.now() - cached.foundAt < recheckMs))
+      return cached;
     const greeted =
       this.#greetings.get(session) ?? this.#greet(session).finally(() => this.#greetings.delete(session));
     this.#greetings.set(session, greeted);
-    return deadline.race(greeted, this.#loggingIn());
+    return deadline.race(greeted, this.#loginPending());
   }
 
-  #loggingIn(): Unreached {
+  #loginPending(): Unreached {
     return { state: 'silent', detail: `${this.#connection.name}: the login is still in progress` };
   }
 
   /** Runs `hello` and caches how the host runs the script. As part of the login, it outlasts the call that began it. */
-  async #greet(session: SshSession): Promise<Remote | Unreached> {
+  async #greet(session: SshSession): Promise<ScriptInfo | Unreached> {
     const ran = await session.run({ command: 'understudy-node hello', limitMs: loginMs });
     if (ran.kind === 'lost') return { state: 'silent', detail: `${this.#connection.name}: ${ran.detail}` };
     const { ranMs = 0 } = ran;
     session.startMs = ranMs > slowStartMs ? ranMs : 0;
     const remote = this.#parseGreeting(ran);
-    if ('mode' in remote) this.#remotes.set(session, remote);
+    if ('mode' in remote) this.#scriptInfos.set(session, remote);
     return remote;
   }
 
-  #parseGreeting(ran: Extract<Ran, { kind: 'ended' }>): Remote | Unreached {
+  #parseGreeting(ran: Extract<Ran, { kind: 'ended' }>): ScriptInfo | Unreached {
     const reply = scriptReply(ran);
     const foundAt = performance.now();
-    const isFormer = ran.stdout.startsWith(`${formerGreeting}\n`);
+    const isFormer = ran.stdout.startsWith(`${previousGreeting}\n`);
     if (reply.kind === 'done' && reply.value.includes('mode forced'))
       return {
         mode: 'forced',
@@ -180,7 +180,7 @@ export class NodeCommands {
         isFormer,
         foundAt,
       };
-    if (reply.kind === 'done' || ran.code === notFound)
+    if (reply.kind === 'done' || ran.code === notFoundCode)
       return { mode: 'piped', servesProbes: false, servesCommands: false, isFormer: false, foundAt };
     const why = ran.code === 0 ? reply.message : failureOf(ran.code, ran.stderr);
     const installed = ran.stdout.startsWith('understudy-node ') && !ran.stdout.startsWith(`${greeting}\n`);
@@ -190,7 +190,7 @@ export class NodeCommands {
 }
 
 const limitOf = (session: SshSession, deadline: Deadline): number =>
-  Math.max(deadline.left, session.leastLimitMs);
+  Math.max(deadline.left, session.minLimitMs);
 
 /** Reduces a command's `EPOCH/UNTIL/BOOT` to the epoch, for a script of the previous protocol version. */
 const withoutDeadline = (call: ScriptCall): ScriptCall => ({

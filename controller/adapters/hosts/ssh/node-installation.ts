@@ -103,15 +103,15 @@ export async function installTried(
   controller: SshLogin,
   installation: Installation,
 ): Promise<Installed> {
-  const made = await installNode(admin, controller, installation, 'install');
-  if (made.kind === 'unknown' || made.kind === 'unreached') return made;
-  const problem = made.kind === 'done' ? await testLogin(controller) : made.message;
-  if (problem === undefined && made.kind === 'done') {
+  const install = await installNode(admin, controller, installation, 'install');
+  if (install.kind === 'unknown' || install.kind === 'unreached') return install;
+  const problem = install.kind === 'done' ? await testLogin(controller) : install.message;
+  if (problem === undefined && install.kind === 'done') {
     const guarded = await installNode(admin, controller, installation, 'guard');
-    return guarded.kind === 'done' ? { kind: 'done', lines: [...made.lines, ...guarded.lines] } : guarded;
+    return guarded.kind === 'done' ? { kind: 'done', lines: [...install.lines, ...guarded.lines] } : guarded;
   }
   const undone = await installNode(admin, controller, installation, 'undo');
-  const why = made.kind === 'done' ? `The new login does not work: ${problem}` : problem;
+  const why = install.kind === 'done' ? `The new login does not work: ${problem}` : problem;
   const lines =
     undone.kind === 'done' ? undone.lines : [`The installation could not be removed: ${undone.message}`];
   return { kind: 'failed', message: [why, ...lines].join('\n') };

@@ -26,21 +26,21 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
 /** Parses the output of `observe`. `names` lists the units, Redis's first. Returns undefined if the output is incomplete. */
 export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
   const { facts, shown, jobs } = groupLines(lines);
-  const uptime = number(facts.get('uptime'), /^\d+(\.\d+)?$/);
-  const epoch = number(facts.get('epoch'), /^\d{1,15}$/);
-  const disk = number(facts.get('disk'), /^\d+$/);
-  const cpu = number(facts.get('cpu'), /^\d+$/);
-  const endedAt = number(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
+  const uptime = parseNumber(facts.get('uptime'), /^\d+(\.\d+)?$/);
+  const epoch = parseNumber(facts.get('epoch'), /^\d{1,15}$/);
+  const disk = parseNumber(facts.get('disk'), /^\d+$/);
+  const cpu = parseNumber(facts.get('cpu'), /^\d+$/);
+  const endedAt = parseNumber(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
   const [, from, until] = /^(\d+\.\d+) (\d+\.\d+)$/.exec(facts.get('refusal') ?? '') ?? [];
   const bootId = facts.get('boot');
   const leaving = facts.get('leaving');
   const assignment = assignmentIn(facts.get('assignment'));
   const journal = journalIn(facts.get('journal'));
-  const lease = leaseOf(facts.get('lease'));
+  const lease = parseLease(facts.get('lease'));
   if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
   if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
   const notSetUpUnits = new Set(facts.get('not-set-up')?.split(' '));
-  const gates = gatesIn(lines);
+  const gates = parseGates(lines);
   const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
   const views = names.map((name, index) => {
     const [own = [], ...ofJobs] = [shown.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
@@ -65,7 +65,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     uptime,
     epoch,
     ...(disk === undefined ? {} : { freeDiskBytes: disk }),
-    ...copiesOf(lines, facts),
+    ...parseCopies(lines, facts),
     ...(redis.state === 'unknownUnit' ? {} : { redisUnit: withCpu(redis, cpu) }),
     units: units.filter((view) => view !== undefined),
     ...(facts.has('data-not-set-up') ? { dataNotSetUp: remoteText(facts.get('data-not-set-up') ?? '') } : {}),
@@ -93,7 +93,7 @@ function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, str
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
 
 /** Parses the `gate INDEX STATE` lines. A gate is the FIFO at which a program waits while its node is a standby. */
-function gatesIn(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
+function parseGates(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
   return new Map(
     lines.flatMap((line) => {
       const [, index, word] = /^gate (\d+) (\w+)$/.exec(line) ?? [];
@@ -108,7 +108,7 @@ const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
   cpu === undefined ? unit : { ...unit, cpuSeconds: cpu / 100 };
 
 /** Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script prints none. */
-function copiesOf(
+function parseCopies(
   lines: readonly string[],
   facts: ReadonlyMap<string, string>,
 ): Pick<NodeProbe, 'copies' | 'unlistedCopies' | 'copying'> {
@@ -116,7 +116,7 @@ function copiesOf(
     line.startsWith('copy ') ? (parseIndexLine(line.slice('copy '.length)) ?? []) : [],
   );
   const [state, ...why] = (facts.get('copying') ?? '').split(' ');
-  const unlistedCopies = number(facts.get('unlisted-copies'), /^\d+$/);
+  const unlistedCopies = parseNumber(facts.get('unlisted-copies'), /^\d+$/);
   return {
     // An older script lists every snapshot.
     ...(facts.has('copies') ? listedCopies(copies) : {}),
@@ -151,12 +151,12 @@ function groupLines(lines: readonly string[]): {
   return { facts, shown, jobs };
 }
 
-function number(text: string | undefined, shape: RegExp): number | undefined {
+function parseNumber(text: string | undefined, shape: RegExp): number | undefined {
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
 /** Parses `STATE UNTIL OPTIONS_HASH [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]`. */
-function leaseOf(text: string | undefined): NodeProbe['lease'] | undefined {
+function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const [word = '', , optionsHash, ...facts] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;

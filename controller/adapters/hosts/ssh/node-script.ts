@@ -17,10 +17,10 @@ export interface ScriptCall {
 
 /** The script comes from stdin: Linux limits an argument or variable to 128 KiB, and other users can read arguments. */
 const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
-const limiter = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
+const timeoutWrapper = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
 /** Caches the assembled scripts by name, for all groups. */
-const assembled = new Map<string, Promise<string>>();
+const scriptCache = new Map<string, Promise<string>>();
 
 /** Loads a shell script from deploy/, by default understudy-node, and builds the SSH command that runs it on a host. */
 export class NodeScript {
@@ -35,12 +35,12 @@ export class NodeScript {
   /** Throws UnderstudyError if a file of the script is missing from this package. */
   static async read(name = 'understudy-node'): Promise<NodeScript> {
     const file = shippedFile('deploy', name);
-    const text = assembled.get(name) ?? assembleScript(file);
-    assembled.set(name, text);
+    const text = scriptCache.get(name) ?? assembleScript(file);
+    scriptCache.set(name, text);
     try {
       return new NodeScript(await text);
     } catch (cause) {
-      assembled.delete(name);
+      scriptCache.delete(name);
       const { path = file } = cause as NodeJS.ErrnoException;
       throw new UnderstudyError('NotSupported', `${path} is missing: install Understudy again.`, { cause });
     }
@@ -54,6 +54,6 @@ export class NodeScript {
     const script = ['sh', '-c', loader, 'understudy-node', length, verb, ...args];
     const shell = shellCommand(['sh', String(limitSeconds), ...script]);
     const sudo = user === 'root' ? '' : 'sudo -n ';
-    return { command: `${sudo}sh -c ${shellQuote(limiter)} ${shell}`, stdin: this.text + input };
+    return { command: `${sudo}sh -c ${shellQuote(timeoutWrapper)} ${shell}`, stdin: this.text + input };
   }
 }

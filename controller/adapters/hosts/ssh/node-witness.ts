@@ -26,7 +26,7 @@ export interface WitnessOptions {
 const defaultProbeMs = 1_400;
 const scriptSeconds = 2;
 
-/** A requested lease renewal. It counts from `askedAt`, not from its arrival at the node. */
+/** A requested lease renewal. It counts from `queuedAt`, not from its arrival at the node. */
 interface Renewal {
   readonly requested: LeaseOptions;
   readonly askedAt: number;
@@ -37,9 +37,9 @@ interface Renewal {
 export class NodeWitness {
   readonly #commands: NodeCommands;
   readonly #options: WitnessOptions;
-  readonly #refused = new RefusedUnits();
+  readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
-  readonly #time = new NodeTime();
+  readonly #clock = new NodeClock();
   /** True if the last probe had `wakes-fence`. Without it, the script refuses the argument that `holdsFence` adds. */
   #wakesFence = false;
   /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
@@ -48,7 +48,7 @@ export class NodeWitness {
   /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
   #needsUnits = false;
   /** Units that the script may report but not start or stop, as of the last probe. */
-  #notSetUp: ReadonlySet<string> = new Set();
+  #unitsNotSetUp: ReadonlySet<string> = new Set();
 
   constructor(
     commands: NodeCommands,
@@ -62,10 +62,10 @@ export class NodeWitness {
 
   /** Filters out the units that `node install` has not set up, which the script would refuse to start or stop. */
   setUp(units: readonly string[]): readonly string[] {
-    return units.filter((name) => !this.#notSetUp.has(name));
+    return units.filter((name) => !this.#unitsNotSetUp.has(name));
   }
 
-  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeMs` for the timeout. */
+  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeIntervalMs` for the timeout. */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().ignoreStalls();
     const askedAt = performance.now();
@@ -93,7 +93,7 @@ export class NodeWitness {
     if (isTooOld || first.probe.leaving !== undefined) return this.#view(first.probe, lease);
     const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
     if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
-      const isArmed = await this.#armBy(deadline, renewal, command);
+      const isArmed = await this.#armWithin(deadline, renewal, command);
       // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.optionsHash === command.optionsHash ? lease : slowest;
@@ -112,9 +112,9 @@ export class NodeWitness {
    */
   async until(seconds: number): Promise<string | undefined> {
     const from = performance.now();
-    const known = this.#time.after(from, seconds);
-    if (known === undefined) await this.probe(undefined);
-    const time = known ?? this.#time.after(from, seconds);
+    const cached = this.#clock.after(from, seconds);
+    if (cached === undefined) await this.probe(undefined);
+    const time = cached ?? this.#clock.after(from, seconds);
     return time === undefined ? undefined : `${time.until}/${time.bootId}`;
   }
 
@@ -123,38 +123,38 @@ export class NodeWitness {
     deadline: Deadline,
   ): Promise<{ readonly probe: NodeProbe; readonly isRenewed: boolean } | Unreached> {
     const { group, redisUnit, units } = this.#options;
-    const names = [redisUnit, ...this.#refused.without(units)];
+    const names = [redisUnit, ...this.#refusedUnits.without(units)];
     const lease = renewal === undefined ? [] : this.#leaseArgs(renewal);
     this.#wakesFence = false;
     const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
-    const asking = this.#commands.ask(call, deadline);
+    const pending = this.#commands.ask(call, deadline);
     // Racing keeps the deadline counting. Await the call even after it expires, because a slow host gets extra time.
-    const asked = (await deadline.race(asking, undefined)) ?? (await asking);
+    const asked = (await deadline.race(pending, undefined)) ?? (await pending);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
     if (ran.kind === 'lost') return { state: 'silent', detail: ran.detail };
-    if (this.#refused.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
+    if (this.#refusedUnits.note(reply, names.slice(1))) return this.#observe(renewal, deadline);
     if (reply.kind !== 'done') return { state: 'unusable', detail: `Its node script: ${reply.message}` };
-    const seen = parseProbe(reply.value, names);
-    if (seen === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
-    this.#time.note(seen.bootId, seen.uptime, ran);
-    this.#wakesFence = seen.lease.wakesFence === true;
-    const all = units.map((name) => seen.units.find((unit) => unit.name === name) ?? refusedView(name));
-    this.#notSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
+    const parsed = parseProbe(reply.value, names);
+    if (parsed === undefined) return { state: 'unusable', detail: 'Its node script gave half an answer.' };
+    this.#clock.note(parsed.bootId, parsed.uptime, ran);
+    this.#wakesFence = parsed.lease.wakesFence === true;
+    const all = units.map((name) => parsed.units.find((unit) => unit.name === name) ?? refusedView(name));
+    this.#unitsNotSetUp = new Set(all.filter((unit) => unit.notSetUp === true).map((unit) => unit.name));
     const isCurrent = ['piped', this.#options.script.version].some((one) =>
       reply.value.includes(`script ${one}`),
     );
     return {
-      probe: { ...seen, units: all, ...(!isCurrent && { isOutdated: true }) },
+      probe: { ...parsed, units: all, ...(!isCurrent && { isOutdated: true }) },
       isRenewed: lease.length > 0,
     };
   }
 
   #leaseArgs({ requested, askedAt }: Renewal): string[] {
-    const lease = this.#time.after(askedAt, requested.seconds);
+    const lease = this.#clock.after(askedAt, requested.seconds);
     if (lease === undefined) return [];
-    const isHeld = requested.holdsFence === true && this.#wakesFence;
-    const hold = isHeld ? this.#time.after(askedAt, leaseTimes.fenceHoldMs / 1000) : undefined;
+    const holdsFence = requested.holdsFence === true && this.#wakesFence;
+    const hold = holdsFence ? this.#clock.after(askedAt, leaseTimes.fenceHoldMs / 1000) : undefined;
     return ['--lease', lease.until, lease.bootId, String(requested.epoch), ...(hold ? [hold.until] : [])];
   }
 
@@ -166,7 +166,7 @@ export class NodeWitness {
    * Arms the watchdog, one attempt at a time, and waits until the deadline. Arming needs its own session, so it may outlast
    * the probe; a later probe shows the result. A delay cannot extend the lease, whose end is fixed in the node's uptime.
    */
-  async #armBy(deadline: Deadline, renewal: Renewal, command: LeaseCommand): Promise<boolean> {
+  async #armWithin(deadline: Deadline, renewal: Renewal, command: LeaseCommand): Promise<boolean> {
     if (this.#arming !== undefined) return false;
     this.#arming = this.#arm(renewal, command).finally(() => {
       this.#arming = undefined;
@@ -176,7 +176,7 @@ export class NodeWitness {
 
   /** Starts the node's watchdog, or sends it the current options. */
   async #arm({ requested, askedAt }: Renewal, command: LeaseCommand): Promise<boolean> {
-    const time = this.#time.after(askedAt, requested.seconds);
+    const time = this.#clock.after(askedAt, requested.seconds);
     if (time === undefined) return false;
     const { group } = this.#options;
     const args = [
@@ -215,7 +215,7 @@ export class NodeWitness {
 }
 
 /** A reading of the node's own clock, its uptime, and when it was received (ms, performance.now). */
-interface Reading {
+interface UptimeReading {
   readonly bootId: string;
   readonly uptime: number;
   readonly heardAt: number;
@@ -230,8 +230,8 @@ const maxRoundTripMs = defaultProbeMs;
 const maxReadingAgeMs = 5_000;
 
 /** Converts deadlines to a node's uptime, so that a delay in transit cannot extend them. */
-class NodeTime {
-  #reading: Reading | undefined;
+class NodeClock {
+  #reading: UptimeReading | undefined;
 
   note(bootId: string, uptime: number, trip: { readonly sentAt: number; readonly heardAt: number }): void {
     if (trip.heardAt - trip.sentAt <= maxRoundTripMs)

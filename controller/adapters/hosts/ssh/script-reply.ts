@@ -8,7 +8,7 @@ import type { Ran } from './transport/ssh-session.ts';
 /** The first line of every reply of deploy/understudy-node, with the version of the protocol. */
 export const greeting = 'understudy-node 2';
 /** The previous version. Its commands carry no deadline, so it also runs one that arrives late. */
-export const formerGreeting = 'understudy-node 1';
+export const previousGreeting = 'understudy-node 1';
 
 /** The lines between the greeting and the final status line. */
 export type ScriptReply = Reply<readonly string[]>;
@@ -22,14 +22,14 @@ export function scriptReply(ran: Ran): ScriptReply {
   if (lines.pop() !== '') return unknown('its answer is cut off');
   const [first] = lines;
   const last = lines.length > 1 ? (lines.at(-1) ?? '') : '';
-  if (first !== greeting && first !== formerGreeting)
+  if (first !== greeting && first !== previousGreeting)
     return unknown(`it answered with something else than ${greeting}: ${remoteText(first ?? '')}`);
   if (last === 'done') return { kind: 'done', value: lines.slice(1, -1) };
   const refusal = /^refused ([A-Za-z]+) ?(.*)$/.exec(last);
   if (refusal !== null)
     return { kind: 'refused', reason: refusal[1] ?? '', message: remoteText(refusal[2] ?? '') };
-  const doubt = /^unknown ?(.*)$/.exec(last);
-  return unknown(doubt === null ? 'its answer has no end' : remoteText(doubt[1] ?? ''));
+  const unknownMatch = /^unknown ?(.*)$/.exec(last);
+  return unknown(unknownMatch === null ? 'its answer has no end' : remoteText(unknownMatch[1] ?? ''));
 }
 
 /** Explains why the script did not finish, from its exit code and the last line of its stderr. */

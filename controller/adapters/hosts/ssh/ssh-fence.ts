@@ -38,7 +38,7 @@ interface Call {
 }
 
 /** The connection that periodic (`routine`) checks of the fence reuse. */
-interface KeptSession {
+interface CachedSession {
   /** Absent: the host is not known to allow a second connection, so none is kept open. */
   session?: SshSession;
   readonly until: Deadline;
@@ -61,7 +61,7 @@ export class SshFence implements FencePort {
   readonly #name: string;
   readonly #roundTrip = new RoundTrip();
   readonly #sessions = new Set<SshSession>();
-  #kept: KeptSession | undefined;
+  #cached: CachedSession | undefined;
   #isClosed = false;
 
   constructor(options: SshFenceOptions) {
@@ -72,16 +72,16 @@ export class SshFence implements FencePort {
   async powerOff(leftMs?: () => number): Promise<Outcome> {
     const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;
     const deadline = new Deadline(limitMs);
-    const sending = new CappedDeadline(deadline, leftMs);
-    const session = await this.#logIn(sending, 'urgent');
+    const sendDeadline = new CappedDeadline(deadline, leftMs);
+    const session = await this.#logIn(sendDeadline, 'urgent');
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     let priorState: Answer['state'] | undefined;
-    const asking = this.#ask(call).then(({ state }) => {
+    const priorCheck = this.#readPowerState(call).then(({ state }) => {
       priorState = state;
     });
-    await new CappedDeadline(new Deadline(headStartMs), () => sending.left).race(asking, undefined);
-    if (sending.left <= 1 || !session.isOpen) {
+    await new CappedDeadline(new Deadline(headStartMs), () => sendDeadline.left).race(priorCheck, undefined);
+    if (sendDeadline.left <= 1 || !session.isOpen) {
       session.close();
       return unsent({ state: 'silent', detail: `${this.#name}: the command could not be sent in time.` });
     }
@@ -89,7 +89,7 @@ export class SshFence implements FencePort {
     // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
     // Disconnect if the command has not started in time: a host that is slow to open the channel must not run it late.
-    void sending.race(started.promise, false).then((isInTime) => isInTime || session.close());
+    void sendDeadline.race(started.promise, false).then((isInTime) => isInTime || session.close());
     let [isRunning, hasFailed] = [true, false];
     const running = this.#run(call, command, () => started.resolve(true)).finally(() => {
       started.resolve(true);
@@ -97,7 +97,7 @@ export class SshFence implements FencePort {
     });
     const concluded = running.then((result) => {
       hasFailed = isFailure(result);
-      return call.lastState === 'off' ? done : this.#conclude(call, result);
+      return call.lastState === 'off' ? done : this.#confirmOff(call, result);
     });
     const confirmedEarly = delay(slowCommandMs, undefined, { ref: false })
       .then(() => this.#poll(call, () => isRunning && session.isOpen))
@@ -132,7 +132,7 @@ export class SshFence implements FencePort {
   }
 
   async #check(call: Call): Promise<Outcome> {
-    const { state, text } = await this.#ask(call);
+    const { state, text } = await this.#readPowerState(call);
     const message = `${this.#name}: ${text}.`;
     if (state === 'off') return done;
     if (state === 'silent') return unknown(message);
@@ -142,39 +142,39 @@ export class SshFence implements FencePort {
   /** Checks the power state over the cached connection. Logs in again if that has expired or gives no reply. */
   async #checkRoutinely(): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
-    if (this.#kept !== undefined && this.#kept.until.left > 0) {
-      const { session } = this.#kept;
+    if (this.#cached !== undefined && this.#cached.until.left > 0) {
+      const { session } = this.#cached;
       if (session === undefined) return this.#withLogin((call) => this.#check(call));
       const outcome = session.isOpen ? await this.#check({ deadline, session, isOver: false }) : undefined;
       if (outcome !== undefined && (outcome.kind !== 'unknown' || deadline.left <= 1)) return outcome;
     }
-    const previous = this.#kept?.session;
+    const previous = this.#cached?.session;
     const session = await this.#logIn(deadline);
     const wereBothOpen = previous?.isOpen === true;
     previous?.close();
-    this.#kept = undefined;
+    this.#cached = undefined;
     if (!(session instanceof SshSession)) return unsent(session);
     const call: Call = { deadline, session, isOver: false };
     const outcome = await this.#check(call);
     if (outcome.kind === 'unknown') call.session.close();
-    else void this.#keep(call.session, wereBothOpen);
+    else void this.#cacheSession(call.session, wereBothOpen);
     return outcome;
   }
 
   /** Caches a connection, but only if the host allows a second for a power-off. Tests that, unless `allowsTwo` is true. */
-  async #keep(session: SshSession, hasRoom: boolean): Promise<void> {
+  async #cacheSession(session: SshSession, allowsTwo: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
-    const kept: KeptSession = { until: new Deadline(keepMs) };
-    this.#kept = kept;
-    const second = hasRoom ? session : await this.#logIn(new Deadline(limitMs));
+    const cached: CachedSession = { until: new Deadline(keepMs) };
+    this.#cached = cached;
+    const second = allowsTwo ? session : await this.#logIn(new Deadline(limitMs));
     if (second !== session) session.close();
     if (!(second instanceof SshSession)) return;
-    if (this.#kept === kept) kept.session = second;
+    if (this.#cached === cached) cached.session = second;
     else second.close();
   }
 
   /** Confirms a power-off and returns its outcome. It checks even if the command failed: the node may be off already. */
-  async #conclude(call: Call, result: Ran): Promise<Outcome> {
+  async #confirmOff(call: Call, result: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;
     const hasFailed = isFailure(result);
     const answer = await this.#poll(call, (last) => !hasFailed || (last?.state ?? 'silent') === 'silent');
@@ -189,24 +189,24 @@ export class SshFence implements FencePort {
   }
 
   /** Polls until the node is off. Resolves with the last answer, which a later timeout does not replace. */
-  async #poll(call: Call, goesOn: (last: Answer | undefined) => boolean): Promise<Answer | undefined> {
+  async #poll(call: Call, shouldPoll: (last: Answer | undefined) => boolean): Promise<Answer | undefined> {
     let last: Answer | undefined;
-    while (call.deadline.left > 1 && !call.isOver && !this.#isClosed && goesOn(last)) {
-      const answer = await this.#ask(call);
+    while (call.deadline.left > 1 && !call.isOver && !this.#isClosed && shouldPoll(last)) {
+      const answer = await this.#readPowerState(call);
       if (last === undefined || answer.state !== 'silent') last = answer;
-      if (answer.state === 'off' || !goesOn(last)) break;
+      if (answer.state === 'off' || !shouldPoll(last)) break;
       await delay(Math.min(pollMs, call.deadline.left));
     }
     return last;
   }
 
-  async #ask(call: Call): Promise<Answer> {
-    const answer = await this.#confirm(call);
+  async #readPowerState(call: Call): Promise<Answer> {
+    const answer = await this.#runConfirm(call);
     call.lastState = answer.state;
     return answer;
   }
 
-  async #confirm(call: Call): Promise<Answer> {
+  async #runConfirm(call: Call): Promise<Answer> {
     const { command, stdout } = this.#options.confirm;
     if (!call.session.isOpen) {
       const session = await this.#logIn(call.deadline);

@@ -98,22 +98,22 @@ export class SshHost implements Required<HostPort> {
   }
 
   async startUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('start', units, epoch);
+    return this.#runOnUnits('start', units, epoch);
   }
 
   async stopUnits(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('stop', this.#witness.setUp([...new Set(units)]), epoch);
+    return this.#runOnUnits('stop', this.#witness.setUp([...new Set(units)]), epoch);
   }
 
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
-    const begun = await this.#onUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
+    const firstTry = await this.#runOnUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
     // An older script does not know this command.
-    const isOldScript = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
-    return isOldScript ? this.stopUnits(units, epoch) : begun;
+    const isOldScript = firstTry.kind === 'refused' && firstTry.reason === 'InvalidArgument';
+    return isOldScript ? this.stopUnits(units, epoch) : firstTry;
   }
 
   async runCommand(command: HostCommand, epoch: number): Promise<Outcome> {
-    const outcome = await this.#onUnits(hostCommands[command], [this.#options.redisUnit], epoch);
+    const outcome = await this.#runOnUnits(hostCommands[command], [this.#options.redisUnit], epoch);
     const isOldScript = outcome.kind === 'refused' && outcome.reason === 'InvalidArgument';
     return command === 'stopReplaced' && isOldScript ? this.runCommand('stopRedis', epoch) : outcome;
   }
@@ -123,15 +123,15 @@ export class SshHost implements Required<HostPort> {
     if (!isPlainPath(path))
       return refused('PreserveImpossible', `${path}: letters, digits and . _ / @ + - only can be copied.`);
     const args = [String(Math.max(keep, 1)), path];
-    const begun = await this.#sendCommand(
+    const firstTry = await this.#runWithEpoch(
       'copy',
       epoch,
       [...args, replicationId, String(offset)],
       limits.command,
     );
     // An older script accepts no replication ID or offset, and answers only when the copy is complete.
-    const isOldScript = begun.kind === 'refused' && begun.reason === 'InvalidArgument';
-    const reply = isOldScript ? await this.#sendCommand('copy', epoch, args, limits.copy) : begun;
+    const isOldScript = firstTry.kind === 'refused' && firstTry.reason === 'InvalidArgument';
+    const reply = isOldScript ? await this.#runWithEpoch('copy', epoch, args, limits.copy) : firstTry;
     if (reply.kind !== 'done') return reply;
     if (reply.value.includes('copying running')) return { kind: 'done', value: 'underway' };
     const copied = reply.value
@@ -148,26 +148,26 @@ export class SshHost implements Required<HostPort> {
 
   /** Whether the host can connect to the endpoint. Always false with an older installed script, which refuses the verb. */
   async reaches({ host, port }: Endpoint): Promise<boolean> {
-    const asked = await this.#ask('reach', [`${host}:${port}`], limits.reach);
-    return asked.kind === 'done' && asked.value.includes(`reaches ${host}:${port} yes`);
+    const result = await this.#ask('reach', [`${host}:${port}`], limits.reach);
+    return result.kind === 'done' && result.value.includes(`reaches ${host}:${port} yes`);
   }
 
   async configLeftovers(configFile?: string): Promise<readonly Leftover[] | undefined> {
     const named = configFile !== undefined && isPlainPath(configFile) ? [configFile] : [];
-    const asked = await this.#ask('config-leftovers', [this.#options.redisUnit, ...named], limits.examine);
-    return asked.kind === 'done' ? leftoversIn(asked.value) : undefined;
+    const result = await this.#ask('config-leftovers', [this.#options.redisUnit, ...named], limits.examine);
+    return result.kind === 'done' ? leftoversIn(result.value) : undefined;
   }
 
   async clients(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>> {
-    const asked = await this.#ask('clients', ports.map(String), limits.examine);
-    return asked.kind === 'done' ? { kind: 'done', value: connectedPrograms(asked.value) } : asked;
+    const result = await this.#ask('clients', ports.map(String), limits.examine);
+    return result.kind === 'done' ? { kind: 'done', value: connectedPrograms(result.value) } : result;
   }
 
   async logOf(unit: string): Promise<Reply<readonly string[]>> {
-    const asked = await this.#ask('log', [unit], limits.examine);
-    return asked.kind === 'done'
-      ? { kind: 'done', value: asked.value.map((line) => remoteText(line.replace(/^log /, ''))) }
-      : asked;
+    const result = await this.#ask('log', [unit], limits.examine);
+    return result.kind === 'done'
+      ? { kind: 'done', value: result.value.map((line) => remoteText(line.replace(/^log /, ''))) }
+      : result;
   }
 
   async readCopy(path: string): Promise<AsyncIterable<Buffer>> {
@@ -188,10 +188,10 @@ export class SshHost implements Required<HostPort> {
 
   async removeCopy(path: string): Promise<Outcome> {
     if (!isPlainPath(path)) return refused('NoSuchCopy', `${path} is not a preserved snapshot.`);
-    const asked = await this.#ask('remove-copy', [path], limits.command);
-    if (asked.kind === 'done') return { kind: 'done' };
+    const result = await this.#ask('remove-copy', [path], limits.command);
+    if (result.kind === 'done') return { kind: 'done' };
     // The path is valid, so it is the verb that the script does not know.
-    return asked.reason === 'InvalidArgument' ? refused('NotSupported', asked.message) : asked;
+    return result.reason === 'InvalidArgument' ? refused('NotSupported', result.message) : result;
   }
 
   /** Reads the role in the node's redis.conf. Returns undefined on any failure, as when an older script lacks the verb. */
@@ -199,9 +199,9 @@ export class SshHost implements Required<HostPort> {
     if (!isPlainPath(configFile)) return undefined;
     const args = [this.#options.group, configFile];
     const call: ScriptCall = { verb: 'role-at-start', args, limitSeconds: limits.role };
-    const asked = await this.#commands.ask(call, this.#commands.deadline(limits.role * 1000));
-    if ('state' in asked || asked.reply.kind !== 'done') return undefined;
-    return roleAtStartIn(asked.reply.value);
+    const result = await this.#commands.ask(call, this.#commands.deadline(limits.role * 1000));
+    if ('state' in result || result.reply.kind !== 'done') return undefined;
+    return roleAtStartIn(result.reply.value);
   }
 
   async recordStart(record: StartRecord, epoch: number): Promise<void> {
@@ -213,32 +213,32 @@ export class SshHost implements Required<HostPort> {
   }
 
   async warmUp(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('warm', units, epoch);
+    return this.#runOnUnits('warm', units, epoch);
   }
 
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('shut-out', units, epoch);
+    return this.#runOnUnits('shut-out', units, epoch);
   }
 
   async kill(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('kill', units, epoch);
+    return this.#runOnUnits('kill', units, epoch);
   }
 
   async runChecks(units: readonly string[], epoch: number): Promise<Outcome> {
-    return this.#onUnits('check', units, epoch);
+    return this.#runOnUnits('check', units, epoch);
   }
 
   async rehearsal({ checks, files }: RehearsalQuestion): Promise<Reply<Rehearsed>> {
-    const asked = await this.#ask('rehearsal', [...checks, '--', ...files], limits.rehearsal);
-    return asked.kind === 'done' ? { kind: 'done', value: parseRehearsal(asked.value) } : asked;
+    const result = await this.#ask('rehearsal', [...checks, '--', ...files], limits.rehearsal);
+    return result.kind === 'done' ? { kind: 'done', value: parseRehearsal(result.value) } : result;
   }
 
   async liveness(source: HostSource): Promise<Reply<Liveness>> {
     const { kind } = source;
     const place = kind === 'file' ? source.path : source.url;
-    const asked = await this.#ask('sign-of-life', [kind, place], limits.sign);
-    if (asked.kind !== 'done') return asked;
-    return { kind: 'done', value: livenessInLines(asked.value) };
+    const result = await this.#ask('sign-of-life', [kind, place], limits.sign);
+    if (result.kind !== 'done') return result;
+    return { kind: 'done', value: livenessInLines(result.value) };
   }
 
   /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */
@@ -256,12 +256,12 @@ export class SshHost implements Required<HostPort> {
     this.#connection.close();
   }
 
-  async #onUnits(verb: string, units: readonly string[], epoch: number): Promise<Outcome> {
-    const bad = units.find((unit) => !isUnitName(unit));
-    if (bad !== undefined)
-      return refused('UnitInvalid', `${JSON.stringify(bad)} is no name of a service or timer.`);
+  async #runOnUnits(verb: string, units: readonly string[], epoch: number): Promise<Outcome> {
+    const invalidName = units.find((unit) => !isUnitName(unit));
+    if (invalidName !== undefined)
+      return refused('UnitInvalid', `${JSON.stringify(invalidName)} is no name of a service or timer.`);
     if (units.length === 0) return { kind: 'done' };
-    const reply = await this.#sendCommand(verb, epoch, units, limits.command);
+    const reply = await this.#runWithEpoch(verb, epoch, units, limits.command);
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
@@ -273,16 +273,16 @@ export class SshHost implements Required<HostPort> {
     input = '',
   ): Promise<Reply<readonly string[]>> {
     const call: ScriptCall = { verb, args: [this.#options.group, ...args], limitSeconds, input };
-    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
-    if ('state' in asked) return unknown(asked.detail);
-    const { reply } = asked;
+    const result = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
+    if ('state' in result) return unknown(result.detail);
+    const { reply } = result;
     return reply.kind === 'done'
       ? reply
       : { ...reply, message: `${this.#connection.name}: ${reply.message}` };
   }
 
   /** Runs a verb with the epoch and an expiry time, so that the node refuses a replaced controller or a delayed command. */
-  async #sendCommand(
+  async #runWithEpoch(
     verb: string,
     epoch: number,
     args: readonly string[],
@@ -292,11 +292,11 @@ export class SshHost implements Required<HostPort> {
     const until = await this.#witness.until(commandSeconds);
     const epochArg = until === undefined ? String(epoch) : `${epoch}/${until}`;
     const call: ScriptCall = { verb, args: [this.#options.group, epochArg, ...args], limitSeconds };
-    const asked = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
+    const result = await this.#commands.ask(call, this.#commands.deadline(limitSeconds * 1000 + networkMs));
     const { name } = this.#connection;
-    if ('state' in asked)
-      return asked.state === 'unusable' ? refused('HostUnusable', asked.detail) : unknown(asked.detail);
-    const { reply } = asked;
+    if ('state' in result)
+      return result.state === 'unusable' ? refused('HostUnusable', result.detail) : unknown(result.detail);
+    const { reply } = result;
     // The command only arrived too late, which is no refusal of the action itself. The caller can probe again and retry.
     if (reply.kind === 'refused' && reply.reason === 'TooLate') return unknown(`${name}: ${reply.message}`);
     return reply.kind === 'done' ? reply : { ...reply, message: `${name}: ${reply.message}` };

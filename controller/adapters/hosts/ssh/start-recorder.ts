@@ -18,8 +18,8 @@ const address = ({ host, port }: Endpoint): string => `${host}:${port}`;
 
 /** Formats the record as the line that deploy/node/start/record.sh stores. */
 function lineOf({ user = '-', replicaOf, minReplicas, peers }: StartRecord, port: number): string {
-  const named = peers.map((peer) => `${peer.name}=${address(peer)}`).join(',');
-  return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, named || '-'].join(' ');
+  const peerList = peers.map((peer) => `${peer.name}=${address(peer)}`).join(',');
+  return [user, replicaOf ? address(replicaOf) : '-', minReplicas, port, peerList || '-'].join(' ');
 }
 
 /** Sends a host its start record: the role and settings that its start hook applies whenever Redis starts. */
@@ -30,9 +30,9 @@ export class StartRecorder implements StartHook {
   #isAnswering: boolean | undefined;
   /** Whether the host has a start hook. Assumed true until a probe is answered, so that redis.conf is left alone. */
   #mayHaveHook = true;
-  #reported: string | undefined;
+  #lineOnHost: string | undefined;
   /** Whether this controller has stored a record. An earlier one's settings and passwords may differ, unseen by probes. */
-  #isStored = false;
+  #isStoredByUs = false;
   #failedAt = Number.NEGATIVE_INFINITY;
   #sending: Promise<Outcome> | undefined;
 
@@ -48,7 +48,7 @@ export class StartRecorder implements StartHook {
   /** Takes in a probe's result; undefined means that the host did not answer. */
   noteProbe(probe: Pick<NodeProbe, 'startRecord'> | undefined): void {
     this.#isAnswering = probe !== undefined;
-    this.#reported = probe?.startRecord;
+    this.#lineOnHost = probe?.startRecord;
     if (probe !== undefined) this.#mayHaveHook = probe.startRecord !== undefined;
   }
 
@@ -66,11 +66,11 @@ export class StartRecorder implements StartHook {
 
   /** Saves the record if the host's copy is outdated. A Redis that the controller has never changed gets no record. */
   async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
-    if (this.#reported === undefined || (this.#reported === none && record.user === undefined)) return;
+    if (this.#lineOnHost === undefined || (this.#lineOnHost === none && record.user === undefined)) return;
     if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;
     // `closedAtStart` is a temporary `min-replicas-to-write` that the host does not store, so the lines would never match.
-    if (this.#isStored && fenceNamed(record.minReplicas) === 'closedAtStart') return;
-    if (!this.#isStored || lineOf(record, this.#access.redisPort) !== this.#reported)
+    if (this.#isStoredByUs && fenceNamed(record.minReplicas) === 'closedAtStart') return;
+    if (!this.#isStoredByUs || lineOf(record, this.#access.redisPort) !== this.#lineOnHost)
       await this.save(record, epoch);
   }
 
@@ -84,7 +84,7 @@ export class StartRecorder implements StartHook {
       this.#failedAt = performance.now();
       return reply;
     }
-    [this.#reported, this.#isStored] = [line, true];
+    [this.#lineOnHost, this.#isStoredByUs] = [line, true];
     return { kind: 'done' };
   }
 }

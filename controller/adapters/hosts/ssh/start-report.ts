@@ -9,7 +9,7 @@ export function assignmentIn(text = ''): Extract<HostView, { state: 'answers' }>
 
 /** Parses the journal. Each entry builds on the previous one, so a damaged entry is dropped with all earlier ones. */
 export function journalIn(text: string | undefined): Journal | undefined {
-  const entries = text?.split(',').map(entryOf);
+  const entries = text?.split(',').map(parseEntry);
   return entries?.slice(entries.lastIndexOf(undefined) + 1).filter((entry) => entry !== undefined);
 }
 
@@ -18,7 +18,7 @@ const place = `${id} \\d{1,15}`;
 const state = `${place} (primary|replica) (clean|unclean)`;
 const entryShape = new RegExp(`^(start ${state} ${id}( ${place})?|stop ${state}|promotion ${place} ${id})$`);
 
-function entryOf(line: string): Journal[number] | undefined {
+function parseEntry(line: string): Journal[number] | undefined {
   if (!entryShape.test(line)) return undefined;
   const [event, replicationId = '', offset, ...rest] = line.split(' ');
   const position = { replicationId, offset: Number(offset) };

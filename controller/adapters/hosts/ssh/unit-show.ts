@@ -57,14 +57,14 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
 
 /** Reads how the last run ended. systemd forgets that at a restart, so deploy/node/units/exits.sh adds `Last…` lines. */
 function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
-  const recorded = values.get('LastResult');
-  const prefix = recorded === undefined ? '' : 'Last';
+  const lastResult = values.get('LastResult');
+  const prefix = lastResult === undefined ? '' : 'Last';
   const start = numberOf(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
   const exit = numberOf(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
   const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
   // A manual stop has a systemd job, and the program's own exit has none.
-  if (recorded !== undefined)
-    return { lastExit: { result: recorded, ...ran, isOwn: (numberOf(values.get('LastJob')) ?? 0) === 0 } };
+  if (lastResult !== undefined)
+    return { lastExit: { result: lastResult, ...ran, isOwn: (numberOf(values.get('LastJob')) ?? 0) === 0 } };
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
@@ -123,11 +123,11 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
   if (mayRun(timer)) return view;
   const isStartable =
     timer.state !== 'unknownUnit' && current !== undefined && current.state !== 'unknownUnit';
-  const running = jobs.filter(mayRun);
-  if (running.length === 0) return isStartable ? view : { ...view, state: 'unknownUnit' };
-  const limits = running.flatMap(({ stopSeconds }) => stopSeconds ?? []);
+  const runningJobs = jobs.filter(mayRun);
+  if (runningJobs.length === 0) return isStartable ? view : { ...view, state: 'unknownUnit' };
+  const limits = runningJobs.flatMap(({ stopSeconds }) => stopSeconds ?? []);
   // Without `stopSeconds`, the unit counts as one that still needs a stop command.
-  if (limits.length === running.length)
+  if (limits.length === runningJobs.length)
     return { ...view, state: 'stopping', stopSeconds: Math.max(...limits) };
   return { ...view, state: 'stopping', ...(isStartable ? { onlyJobRuns: true } : {}) };
 }

@@ -38,7 +38,7 @@ function isOccasional(line: ClientLine): boolean {
 export class Crowd {
   #active: readonly number[];
   /** The clients that were already blocked when CLIENT PAUSE began; undefined before that. */
-  #blocked: ReadonlySet<number> | undefined;
+  #blockedAtPause: ReadonlySet<number> | undefined;
   /** Writers that wait for the end of the pause. REPLICAOF sends them no UNBLOCKED, so they can be killed later. */
   #held: readonly number[] | undefined;
   #listValid: Deadline | undefined;
@@ -52,39 +52,39 @@ export class Crowd {
     const active = lines.filter((line) => isActive(line) && !hasFlag(line, /[MSP]/)).map(idOf);
     if (lines.length === 0 || active.length > maxActive) return undefined;
     if (lines.filter(isOccasional).length > maxOccasional) return undefined;
-    const last = lines.reduce((most, line) => Math.max(most, idOf(line)), 0);
-    return new Crowd([...active, ...Array.from({ length: newClientIds }, (_, at) => last + 1 + at)]);
+    const maxId = lines.reduce((max, line) => Math.max(max, idOf(line)), 0);
+    return new Crowd([...active, ...Array.from({ length: newClientIds }, (_, at) => maxId + 1 + at)]);
   }
 
   /** The commands to pipeline after CLIENT PAUSE, and once more in the next round trip. */
-  get questions(): readonly Command[] {
+  get queries(): readonly Command[] {
     return this.#held === undefined && this.#active.length > 0 ? [countClients, listById(this.#active)] : [];
   }
 
   /** Records the replies to `queries`. `killedAnyway`: how many other blocked clients the demotion disconnects. */
-  take([count, listed]: readonly Answer[], known: number): void {
+  noteReplies([count, listed]: readonly Answer[], killedAnyway: number): void {
     if (listed === undefined) return;
     const lines = linesOf(listed).filter((line) => !hasFlag(line, /[MS]/));
     const blocked = lines.filter(isBlocked);
-    const before = this.#blocked;
-    if (before !== undefined) {
-      const isHeld = (line: ClientLine) =>
-        !before.has(idOf(line)) && !blocksInPause.test(fieldOf(line, 'cmd'));
-      this.#held = blocked.filter(isHeld).map(idOf);
+    const blockedAtPause = this.#blockedAtPause;
+    if (blockedAtPause !== undefined) {
+      const isPausedWriter = (line: ClientLine) =>
+        !blockedAtPause.has(idOf(line)) && !blocksInPause.test(fieldOf(line, 'cmd'));
+      this.#held = blocked.filter(isPausedWriter).map(idOf);
       return;
     }
     this.#active = lines.filter((line) => isBlocked(line) || !hasFlag(line, /P/)).map(idOf);
-    this.#blocked = new Set(blocked.map(idOf));
+    this.#blockedAtPause = new Set(blocked.map(idOf));
     // Trust the list only if it accounts for all `blocked_clients`: a client that was idle may have blocked since.
     const total = Number(/\nblocked_clients:(\d+)/.exec(textOf(count))?.[1]);
-    if (total <= blocked.length + known) this.#listValid = new Deadline(listValidMs);
+    if (total <= blocked.length + killedAnyway) this.#listValid = new Deadline(listValidMs);
   }
 
   /** The clients to disconnect before REPLICAOF. undefined: all, since any of them may be blocked. */
   get beforeDemotion(): readonly number[] | undefined {
     if ((this.#listValid?.left ?? 0) === 0) return undefined;
-    const held = new Set(this.#held);
-    return this.#active.filter((id) => !held.has(id));
+    const pausedWriters = new Set(this.#held);
+    return this.#active.filter((id) => !pausedWriters.has(id));
   }
 
   /** The clients to disconnect first once there is a new primary. */

@@ -10,7 +10,7 @@ import { countHooks, hooksIn, killSubscribers, listSubscribers, onlyListens } fr
 const killClients: Command = ['client', 'KILL', 'TYPE', 'normal', 'SKIPME', 'yes'];
 
 /** Each CLIENT KILL ID walks through all clients, so only this many fit into one command timeout. */
-const killsAtOnce = 500;
+const maxKillsPerBatch = 500;
 
 interface Server {
   readonly send: Send;
@@ -32,9 +32,9 @@ interface Server {
  */
 export class Demotion {
   readonly #server: Server;
-  #closesClients = false;
+  #mayKillClients = false;
   #view: ServerView | undefined;
-  #areSocketsHeld = false;
+  #forkHoldsSockets = false;
   #isReplica = false;
   /** True while disconnecting the clients has to wait for a fork (BGSAVE or AOF rewrite) to exit. */
   #isDropDeferred = false;
@@ -55,9 +55,9 @@ export class Demotion {
     const { role, deniedCommands = [], renamedCommands = [] } = view;
     const missing = [...deniedCommands, ...renamedCommands];
     // A demotion that Redis will refuse must not disturb the clients.
-    this.#closesClients =
+    this.#mayKillClients =
       role === 'primary' && !missing.includes('replicaof') && !missing.includes('client|kill');
-    this.#areSocketsHeld = view.socketsHeldSeconds !== undefined;
+    this.#forkHoldsSockets = view.socketsHeldSeconds !== undefined;
     this.#isReplica = role === 'replica';
     if (!this.#isReplica || view.runId !== this.#view?.runId) {
       this.#isDropDeferred = false;
@@ -65,7 +65,7 @@ export class Demotion {
     }
     this.#view = view;
     this.#forgetSurvey();
-    if (this.#isDropDeferred && !this.#areSocketsHeld) void this.dropClients();
+    if (this.#isDropDeferred && !this.#forkHoldsSockets) void this.dropClients();
   }
 
   /** Runs CLIENT LIST just before a switchover pauses writes. If it times out, the switchover is only slower. */
@@ -80,17 +80,17 @@ export class Demotion {
   }
 
   /** The commands to pipeline with CLIENT PAUSE, and with each read of the replication offset after it. */
-  get questions(): readonly Command[] {
-    return this.#crowd?.questions ?? [];
+  get queries(): readonly Command[] {
+    return this.#crowd?.queries ?? [];
   }
 
-  take(answers: readonly Answer[]): void {
-    this.#crowd?.take(answers, this.#busySubscribers.length);
+  noteReplies(answers: readonly Answer[]): void {
+    this.#crowd?.noteReplies(answers, this.#busySubscribers.length);
   }
 
   /** Rechecks for a child process, which may have started since the last probe, for example while the programs stopped. */
   notePosition(answers: readonly Answer[]): void {
-    this.#areSocketsHeld =
+    this.#forkHoldsSockets =
       childHoldsSockets(this.#view?.version) &&
       childSecondsIn(parseInfo(answers.map(textOf).join(''))) !== undefined;
   }
@@ -98,19 +98,19 @@ export class Demotion {
   /** Marks the node as demoted, and returns the CLIENT KILL commands to send before REPLICAOF. */
   begin(): readonly Command[] {
     this.#isReplica = true;
-    if (!this.#closesClients || this.#areSocketsHeld) return [];
+    if (!this.#mayKillClients || this.#forkHoldsSockets) return [];
     const normal = this.#crowd?.beforeDemotion?.map(killById) ?? [killClients];
     return [...this.#busySubscribers.map(killById), ...normal];
   }
 
   async dropClients(why?: 'demoted', send: Send = this.#server.send): Promise<Outcome> {
-    const waiting = this.#crowd?.afterPromotion ?? [];
+    const pausedWriters = this.#crowd?.afterPromotion ?? [];
     const busy = this.#busySubscribers.length;
     this.#forgetSurvey();
     if (why === 'demoted') this.#late = new LateClients(performance.now());
-    this.#isDropDeferred = this.#isReplica && this.#areSocketsHeld;
+    this.#isDropDeferred = this.#isReplica && this.#forkHoldsSockets;
     if (this.#isDropDeferred) return { kind: 'done' };
-    const dropped = await send([...waiting.map(killById), killClients, ...readCounters]);
+    const dropped = await send([...pausedWriters.map(killById), killClients, ...readCounters]);
     if (dropped.kind !== 'done') return dropped;
     this.#late?.noteCounters(dropped.value.slice(-readCounters.length));
     const killed = await send([countHooks, killSubscribers]);
@@ -127,7 +127,7 @@ export class Demotion {
    * epoch: at worst, clients reconnect.
    */
   async dropLateClients(seconds?: number): Promise<Outcome> {
-    if (this.#isChecking || this.#areSocketsHeld || !this.#isReplica)
+    if (this.#isChecking || this.#forkHoldsSockets || !this.#isReplica)
       return unknown('The clients cannot be checked yet.');
     this.#isChecking = true;
     if (seconds !== undefined) {
@@ -150,16 +150,16 @@ export class Demotion {
     this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
   }
 
-  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#lateClients`. */
+  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#late`. */
   async #dropReturned(late: LateClients): Promise<void> {
     const { send, sendUnclaimed, list } = this.#server;
     const counters = await sendUnclaimed(readCounters);
     if (counters.kind !== 'done' || this.#late !== late) return;
-    const whom = late.take(counters.value, performance.now(), this.#view?.version);
-    if (whom === 'all')
+    const targets = late.chooseTargets(counters.value, performance.now(), this.#view?.version);
+    if (targets === 'all')
       return void (await this.dropClients(undefined, late.isInherited ? sendUnclaimed : send));
-    if (whom.subscribers) await send([killSubscribers]);
-    if (!whom.publishers) return;
+    if (targets.subscribers) await send([killSubscribers]);
+    if (!targets.publishers) return;
     const answers = await list([['client', 'LIST']], longListMs);
     if (this.#late === late) await kill(send, late.killPublishers(linesOf(answers?.[0]), performance.now()));
   }
@@ -178,8 +178,8 @@ export class Demotion {
 }
 
 async function kill(send: Send, commands: readonly Command[]): Promise<Outcome> {
-  for (let at = 0; at < commands.length; at += killsAtOnce) {
-    const reply = await send(commands.slice(at, at + killsAtOnce));
+  for (let at = 0; at < commands.length; at += maxKillsPerBatch) {
+    const reply = await send(commands.slice(at, at + maxKillsPerBatch));
     if (reply.kind !== 'done') return reply;
   }
   return { kind: 'done' };

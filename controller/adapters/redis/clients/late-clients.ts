@@ -35,9 +35,9 @@ export class LateClients {
   readonly isInherited: boolean;
   /** When subscribers are still to be disconnected. The search for publishers ends with the last of these times. */
   #sweeps: readonly number[];
-  #listAt = 0;
+  #nextListAt = 0;
   #drops = 0;
-  #dropAt = 0;
+  #nextDropAt = 0;
   /** The INFO errorstats and commandstats text after the last disconnect. */
   #counters: string | undefined;
 
@@ -52,28 +52,28 @@ export class LateClients {
   }
 
   /** Decides whom to disconnect, from the replies to `readCounters`: all clients if a write was refused meanwhile. */
-  take(
+  chooseTargets(
     answers: readonly Answer[],
     now: number,
     version = '',
   ): 'all' | Record<'subscribers' | 'publishers', boolean> {
     const counters = answers.map(textOf).join('');
     this.#counters ??= counters;
-    const hasChanged = (some: RegExp): boolean =>
-      `${counters.match(some)}` !== `${this.#counters?.match(some)}`;
+    const hasChanged = (pattern: RegExp): boolean =>
+      `${counters.match(pattern)}` !== `${this.#counters?.match(pattern)}`;
     const subscribers = this.#sweeps.some((at) => at <= now);
     this.#sweeps = this.#sweeps.filter((at) => at > now);
     const hasRefused = hasChanged(refusals) || (version.startsWith('Redis 6.') && hasChanged(failedScripts));
-    if (hasRefused && now >= this.#dropAt) {
-      this.#dropAt = now + (dropBackoffMs[this.#drops++] ?? windowMs);
+    if (hasRefused && now >= this.#nextDropAt) {
+      this.#nextDropAt = now + (dropBackoffMs[this.#drops++] ?? windowMs);
       return 'all';
     }
-    const mayList = subscribers || (this.#sweeps.length > 0 && now >= this.#listAt);
+    const mayList = subscribers || (this.#sweeps.length > 0 && now >= this.#nextListAt);
     return { subscribers, publishers: mayList && hasChanged(publications) };
   }
 
   killPublishers(lines: readonly ClientLine[], now: number): Command[] {
-    this.#listAt = now + (lines.length > fewClients ? lines.length * waitPerClientMs : 0);
+    this.#nextListAt = now + (lines.length > fewClients ? lines.length * waitPerClientMs : 0);
     return lines.filter(isPublisher).map(idOf).map(killById);
   }
 }

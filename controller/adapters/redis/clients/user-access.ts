@@ -9,7 +9,7 @@ const listTimeoutMs = 2_000;
 /** A long CLIENT LIST that blocks a switchover is cached this long per client, to cap the traffic while that waits. */
 const cacheMsPerClient = 3;
 /** How long to wait before repeating a CLIENT LIST that timed out, or an ACL CAT that was denied. */
-const restAfterTimeoutMs = 30_000;
+const retryMs = 30_000;
 
 interface Server {
   readonly username: string | undefined;
@@ -20,7 +20,7 @@ interface Server {
 /** Reads one server's ACL users, its command categories and who is connected, for the check before a switchover. */
 export class UserAccess implements UserAccessPort {
   readonly #server: Server;
-  #last: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;
+  #cache: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;
   /** The backoff after a denied ACL CAT, because each denial adds an entry to the server's ACL LOG. */
   #categoriesDenied: Deadline | undefined;
 
@@ -36,7 +36,7 @@ export class UserAccess implements UserAccessPort {
   async categories(): Promise<Categories | undefined> {
     if ((this.#categoriesDenied?.left ?? 0) > 0) return undefined;
     const [answer] = (await this.#server.query([['acl', 'CAT']])) ?? [];
-    if (answer !== undefined && 'error' in answer) this.#categoriesDenied = new Deadline(restAfterTimeoutMs);
+    if (answer !== undefined && 'error' in answer) this.#categoriesDenied = new Deadline(retryMs);
     const names = list(answer);
     if (names.length === 0) return undefined;
     const answers = await this.#server.query(names.map((name) => ['acl', 'CAT', name]));
@@ -45,22 +45,22 @@ export class UserAccess implements UserAccessPort {
   }
 
   async connectedAmong(users: readonly string[]): Promise<readonly string[]> {
-    const last = this.#last;
+    const cache = this.#cache;
     // Use the cached list only if it shows connected users, which blocks the switchover. Allowing one needs a new list.
-    const known = last !== undefined && last.rest.left > 0 ? last.connected : [];
-    if (known.length > 0 && known.every((user) => users.includes(user))) return known;
-    const questions: Command[] = [
+    const cachedUsers = cache !== undefined && cache.rest.left > 0 ? cache.connected : [];
+    if (cachedUsers.length > 0 && cachedUsers.every((user) => users.includes(user))) return cachedUsers;
+    const commands: Command[] = [
       ['client', 'INFO'],
       ['client', 'LIST'],
     ];
-    const [own, listed] = (await this.#server.list(questions, listTimeoutMs)) ?? [];
+    const [own, listed] = (await this.#server.list(commands, listTimeoutMs)) ?? [];
     const lines = linesOf(listed);
     const [ownId] = linesOf(own).map(idOf);
     const clients = lines.filter((line) => idOf(line) !== ownId && !this.#isOurs(line));
-    const seen = new Set(clients.map((line) => fieldOf(line, 'user')));
-    const connected = lines.length === 0 ? users : users.filter((user) => seen.has(user));
-    const restMs = lines.length > fewClients ? lines.length * cacheMsPerClient : 0;
-    this.#last = { connected, rest: new Deadline(lines.length === 0 ? restAfterTimeoutMs : restMs) };
+    const connectedUsers = new Set(clients.map((line) => fieldOf(line, 'user')));
+    const connected = lines.length === 0 ? users : users.filter((user) => connectedUsers.has(user));
+    const cacheMs = lines.length > fewClients ? lines.length * cacheMsPerClient : 0;
+    this.#cache = { connected, rest: new Deadline(lines.length === 0 ? retryMs : cacheMs) };
     return connected;
   }
 

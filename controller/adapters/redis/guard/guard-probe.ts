@@ -5,7 +5,7 @@ import { countCommands, type GuardOptions, GuardState, listUsers } from './guard
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
 /** While a permission is missing, this many full probes skip the ACL commands: each denial goes to the ACL LOG. */
-const probesBetween = 6;
+const probesToSkip = 6;
 const maxStateAgeMs = 1_000;
 
 export const isDenial = (answer: Answer | undefined): boolean =>
@@ -23,7 +23,7 @@ export class GuardProbe {
   #permittedOn: object | undefined;
   #probesLeft = 0;
   #users: Answer | undefined;
-  #counts: Answer | undefined;
+  #commandStats: Answer | undefined;
   #last: { readonly state: GuardState; readonly fresh: Deadline } | undefined;
 
   constructor(options: GuardOptions) {
@@ -41,16 +41,16 @@ export class GuardProbe {
     const users = answerTo(listUsers);
     if (users === undefined) return;
     this.forget();
-    if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.denied();
+    if (isDenial(users) || isDenial(answerTo(permissionTrial))) this.noteDenial();
     else if ('value' in users) {
       this.#permittedOn = connection;
       this.#users = users;
-      this.#counts = answerTo(countCommands);
+      this.#commandStats = answerTo(countCommands);
     }
   }
 
   /** Returns the state that a probe has just read over this connection, unless we have changed something since. */
-  justRead(connection: object): GuardState | undefined {
+  recentState(connection: object): GuardState | undefined {
     const last = this.#last;
     return this.#permittedOn === connection && last !== undefined && last.fresh.left > 0
       ? last.state
@@ -62,10 +62,10 @@ export class GuardProbe {
   }
 
   /** Records that the server has refused an ACL command, and starts the backoff. */
-  denied(): void {
+  noteDenial(): void {
     this.#permittedOn = undefined;
     this.#users = undefined;
-    this.#probesLeft = probesBetween;
+    this.#probesLeft = probesToSkip;
   }
 
   /** Builds the guard's view from the last ACL LIST, from INFO, and from the CONFIG GET results in `settings`. */
@@ -73,7 +73,7 @@ export class GuardProbe {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };
     const masterauth = settings.get('masterauth');
-    const replies = { info, masteruser, masterauth, users: this.#users, counts: this.#counts };
+    const replies = { info, masteruser, masterauth, users: this.#users, counts: this.#commandStats };
     const aclFile = settings.get('aclfile');
     const state = new GuardState(this.options, replies);
     this.#last = { state, fresh: new Deadline(maxStateAgeMs) };
@@ -81,7 +81,7 @@ export class GuardProbe {
       ...state.view,
       ...(aclFile ? { aclFile } : {}),
       // A plain `cmdstat_acl` means Redis 6.2, which does not count subcommands, so that ACL SAVE cannot be detected.
-      ...(/^cmdstat_acl:/m.test(textOf(this.#counts)) && { hidesSaves: true }),
+      ...(/^cmdstat_acl:/m.test(textOf(this.#commandStats)) && { hidesSaves: true }),
     };
   }
 }

@@ -69,7 +69,7 @@ function parseStamp(rule: string): SaveStamp {
   return { runId, configRewrites, aclSaves, aclLoads, hasAclSaveFailed: failure === 1 };
 }
 
-const ruleFor = (password: string): string => `#${hash('sha256', password)}`;
+const hashRule = (password: string): string => `#${hash('sha256', password)}`;
 
 export interface GuardOptions
   extends Pick<RedisNodeOptions, 'membership' | 'password' | 'formerPasswords' | 'isRotating'> {
@@ -121,16 +121,16 @@ export class GuardState {
   readonly #masterauth: string;
 
   constructor(options: GuardOptions, { info, counts, users, masteruser, masterauth = '' }: Replies) {
-    const own = guardUser(options.node);
+    const ownUser = guardUser(options.node);
     this.#options = options;
     this.#users = parseUsers(list(users));
     this.#passwords = this.#users.get(options.username ?? 'default')?.passwords ?? [];
     this.isOn = isGuardUser(masteruser);
     this.#masterauth = masterauth;
-    this.hasWrongLogin = this.isOn && (masteruser !== own || masterauth !== this.masterauthFor(true));
+    this.hasWrongLogin = this.isOn && (masteruser !== ownUser || masterauth !== this.masterauthFor(true));
     this.admitted = admittedIn(this.#users);
     this.current = stampOfInfo(textOf(info), textOf(counts));
-    const stored = parseStamp(this.#users.get(own)?.passwords[0] ?? '');
+    const stored = parseStamp(this.#users.get(ownUser)?.passwords[0] ?? '');
     this.safe = safeCounts(stored, this.current, this.admitted.length > 0);
   }
 
@@ -188,15 +188,15 @@ export class GuardState {
     const { password, formerPasswords = [], isRotating } = this.#options;
     const former = formerPasswords
       .map((one) => one.reveal())
-      .filter((one) => this.#passwords.includes(ruleFor(one)));
-    const known = [password?.reveal() ?? placeholderPassword, ...former];
+      .filter((one) => this.#passwords.includes(hashRule(one)));
+    const plainPasswords = [password?.reveal() ?? placeholderPassword, ...former];
     // Keep the existing hashes if we know a previous password only by its hash, since we cannot add the mark to that.
-    const lacksFormer = isRotating === true && this.#passwords.length > known.length;
-    const kept = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
+    const lacksFormer = isRotating === true && this.#passwords.length > plainPasswords.length;
+    const existingHashes = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
     const rules = [
       ...this.#passwords,
-      ...kept,
-      ...known.flatMap((one) => [ruleFor(one), ruleFor(mark + one)]),
+      ...existingHashes,
+      ...plainPasswords.flatMap((one) => [hashRule(one), hashRule(mark + one)]),
     ];
     return [...new Set(rules)].filter((rule) => rule !== 'nopass').sort();
   }

@@ -55,14 +55,14 @@ export class ResyncGuard {
           'Nothing was changed: Redis has restarted since it was checked.',
         );
       const reply = await run(state.admit(replicas));
-      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.noteDenial();
       return outcomeOf(reply);
     };
     const opened = await this.#open();
     if (opened.kind !== 'done') return opened;
     // Reuse the state from the last probe to save a round trip, since a failover waits for this.
-    const known = this.#probe.justRead(opened.value.connection);
-    return known === undefined ? this.#withState(step) : step(known, opened.value, false);
+    const cachedState = this.#probe.recentState(opened.value.connection);
+    return cachedState === undefined ? this.#withState(step) : step(cachedState, opened.value, false);
   }
 
   /** Turns the guard on or off by setting `masteruser`. The caller rewrites the config file, and retries until it works. */
@@ -77,7 +77,7 @@ export class ResyncGuard {
       const reply = await run([...this.#loginCommands(on, state.masterauthFor(on)), ...restart, ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
       isAclFileDue = isAclChanged && hasAclFile;
-      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.denied();
+      if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.noteDenial();
       return outcomeOf(reply);
     });
     return outcome.kind === 'done' && isAclFileDue ? this.save('aclSaves') : outcome;
@@ -95,11 +95,11 @@ export class ResyncGuard {
   /** Runs CONFIG REWRITE or ACL SAVE. If the guard is on, its users are disabled meanwhile; established links stay up. */
   save(kind: SaveKind): Promise<Outcome> {
     return this.#withState(async (state, run) => {
-      const hidden = state.isOn ? state.admitted : [];
+      const suspended = state.isOn ? state.admitted : [];
       const reply = await run([
-        ...hidden.map((node) => switchUser(node, 'off')),
+        ...suspended.map((node) => switchUser(node, 'off')),
         saveCommands[kind],
-        ...hidden.map((node) => switchUser(node, 'on')),
+        ...suspended.map((node) => switchUser(node, 'on')),
         countCommands,
       ]);
       if (reply.kind !== 'done') return reply;
@@ -107,7 +107,7 @@ export class ResyncGuard {
         kind: 'done',
         value: reply.value.filter((answer) => !isWithoutAclFile(answer)),
       });
-      const isSafe = hidden.length === state.admitted.length;
+      const isSafe = suspended.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
       const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
@@ -141,8 +141,8 @@ export class ResyncGuard {
     ]);
     if (reply.kind !== 'done') return reply;
     // Without the permission to list users there is no guard, and files are saved as they are.
-    const read = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
-    if (read.kind !== 'done') return read;
+    const readOutcome = outcomeOf({ kind: 'done', value: reply.value.filter((answer) => !isDenial(answer)) });
+    if (readOutcome.kind !== 'done') return readOutcome;
     const [info, counts, users, link, ...settings] = reply.value;
     const [masteruser, masterauth, aclFile] = settings.map((answer) => list(answer)[1]);
     return step(

@@ -8,29 +8,30 @@ export class LinkAddress {
   readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
   readonly #query: Send;
   /** The cached IP address, so that Redis is asked once for each link. */
-  #known: { readonly link: string; readonly ip: string | undefined } | undefined;
+  #cached: { readonly link: string; readonly ip: string | undefined } | undefined;
 
   constructor(options: Pick<RedisNodeOptions, 'member' | 'membership'>, query: Send) {
     this.#options = options;
     this.#query = query;
   }
 
-  async notedIn(view: RedisView): Promise<RedisView> {
+  async annotate(view: RedisView): Promise<RedisView> {
     const { member, membership } = this.#options;
-    const known = this.#known;
-    this.#known = undefined;
+    const cached = this.#cached;
+    this.#cached = undefined;
     if (view.state !== 'answers' || view.role !== 'replica' || membership === undefined) return view;
     const node = member?.node ?? '';
     // A replica that carries a group ID but whose link is down may point at a node's previous IP address.
     const isStranded = view.link === 'down' && view.guard?.groupId !== undefined;
-    const named =
-      membership.named(node, view.of) ??
-      (isStranded ? membership.namedWithoutRecord(node, view.of) : undefined);
-    if (named !== undefined) return { ...view, of: named, linkIp: view.of.host, isPinned: true };
+    const specEndpoint =
+      membership.endpointOfIp(node, view.of) ??
+      (isStranded ? membership.guessEndpointOfIp(node, view.of) : undefined);
+    if (specEndpoint !== undefined)
+      return { ...view, of: specEndpoint, linkIp: view.of.host, isPinned: true };
     if (view.link !== 'up' || isIP(view.of.host) !== 0) return view;
     const link = `${view.runId} ${view.replicationId} ${view.of.host}`;
-    const ip = (known?.link === link ? known.ip : undefined) ?? (await this.#queryLinkIp());
-    this.#known = { link, ip };
+    const ip = (cached?.link === link ? cached.ip : undefined) ?? (await this.#queryLinkIp());
+    this.#cached = { link, ip };
     return ip === undefined ? view : { ...view, linkIp: ip };
   }
 

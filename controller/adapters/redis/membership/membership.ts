@@ -8,7 +8,7 @@ import { HostNames } from '../transport/host-names.ts';
 import { addressTagOf, formatMark, markIn } from './group-mark.ts';
 
 /** The Redis settings that identify a server. `masterauth` may begin with a mark: the group's ID and an address hash. */
-export interface Credentials {
+export interface IdentitySettings {
   readonly masterauth: string | undefined;
   /** `replica-announce-ip`. */
   readonly announced?: string | undefined;
@@ -24,7 +24,7 @@ export class Membership {
   readonly names: HostNames;
   readonly #nodes: readonly (Member & { readonly addressTag: string })[];
   /** By node: the last IP address at which its host name led to a server that is not foreign. */
-  readonly #reached = new Map<string, string>();
+  readonly #lastIps = new Map<string, string>();
   #status: Status = {};
 
   constructor(nodes: readonly Member[], status: Status, names: HostNames = new HostNames()) {
@@ -39,15 +39,15 @@ export class Membership {
   }
 
   noteReached(endpoint: Endpoint, ip: string): void {
-    this.#reached.set(this.#nodeAt(endpoint)?.name ?? '', ip);
+    this.#lastIps.set(this.#nodeAt(endpoint)?.name ?? '', ip);
   }
 
   reachedAt(endpoint: Endpoint): string | undefined {
-    return this.#reached.get(this.#nodeAt(endpoint)?.name ?? '');
+    return this.#lastIps.get(this.#nodeAt(endpoint)?.name ?? '');
   }
 
   /** Classifies the server at `endpoint`. Without a group ID in status, the address hash in its mark decides. */
-  standingOf(endpoint: Endpoint, { masterauth, announced = '' }: Credentials): Standing {
+  standingOf(endpoint: Endpoint, { masterauth, announced = '' }: IdentitySettings): Standing {
     const [pod, expectedPod] = [podOf(announced), podOf(endpoint.host)];
     if (pod !== undefined && expectedPod !== undefined && pod !== expectedPod) return 'foreign';
     const mark = markIn(masterauth);
@@ -66,7 +66,7 @@ export class Membership {
   }
 
   /** Maps the IP address that `replica` replicates from to the spec endpoint of the node that had it most recently. */
-  named(replica: string, source: Endpoint): Endpoint | undefined {
+  endpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     if (isIP(source.host) === 0 || this.#nodeAt(source) !== undefined) return undefined;
     const [holder] = this.#nodes
       .filter(({ name, redis }) => name !== replica && redis.port === source.port)
@@ -80,7 +80,7 @@ export class Membership {
    * Like `endpointOfIp`, but guesses, for when status is lost. A marked replica's primary must have been a node. A node with
    * an IP address in the spec has had no other, unless the group has adopted a mark that was made for other addresses.
    */
-  namedWithoutRecord(replica: string, source: Endpoint): Endpoint | undefined {
+  guessEndpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;
     if (currentPrimary !== undefined || isIP(source.host) === 0 || this.#nodeAt(source)) return undefined;
     const mayHaveMoved = ({ host }: Endpoint): boolean => isIP(host) === 0 || groupId !== undefined;
@@ -90,7 +90,7 @@ export class Membership {
   }
 
   /** Returns the primary's address for REPLICAOF: an IP address if that is known to work, so that Redis needs no DNS. */
-  resolved(replica: Endpoint, primary: Endpoint): Endpoint {
+  replicaOfTarget(replica: Endpoint, primary: Endpoint): Endpoint {
     const ip = sharedIp(this.#status, {
       primary: this.reachedAt(primary),
       replica: this.reachedAt(replica) ?? replica.host,
@@ -105,7 +105,7 @@ export class Membership {
   /** Returns the IP addresses that a node is known to have had, newest first. */
   #ipsOf({ name, redis }: Member): readonly string[] {
     const recorded = this.#status.nodes?.find((node) => node.name === name)?.addresses;
-    return [this.#reached.get(name) ?? [], recorded?.host === redis.host ? (recorded.ips ?? []) : []].flat();
+    return [this.#lastIps.get(name) ?? [], recorded?.host === redis.host ? (recorded.ips ?? []) : []].flat();
   }
 }
 

@@ -2,9 +2,9 @@ import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { type Answer, type Command, textOf } from '../answers.ts';
 import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import {
-  type BesideInfo,
   type InfoField,
   type InfoFields,
+  type NonInfoFacts,
   parseInfo,
   positionSections,
   viewOfInfo,
@@ -30,9 +30,9 @@ const internedFields: readonly InfoField[] = ['master_replid', 'master_replid2',
 
 interface FullProbe {
   /** The connection that it ran on. The same connection implies the same server process. */
-  readonly over: object;
+  readonly connection: object;
   readonly fields: InfoFields;
-  readonly beside: BesideInfo;
+  readonly beside: NonInfoFacts;
 }
 
 /** A cheap probe that asks only for a few INFO sections, and reuses settings and the like from a recent full probe. */
@@ -40,37 +40,37 @@ export class BriefProbe {
   /** Includes `stats`, the only section that shows that a replica dropped writes. Any probe may be the last to see that. */
   static readonly question: Command = ['info', ...positionSections, 'stats'];
 
-  #known: FullProbe | undefined;
+  #lastFull: FullProbe | undefined;
 
-  remember(known: FullProbe): void {
-    this.#known = known;
+  remember(lastFull: FullProbe): void {
+    this.#lastFull = lastFull;
   }
 
   forget(): void {
-    this.#known = undefined;
+    this.#lastFull = undefined;
   }
 
-  isEnough(connection: object): boolean {
-    return this.#known?.over === connection;
+  isUsableOn(connection: object): boolean {
+    return this.#lastFull?.connection === connection;
   }
 
   /** Builds the view from the INFO reply. Returns undefined if something has changed, so that a full probe is needed. */
   view(answer: Answer | undefined): RedisView | undefined {
-    const known = this.#known;
-    if (known === undefined || answer === undefined) return undefined;
+    const lastFull = this.#lastFull;
+    if (lastFull === undefined || answer === undefined) return undefined;
     if ('error' in answer) return viewOfErrorReply(answer.error);
     const fields = parseInfo(textOf(answer));
-    if (!isUnchanged(fields, known.fields)) return undefined;
+    if (!isUnchanged(fields, lastFull.fields)) return undefined;
     for (const name of reusedFields) {
-      const value = known.fields.get(name);
+      const value = lastFull.fields.get(name);
       if (value !== undefined && !fields.has(name)) fields.set(name, value);
     }
     // A slice of this reply would keep all of it in memory until the next probe.
     for (const name of internedFields) {
-      const value = known.fields.get(name);
+      const value = lastFull.fields.get(name);
       if (value !== undefined && value === fields.get(name)) fields.set(name, value);
     }
-    return viewOfInfo(fields, known.beside);
+    return viewOfInfo(fields, lastFull.beside);
   }
 }
 

@@ -8,7 +8,7 @@ export class CommandCount {
   #answeredOn: object | undefined;
 
   /** The count, as a field of the probe's view. Empty if the ACL forbids the command. */
-  get found(): { readonly commands?: number } {
+  get viewFields(): { readonly commands?: number } {
     return this.#commands === undefined ? {} : { commands: this.#commands };
   }
 

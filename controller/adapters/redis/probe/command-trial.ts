@@ -26,7 +26,7 @@ export class CommandTrial {
   #denied: readonly string[] = [];
   #renamed: readonly string[] = [];
   /** The connection on which the last test was completed. */
-  #answeredOn: object | undefined;
+  #testedOn: object | undefined;
   #acl: object | undefined;
   #probesLeft = 0;
 
@@ -40,7 +40,7 @@ export class CommandTrial {
 
   /** True if this probe must run the test. Call it once per probe. `acl` is the last ACL LIST, compared by identity. */
   isDue(connection: object, acl: object | undefined): boolean {
-    if (this.#answeredOn !== connection || this.#acl !== acl) return true;
+    if (this.#testedOn !== connection || this.#acl !== acl) return true;
     if (this.#denied.length === 0 && acl !== undefined) return false;
     this.#probesLeft -= 1;
     return this.#probesLeft < 0;
@@ -55,7 +55,7 @@ export class CommandTrial {
       trials.flatMap(([command], at) => (pattern.test(errors[at] ?? '') ? [command] : []));
     this.#denied = commandsWith(/^NOPERM/);
     this.#renamed = commandsWith(/^ERR unknown command/);
-    this.#answeredOn = connection;
+    this.#testedOn = connection;
     this.#acl = acl;
     this.#probesLeft = this.#denied.length > 0 ? probesAfterDenial : probesWithoutAcl;
   }

@@ -22,7 +22,7 @@ export class HeldWriters {
   static readonly questions: readonly Command[] = [countClients, ['info', 'persistence']];
 
   #writer: string | undefined;
-  #changes: string | undefined;
+  #lastChangeCount: string | undefined;
   /** How many clients were blocked at the last long list that showed no pause. */
   #blockedBaseline = '0';
   #backoff: Deadline | undefined;
@@ -35,8 +35,8 @@ export class HeldWriters {
   ): Promise<boolean> {
     const blocked = /\nblocked_clients:(\d+)/.exec(textOf(clients))?.[1] ?? '0';
     const changes = /\nrdb_changes_since_last_save:(\d+)/.exec(textOf(persistence))?.[1];
-    const isIdle = changes === this.#changes;
-    this.#changes = changes;
+    const isIdle = changes === this.#lastChangeCount;
+    this.#lastChangeCount = changes;
     if (blocked === '0') return false;
     const count = clientCountIn(clients);
     if (count <= fewClients) return this.#find(connection, listClients, timeoutMs);

@@ -91,7 +91,7 @@ export function parseInfo(text: string): Map<InfoField, string> {
 }
 
 /** The parts of a server's view that come from other commands than INFO. */
-export type BesideInfo = Pick<
+export type NonInfoFacts = Pick<
   RedisData,
   | 'config'
   | 'users'
@@ -114,31 +114,31 @@ export type BesideInfo = Pick<
 >;
 
 /** Builds the controller's view of a server from INFO. It is `unusable` without a field that all supported versions have. */
-export function viewOfInfo(info: InfoFields, beside: BesideInfo): RedisView {
+export function viewOfInfo(info: InfoFields, otherFacts: NonInfoFacts): RedisView {
   const mode = modeOf(info);
   if (mode !== 'standalone') return { state: 'unusable', detail: `it runs in ${mode} mode` };
   // While a replica loads its primary's snapshot, INFO has all fields. While a server starts, it has not.
   const syncing = info.get('master_sync_in_progress') === '1';
   if (info.get('loading') === '1' && !syncing) return { state: 'loading', ...uptimeWhileStarting(info) };
-  const place = positionOfInfo(info);
+  const position = positionOfInfo(info);
   const runId = info.get('run_id');
-  if (place === undefined || runId === undefined)
+  if (position === undefined || runId === undefined)
     return { state: 'unusable', detail: 'its INFO lacks the role, the run id or the replication offset' };
-  const data = dataOf(info, place, runId);
-  const replicas = place.role === 'primary' ? attachedReplicas(info) : [];
+  const data = dataOf(info, position, runId);
+  const replicas = position.role === 'primary' ? attachedReplicas(info) : [];
   if (!Number.isFinite(data.persistentKeys) || replicas.some(isMalformed))
     return { state: 'unusable', detail: 'its INFO has a malformed keyspace or replica line' };
   const role =
-    place.role === 'primary'
-      ? { role: place.role, replicas, ...ownBacklog(info), ...ownFailover(info) }
+    position.role === 'primary'
+      ? { role: position.role, replicas, ...backlogOf(info), ...failoverOf(info) }
       : replicaOf(info, syncing);
   // Object.assign would make V8 store so many fields in a hash table, which slows every reader.
-  return { ...data, ...beside, ...role };
+  return { ...data, ...otherFacts, ...role };
 }
 
 /** A value under construction. Every probe builds a view, and assignments cost a fraction of conditional spreads. */
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] };
-type InfoData = Draft<Omit<RedisData, keyof BesideInfo>> & { readonly state: 'answers' };
+type InfoData = Draft<Omit<RedisData, keyof NonInfoFacts>> & { readonly state: 'answers' };
 type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
 
 function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition, runId: string): InfoData {
@@ -152,9 +152,9 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
     offset,
     keys,
     persistentKeys,
-    clients: natural(info, 'connected_clients') ?? 0,
-    usedMemoryBytes: natural(info, 'used_memory') ?? 0,
-    uncountedMemoryBytes: natural(info, 'mem_not_counted_for_evict') ?? 0,
+    clients: uintOf(info, 'connected_clients') ?? 0,
+    usedMemoryBytes: uintOf(info, 'used_memory') ?? 0,
+    uncountedMemoryBytes: uintOf(info, 'mem_not_counted_for_evict') ?? 0,
     oomErrors: oom === undefined ? 0 : Number(partOf(oom, 'count') ?? 0),
     // Redis refuses writes with MISCONF when one of these is not ok.
     diskFailing: isAofFailing || (info.get('rdb_last_bgsave_status') ?? 'ok') !== 'ok',
@@ -164,29 +164,28 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
     data.isAofRewriting = true;
   if (info.get('aof_enabled') === '1' && info.get('aof_last_bgrewrite_status') === 'err')
     data.isAofRewriteFailing = true;
-  const delayedFsyncs = natural(info, 'aof_delayed_fsync');
+  const delayedFsyncs = uintOf(info, 'aof_delayed_fsync');
   if (delayedFsyncs) data.delayedFsyncs = delayedFsyncs;
-  const rejectedConnections = natural(info, 'rejected_connections');
+  const rejectedConnections = uintOf(info, 'rejected_connections');
   if (rejectedConnections) data.rejectedConnections = rejectedConnections;
   const configFile = configFileOf(info);
   if (configFile !== undefined) data.configFile = configFile;
-  const maxMemoryBytes = natural(info, 'maxmemory');
+  const maxMemoryBytes = uintOf(info, 'maxmemory');
   if (maxMemoryBytes) data.maxMemoryBytes = maxMemoryBytes;
-  const errorReplies = natural(info, 'unexpected_error_replies');
+  const errorReplies = uintOf(info, 'unexpected_error_replies');
   if (errorReplies !== undefined) data.errorReplies = errorReplies;
-  const evictedKeys = natural(info, 'evicted_keys');
+  const evictedKeys = uintOf(info, 'evicted_keys');
   if (evictedKeys !== undefined) data.evictedKeys = evictedKeys;
-  const fullResyncs = natural(info, 'sync_full');
+  const fullResyncs = uintOf(info, 'sync_full');
   if (fullResyncs !== undefined) data.fullResyncs = fullResyncs;
-  const unsavedChanges = natural(info, 'rdb_changes_since_last_save');
+  const unsavedChanges = uintOf(info, 'rdb_changes_since_last_save');
   if (unsavedChanges !== undefined) data.unsavedChanges = unsavedChanges;
   const lastSave = lastSaveIn(info);
   if (lastSave !== undefined) data.lastSave = lastSave;
   if (expiringHashes) data.expiringHashes = expiringHashes;
-  const expiredKeys =
-    (natural(info, 'expired_keys') ?? 0) + (natural(info, 'rdb_last_load_keys_expired') ?? 0);
+  const expiredKeys = (uintOf(info, 'expired_keys') ?? 0) + (uintOf(info, 'rdb_last_load_keys_expired') ?? 0);
   if (expiredKeys) data.expiredKeys = expiredKeys;
-  const expiredFields = natural(info, 'expired_subkeys') ?? natural(info, 'expired_fields');
+  const expiredFields = uintOf(info, 'expired_subkeys') ?? uintOf(info, 'expired_fields');
   if (expiredFields) data.expiredFields = expiredFields;
   if (info.get('rdb_bgsave_in_progress') === '1') data.isSaving = true;
   if (info.get('module_fork_in_progress') === '1') data.isModuleForking = true;
@@ -199,14 +198,14 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
 
 /** A value that changes with each save. The time is coarse and set at start; the count (7.0+) rises as one begins. */
 function lastSaveIn(info: InfoFields): number | undefined {
-  const saves = natural(info, 'rdb_saves') ?? 0;
-  if (saves === 0 && natural(info, 'rdb_last_bgsave_time_sec') === undefined) return undefined;
-  return saves + (natural(info, 'rdb_last_save_time') ?? 0);
+  const saves = uintOf(info, 'rdb_saves') ?? 0;
+  if (saves === 0 && uintOf(info, 'rdb_last_bgsave_time_sec') === undefined) return undefined;
+  return saves + (uintOf(info, 'rdb_last_save_time') ?? 0);
 }
 
 /** Returns the age of the fork that writes an RDB (also for a full resync) or rewrites the AOF; undefined if none runs. */
 export const childSecondsIn = (info: InfoFields): number | undefined =>
-  natural(info, 'rdb_current_bgsave_time_sec') ?? natural(info, 'aof_current_rewrite_time_sec');
+  uintOf(info, 'rdb_current_bgsave_time_sec') ?? uintOf(info, 'aof_current_rewrite_time_sec');
 
 /** Whether a fork keeps killed clients' sockets open. Fixed in 7.2 (https://github.com/redis/redis/pull/11376). */
 export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.test(version);
@@ -214,12 +213,12 @@ export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.
 function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
   const replica: ReplicaData = {
     role: 'replica',
-    of: { host: info.get('master_host') ?? '', port: natural(info, 'master_port') ?? 0 },
+    of: { host: info.get('master_host') ?? '', port: uintOf(info, 'master_port') ?? 0 },
     link: syncing ? 'syncing' : info.get('master_link_status') === 'up' ? 'up' : 'down',
   };
-  const lastIoSeconds = natural(info, 'master_last_io_seconds_ago');
+  const lastIoSeconds = uintOf(info, 'master_last_io_seconds_ago');
   if (lastIoSeconds !== undefined) replica.lastIoSeconds = lastIoSeconds;
-  const linkDownSeconds = natural(info, 'master_link_down_since_seconds');
+  const linkDownSeconds = uintOf(info, 'master_link_down_since_seconds');
   if (linkDownSeconds !== undefined) replica.linkDownSeconds = linkDownSeconds;
   if (info.has('slave0')) replica.chained = attachedReplicas(info);
   return Object.assign(replica, backlogFields(info));
@@ -230,7 +229,7 @@ const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
 
 /** Returns the uptime only if loading began at start-up. DEBUG RELOAD loads too, in a process that has accepted writes. */
 function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
-  const uptimeSeconds = natural(info, 'uptime_in_seconds');
+  const uptimeSeconds = uintOf(info, 'uptime_in_seconds');
   const loadingSeconds = Number(info.get('server_time_usec')) / 1e6 - Number(info.get('loading_start_time'));
   return uptimeSeconds !== undefined && uptimeSeconds - loadingSeconds < 5 ? { uptimeSeconds } : {};
 }
@@ -242,27 +241,24 @@ function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
 const hasDiscardedState = (info: InfoFields): boolean =>
   info.get('slave_repl_offset') === '1' &&
   info.get('repl_backlog_active') === '0' &&
-  ((natural(info, 'master_repl_offset') ?? 0) > 1 ||
-    natural(info, 'master_link_down_since_seconds') !== undefined);
+  ((uintOf(info, 'master_repl_offset') ?? 0) > 1 ||
+    uintOf(info, 'master_link_down_since_seconds') !== undefined);
 
 function backlogFields(info: InfoFields): { backlogStart?: number; resyncFailed?: true } {
   if (hasDiscardedState(info))
     return info.get('master_sync_in_progress') === '1' ? {} : { resyncFailed: true };
-  const backlogStart = natural(info, 'repl_backlog_first_byte_offset');
+  const backlogStart = uintOf(info, 'repl_backlog_first_byte_offset');
   return backlogStart === undefined ? {} : { backlogStart };
 }
 
-function ownBacklog(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBacklog'> {
+function backlogOf(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBacklog'> {
   if (info.get('repl_backlog_active') === '0') return { hasNoBacklog: true };
-  const [start, bytes] = [
-    natural(info, 'repl_backlog_first_byte_offset'),
-    natural(info, 'repl_backlog_size'),
-  ];
+  const [start, bytes] = [uintOf(info, 'repl_backlog_first_byte_offset'), uintOf(info, 'repl_backlog_size')];
   return info.get('repl_backlog_active') === '1' && start && bytes ? { backlog: { start, bytes } } : {};
 }
 
 /** Detects Redis's FAILOVER command, which blocks writes until a replica has caught up, by default without a timeout. */
-const ownFailover = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
+const failoverOf = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
   info.get('master_failover_state') === 'waiting-for-sync' ? { writeBlock: 'failover' } : {};
 
 /** Parses the module names from lines such as `module:name=ReJSON,ver=20609,…`. */
@@ -275,8 +271,8 @@ export function modulesIn(text: string): { modules?: string[] } {
 export function contentsOfInfo(
   info: InfoFields,
 ): Omit<ReplicationPosition, 'role' | 'replicationId' | 'offset'> {
-  const errorReplies = natural(info, 'unexpected_error_replies');
-  const evictedKeys = natural(info, 'evicted_keys');
+  const errorReplies = uintOf(info, 'unexpected_error_replies');
+  const evictedKeys = uintOf(info, 'evicted_keys');
   return {
     persistentKeys: countKeys(info).persistentKeys,
     ...(errorReplies !== undefined && { errorReplies }),
@@ -303,8 +299,8 @@ export function positionOfInfo(info: InfoFields): ReplicationPosition | undefine
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
   const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info).keys > 0;
-  const ownOffset = wireRole === 'slave' && !keptItsData ? natural(info, 'slave_repl_offset') : undefined;
-  const offset = ownOffset ?? natural(info, 'master_repl_offset');
+  const ownOffset = wireRole === 'slave' && !keptItsData ? uintOf(info, 'slave_repl_offset') : undefined;
+  const offset = ownOffset ?? uintOf(info, 'master_repl_offset');
   if (replicationId === undefined || offset === undefined) return undefined;
   if (wireRole !== 'master' && wireRole !== 'slave') return undefined;
   return { role: wireRole === 'master' ? 'primary' : 'replica', replicationId, offset };
@@ -318,7 +314,7 @@ export function historyOfInfo(info: InfoFields): History | undefined {
 /** `master_replid2` is all zeros, and `second_repl_offset` -1, when there is no previous replication ID. */
 function previousHistory(info: InfoFields): { previousReplicationId?: string; previousEndOffset?: number } {
   const previousReplicationId = info.get('master_replid2');
-  const previousEndOffset = natural(info, 'second_repl_offset');
+  const previousEndOffset = uintOf(info, 'second_repl_offset');
   return {
     ...(previousReplicationId && /[^0]/.test(previousReplicationId) && { previousReplicationId }),
     ...(previousEndOffset !== undefined && { previousEndOffset }),
@@ -333,11 +329,11 @@ export const emptyBaseBytes = 100;
  * later count only after a restart: that would hide a lost tail of the same size.
  */
 function appendOnlyFile(info: InfoFields): { aofBytes?: number; aofBaseBytes?: number } {
-  const size = info.get('aof_enabled') === '1' ? natural(info, 'aof_current_size') : undefined;
+  const size = info.get('aof_enabled') === '1' ? uintOf(info, 'aof_current_size') : undefined;
   if (size === undefined) return {};
-  const aofBaseBytes = natural(info, 'aof_base_size') ?? 0;
+  const aofBaseBytes = uintOf(info, 'aof_base_size') ?? 0;
   const hasEmptyBase = aofBaseBytes <= emptyBaseBytes && !isRedis6(version(info));
-  const aofBytes = size + (natural(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
+  const aofBytes = size + (uintOf(info, 'aof_buffer_length') ?? 0) - (hasEmptyBase ? aofBaseBytes : 0);
   return { aofBytes: Math.max(0, aofBytes), aofBaseBytes };
 }
 
@@ -385,14 +381,14 @@ export function partOf(line: string, name: string): string | undefined {
 }
 
 /** Reads a non-negative integer field. Returns undefined if it is absent or negative (Redis reports -1 for never). */
-function natural(info: InfoFields, field: InfoField): number | undefined {
+function uintOf(info: InfoFields, field: InfoField): number | undefined {
   const value = Number(info.get(field) ?? Number.NaN);
   return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
 }
 
 /** Returns the path of the server's config file, or undefined if it was started without one. */
 export function configFileOf(info: InfoFields): string | undefined {
-  const shown = info.get('config_file');
+  const path = info.get('config_file');
   // The start hook may name the file through a link to / (deploy/node/start/config.sh).
-  return shown ? shown.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '') : undefined;
+  return path ? path.replace(/^\/run\/understudy-redis\/[^/]+\/root/, '') : undefined;
 }

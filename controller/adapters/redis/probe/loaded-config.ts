@@ -45,9 +45,9 @@ export async function loadedConfig(
 
 /** Returns the users in ACL LIST that the operator has declared: neither ours nor an unchanged default user. */
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
-  const implied = hasRequirepass ? / #\w+/g : ' nopass';
+  const impliedPassword = hasRequirepass ? / #\w+/g : ' nopass';
   return acl
-    .filter((line) => !defaultRules.test(line.replace(implied, '')))
+    .filter((line) => !defaultRules.test(line.replace(impliedPassword, '')))
     .map((line) => line.split(' ')[1] ?? '')
     .filter((name) => !name.startsWith('understudy-replica-'));
 }

@@ -10,7 +10,7 @@ import { viewOfErrorReply } from '../transport/classify-fault.ts';
 import { BriefProbe } from './brief-probe.ts';
 import { CommandCount } from './command-count.ts';
 import { CommandTrial } from './command-trial.ts';
-import { type BesideInfo, modulesIn, parseInfo, viewOfInfo } from './info.ts';
+import { modulesIn, type NonInfoFacts, parseInfo, viewOfInfo } from './info.ts';
 import { StopSign } from './stop-sign.ts';
 import { UnappendedWrites } from './unappended-writes.ts';
 import { UserList } from './user-list.ts';
@@ -36,7 +36,7 @@ const sections = [
 ];
 
 /** Settings that every full probe reads besides the managed ones. */
-const ownSettings = [
+const alwaysReadSettings = [
   'replica-priority',
   'replica-announced',
   'replica-ignore-maxmemory',
@@ -48,7 +48,7 @@ const ownSettings = [
 ];
 
 /** Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the node. */
-const optionals: ReadonlySet<Command> = new Set([
+const optionalCommands: ReadonlySet<Command> = new Set([
   UserList.question,
   CommandCount.question,
   ...CommandTrial.questions,
@@ -81,7 +81,7 @@ export class ServerProbe {
   readonly #combined: readonly Command[];
   readonly #users = new UserList();
   readonly #trial = new CommandTrial();
-  readonly #count = new CommandCount();
+  readonly #commandCount = new CommandCount();
   readonly #brief = new BriefProbe();
   readonly #stopSign = new StopSign();
   readonly #unappended = new UnappendedWrites();
@@ -92,18 +92,18 @@ export class ServerProbe {
   #combinesOn: object | undefined;
   #isLinkDown = false;
   /** The reply to ROLE, which is sent only while a replica's link is down. */
-  #linkStep: Answer | undefined;
-  #shown: ShownSettings | undefined;
+  #roleReply: Answer | undefined;
+  #lastSettings: ShownSettings | undefined;
 
   constructor(managedSettings: readonly string[], password?: NodePassword, guard?: GuardProbe) {
     this.#guard = guard;
-    this.#settings = [...new Set([...ownSettings, ...managedSettings])];
+    this.#settings = [...new Set([...alwaysReadSettings, ...managedSettings])];
     this.#managed = new Set(managedSettings);
     this.#isRotating = password?.isRotating === true;
     const subscribers: Command = ['pubsub', 'NUMSUB', sentinelChannel, stoppingChannel, unlistedChannel];
-    const asked = password?.question === undefined ? [] : [password.question];
-    const one = this.#settings.map((name): Command => ['config', 'GET', name]);
-    this.#separate = [['info'], subscribers, ...one, ...asked];
+    const asked = password?.probeCommand === undefined ? [] : [password.probeCommand];
+    const configGets = this.#settings.map((name): Command => ['config', 'GET', name]);
+    this.#separate = [['info'], subscribers, ...configGets, ...asked];
     this.#combined = [['info', ...sections], subscribers, ['config', 'GET', ...this.#settings], ...asked];
   }
 
@@ -115,10 +115,10 @@ export class ServerProbe {
     const optional = [
       ...(this.#users.isDue() ? [UserList.question] : []),
       ...(this.#trial.isDue(connection, this.#users.known) ? CommandTrial.questions : []),
-      ...(this.#count.isDue(connection) ? [CommandCount.question] : []),
+      ...(this.#commandCount.isDue(connection) ? [CommandCount.question] : []),
       ...(this.#isLinkDown ? [linkQuestion] : []),
     ];
-    const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isEnough(connection);
+    const isBrief = mayRecall && !this.#isLinkDown && this.#brief.isUsableOn(connection);
     if (isBrief) return optional.length === 0 ? briefOnly : [...optional, BriefProbe.question];
     const guard = this.#guard?.commands(connection) ?? [];
     return [...optional, ...guard, ...(this.#combinesOn === connection ? this.#combined : this.#separate)];
@@ -138,7 +138,7 @@ export class ServerProbe {
 
   /** As of the last full probe. */
   get masterauth(): string | undefined {
-    return this.#shown?.shown.get('masterauth');
+    return this.#lastSettings?.shown.get('masterauth');
   }
 
   /** Drops the cached answers, since we are about to change something on the server. */
@@ -156,12 +156,12 @@ export class ServerProbe {
     if (users !== undefined) this.#users.take(users);
     const trials = CommandTrial.questions.map(answerTo);
     if (!trials.includes(undefined)) this.#trial.take(connection, this.#users.known, trials);
-    this.#count.take(connection, answerTo(CommandCount.question));
+    this.#commandCount.take(connection, answerTo(CommandCount.question));
     this.#guard?.take(connection, answerTo);
-    this.#linkStep = answerTo(linkQuestion);
-    const own = answers.filter((_, at) => !optionals.has(commands[at] ?? linkQuestion));
-    if (this.#combinesOn !== connection && takesSeveralNames(own)) this.#combinesOn = connection;
-    return own;
+    this.#roleReply = answerTo(linkQuestion);
+    const required = answers.filter((_, at) => !optionalCommands.has(commands[at] ?? linkQuestion));
+    if (this.#combinesOn !== connection && takesSeveralNames(required)) this.#combinesOn = connection;
+    return required;
   }
 
   /** The view from a full probe's answers, as returned by `settle`. */
@@ -171,16 +171,16 @@ export class ServerProbe {
     { passwordAsked, password, certificate, changes = this.#changes }: ProbeOptions,
   ): RedisView {
     // The last answer is about the password. A refusal there does not mean that the node is unhealthy.
-    const own = passwordAsked ? answers.slice(0, -1) : answers;
-    const fault = own.find((answer) => 'error' in answer);
+    const required = passwordAsked ? answers.slice(0, -1) : answers;
+    const fault = required.find((answer) => 'error' in answer);
     this.#brief.forget();
     if (fault !== undefined) return viewOfErrorReply(fault.error);
-    const [info, subscribers, ...settings] = own;
+    const [info, subscribers, ...settings] = required;
     const { shown, config } = this.#settingsIn(settings);
     const replicationLogin = login?.verdict(shown.get('masterauth'), shown.get('masteruser'));
     const fields = parseInfo(textOf(info));
     const isStopping = this.#stopSign.isShownIn(fields) || Number(list(subscribers)[3] ?? 0) > 0;
-    const beside: BesideInfo = {
+    const beside: NonInfoFacts = {
       otherAgent: Number(list(subscribers)[1] ?? 0) > 0,
       ...(isStopping && { isStopping }),
       ...(Number(list(subscribers)[5] ?? 0) > 0 && { hasUnlistedPod: true }),
@@ -197,17 +197,17 @@ export class ServerProbe {
       ...(this.#guard && { guard: this.#guard.view(info, shown) }),
       ...(certificate && { certificate }),
       ...this.#trial.found,
-      ...this.#count.found,
+      ...this.#commandCount.viewFields,
     };
     if (changes !== this.#changes) this.#guard?.forget();
     const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
     const over = this.#combinesOn;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)
-      this.#brief.remember({ over, fields, beside });
+      this.#brief.remember({ connection: over, fields, beside });
     const isReplica = view.state === 'answers' && view.role === 'replica';
     this.#isLinkDown = isReplica && view.link === 'down';
-    return isReplica && this.#isLinkDown && isInHandshake(this.#linkStep)
+    return isReplica && this.#isLinkDown && isInHandshake(this.#roleReply)
       ? { ...view, isInHandshake: true }
       : view;
   }
@@ -215,18 +215,18 @@ export class ServerProbe {
   /** Parses the replies to CONFIG GET. Reuses the last result if they are unchanged, since comparing is cheaper. */
   #settingsIn(answers: readonly Answer[]): ShownSettings {
     const pairs = answers.flatMap(list);
-    const known = this.#shown;
+    const known = this.#lastSettings;
     if (known?.pairs.length === pairs.length && known.pairs.every((word, at) => word === pairs[at]))
       return known;
     const shown = shownSettings(answers);
-    this.#shown = { pairs, shown, config: this.#config(shown) };
-    return this.#shown;
+    this.#lastSettings = { pairs, shown, config: this.#reportedConfig(shown) };
+    return this.#lastSettings;
   }
 
-  #config(shown: ReadonlyMap<string, string>): Record<string, string> {
+  #reportedConfig(shown: ReadonlyMap<string, string>): Record<string, string> {
     const config: Record<string, string> = {};
     for (const [name, value] of shown)
-      if (this.#managed.has(name) || !ownSettings.includes(name)) config[name] = value;
+      if (this.#managed.has(name) || !alwaysReadSettings.includes(name)) config[name] = value;
     return config;
   }
 }

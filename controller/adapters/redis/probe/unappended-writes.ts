@@ -7,27 +7,27 @@ import type { InfoFields } from './info.ts';
  * the old one. Counting those writes, as later versions do, makes a restart from the old file show as a loss.
  */
 export class UnappendedWrites {
-  #before: ServerView | undefined;
+  #previousView: ServerView | undefined;
   #bytes = 0;
 
   countedIn(view: RedisView, info: InfoFields): RedisView {
     if (view.state !== 'answers' || !isRedis6(view)) return view;
-    const before = this.#before;
-    this.#before = view;
-    const isSame = before?.runId === view.runId && before.replicationId === view.replicationId;
+    const before = this.#previousView;
+    this.#previousView = view;
+    const isSameStream = before?.runId === view.runId && before.replicationId === view.replicationId;
     const isRewriting = info.get('aof_rewrite_in_progress') === '1';
-    this.#bytes = isSame && isRewriting ? this.#bytes + unappended(before, view) : 0;
+    this.#bytes = isSameStream && isRewriting ? this.#bytes + unappendedBytes(before, view) : 0;
     const { aofBytes } = view;
     return aofBytes === undefined || this.#bytes === 0 ? view : { ...view, aofBytes: aofBytes + this.#bytes };
   }
 }
 
 /** Returns how many bytes of writes entered the replication stream between two probes, but not the AOF. */
-function unappended(before: ServerView, after: ServerView): number {
+function unappendedBytes(before: ServerView, after: ServerView): number {
   if (before.aofBytes === undefined || after.aofBytes === undefined) return 0;
   const appended = after.aofBytes - before.aofBytes;
-  const rest = after.offset - before.offset - appended;
-  if (appended < 0 || rest <= 0) return 0;
-  if (appended > 0) return mayBeOverhead(rest) ? 0 : rest;
-  return after.unsavedChanges === before.unsavedChanges ? 0 : rest;
+  const missingBytes = after.offset - before.offset - appended;
+  if (appended < 0 || missingBytes <= 0) return 0;
+  if (appended > 0) return mayBeOverhead(missingBytes) ? 0 : missingBytes;
+  return after.unsavedChanges === before.unsavedChanges ? 0 : missingBytes;
 }

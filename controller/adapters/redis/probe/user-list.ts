@@ -13,13 +13,13 @@ const probesAfterRefusal = 3600;
 export class UserList {
   static readonly question: Command = ['acl', 'LIST'];
 
-  #known: AclUsers | undefined;
+  #users: AclUsers | undefined;
   #lines: readonly string[] = [];
   #probesLeft = 0;
 
   /** The same object until a user changes. undefined when the server has not been asked yet, or refuses to answer. */
   get known(): AclUsers | undefined {
-    return this.#known;
+    return this.#users;
   }
 
   /** True if this probe should send ACL LIST. Call it exactly once per probe, since it counts them. */
@@ -31,12 +31,12 @@ export class UserList {
   take(answer: Answer | undefined): void {
     const isRefused = answer !== undefined && 'error' in answer && /^(NOPERM|ERR)\b/.test(answer.error);
     this.#probesLeft = isRefused ? probesAfterRefusal : probesBetween;
-    if (isRefused) this.#known = undefined;
+    if (isRefused) this.#users = undefined;
     const lines = list(answer);
-    if (lines.length === 0 || (this.#known !== undefined && isDeepStrictEqual(lines, this.#lines))) return;
+    if (lines.length === 0 || (this.#users !== undefined && isDeepStrictEqual(lines, this.#lines))) return;
     this.#lines = lines;
     const listed = usersIn(lines);
-    if (!isDeepStrictEqual(listed, this.#known)) this.#known = listed;
+    if (!isDeepStrictEqual(listed, this.#users)) this.#users = listed;
   }
 }
 
@@ -51,29 +51,29 @@ export function usersIn(lines: readonly string[]): AclUsers {
 const isPattern = (rule: string): boolean => /^[~%&]/.test(rule);
 
 /** Rules that `Rights` or the user's other fields express, or that every user has by default. */
-const isKnown = (rule: string): boolean =>
+const isKnownRule = (rule: string): boolean =>
   /^([~%&#+-]|db=|(on|off|nopass|resetchannels|resetdbs)$)/.test(rule) || impliedRules.includes(rule);
 
 function userOf(rules: readonly string[]): AclUser {
-  const own: string[] = [];
+  const rootRules: string[] = [];
   const selectors: string[][] = [];
-  let open: string[] | undefined;
+  let selector: string[] | undefined;
   for (const word of rules) {
-    const opens = open === undefined && word.startsWith('(');
+    const opens = selector === undefined && word.startsWith('(');
     if (opens) selectors.push([]);
-    open = opens ? selectors.at(-1) : open;
+    selector = opens ? selectors.at(-1) : selector;
     const rule = opens ? word.slice(1) : word;
     // A pattern may end with a parenthesis, but a selector's rules end with its commands.
-    const closes = open !== undefined && rule.endsWith(')') && !isPattern(rule);
-    (open ?? own).push(closes ? rule.slice(0, -1) : rule);
-    if (closes) open = undefined;
+    const closes = selector !== undefined && rule.endsWith(')') && !isPattern(rule);
+    (selector ?? rootRules).push(closes ? rule.slice(0, -1) : rule);
+    if (closes) selector = undefined;
   }
-  const digests = own.filter((rule) => rule.startsWith('#')).map(digestOf);
+  const digests = rootRules.filter((rule) => rule.startsWith('#')).map(digestOf);
   return {
-    isEnabled: own.includes('on'),
-    passwords: own.includes('nopass') ? 'any' : digests.sort(),
-    rights: [own, ...selectors].map(rightsOf),
-    flags: own.filter((rule) => !isKnown(rule)).sort(),
+    isEnabled: rootRules.includes('on'),
+    passwords: rootRules.includes('nopass') ? 'any' : digests.sort(),
+    rights: [rootRules, ...selectors].map(rightsOf),
+    flags: rootRules.filter((rule) => !isKnownRule(rule)).sort(),
   };
 }
 

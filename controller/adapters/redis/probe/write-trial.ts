@@ -17,7 +17,7 @@ const answerMs = 800;
 /** Each denied write adds to the server's ACL LOG, so the next one is sent only after this long (ms). */
 const deniedBackoffMs = 600_000;
 
-const refusals: Readonly<Record<string, WriteBlock>> = {
+const blockByErrorCode: Readonly<Record<string, WriteBlock>> = {
   MISCONF: 'disk',
   OOM: 'memory',
   NOREPLICAS: 'replicas',
@@ -28,14 +28,14 @@ const refusals: Readonly<Record<string, WriteBlock>> = {
  * paused write blocks its connection, so trials run in the background over a second one. Probes report the last result.
  */
 export class WriteTrial {
-  readonly #held: HeldConnection;
+  readonly #lasting: HeldConnection;
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
   /** The min-replicas-to-write that applied when `#block` was found. */
   #fence: number | undefined;
-  #unanswered = 0;
-  #last: Deadline | undefined;
-  #denied: Deadline | undefined;
+  #timeoutsInRow = 0;
+  #nextTrial: Deadline | undefined;
+  #deniedBackoff: Deadline | undefined;
   #isRunning = false;
   /** A result from before the last `forget` is dropped. */
   #generation = 0;
@@ -43,7 +43,7 @@ export class WriteTrial {
   constructor(options: RedisNodeOptions) {
     // Use another client name, or this connection would be counted as a controller.
     const connectionName = options.connectionName.replace(':', '-trial:');
-    this.#held = new HeldConnection({ ...options, connectionName });
+    this.#lasting = new HeldConnection({ ...options, connectionName });
   }
 
   /** Adds the last result to the view, and starts the next trial if it is due. */
@@ -52,8 +52,8 @@ export class WriteTrial {
       this.forget();
       return view;
     }
-    const isSuspect = this.#block !== undefined || this.#unanswered > 0 || view.diskFailing;
-    const isDue = (this.#last?.left ?? 0) <= (isSuspect ? intervalMs - suspectIntervalMs : 0);
+    const isSuspect = this.#block !== undefined || this.#timeoutsInRow > 0 || view.diskFailing;
+    const isDue = (this.#nextTrial?.left ?? 0) <= (isSuspect ? intervalMs - suspectIntervalMs : 0);
     const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);
     const isOutdated = this.#block === 'replicas' && this.#fence !== fence;
@@ -65,43 +65,43 @@ export class WriteTrial {
   forget(): void {
     this.#generation += 1;
     this.#block = undefined;
-    this.#unanswered = 0;
-    this.#last = undefined;
+    this.#timeoutsInRow = 0;
+    this.#nextTrial = undefined;
   }
 
   close(): void {
-    this.#held.close();
+    this.#lasting.close();
   }
 
   async #run(fence: number): Promise<void> {
     const generation = this.#generation;
     this.#isRunning = true;
-    this.#last = new Deadline(intervalMs);
-    const opened = await this.#held.get(this.#held.roundTrip.deadline(answerMs, connectTrips));
+    this.#nextTrial = new Deadline(intervalMs);
+    const opened = await this.#lasting.get(this.#lasting.roundTrip.deadline(answerMs, connectTrips));
     const result = opened.kind === 'open' ? await this.#tryWrite(opened.connection) : undefined;
     this.#isRunning = false;
     if (generation !== this.#generation) return;
     this.#fence = fence;
-    this.#unanswered = result === 'late' ? this.#unanswered + 1 : 0;
+    this.#timeoutsInRow = result === 'late' ? this.#timeoutsInRow + 1 : 0;
     // Two timeouts in a row mean CLIENT PAUSE. The server answered a new login between them, so the network is fine.
-    if (result === 'late') this.#block = this.#unanswered > 1 ? 'pause' : undefined;
+    if (result === 'late') this.#block = this.#timeoutsInRow > 1 ? 'pause' : undefined;
     else this.#block = result;
   }
 
   async #tryWrite(connection: Wire): Promise<WriteBlock | 'late' | undefined> {
-    if ((this.#denied?.left ?? 0) <= 0) {
-      const reply = await connection.run([emptyWrite], answerMs + this.#held.roundTrip.allowanceMs(1));
+    if ((this.#deniedBackoff?.left ?? 0) <= 0) {
+      const reply = await connection.run([emptyWrite], answerMs + this.#lasting.roundTrip.allowanceMs(1));
       if (reply.kind !== 'answered') return reply.kind === 'late' ? 'late' : undefined;
       const error = errorOf(reply.answers[0]);
       if (!/^(NOPERM|ERR unknown command)/.test(error)) return refusalIn(error);
-      this.#denied = new Deadline(deniedBackoffMs);
+      this.#deniedBackoff = new Deadline(deniedBackoffMs);
     }
     return this.#withoutWriting(connection);
   }
 
   /** Checks for an ACL user who may not write: PING gets MISCONF too, and a pause shows as clients that wait to write. */
   async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
-    const timeoutMs = answerMs + this.#held.roundTrip.allowanceMs(1);
+    const timeoutMs = answerMs + this.#lasting.roundTrip.allowanceMs(1);
     const reply = await connection.run([['ping'], ...HeldWriters.questions], timeoutMs);
     if (reply.kind !== 'answered') return undefined;
     const [pong, ...answers] = reply.answers;
@@ -110,4 +110,4 @@ export class WriteTrial {
   }
 }
 
-const refusalIn = (error: string): WriteBlock | undefined => refusals[error.split(' ', 1)[0] ?? ''];
+const refusalIn = (error: string): WriteBlock | undefined => blockByErrorCode[error.split(' ', 1)[0] ?? ''];

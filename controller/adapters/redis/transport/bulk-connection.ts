@@ -6,7 +6,7 @@ import { tlsOptions } from './tls-options.ts';
 
 const connectMs = 10_000;
 const idleTimeoutMs = 60_000;
-const longestLine = 65_536;
+const maxLineBytes = 65_536;
 const [dollar, star, carriageReturn, lineFeed] = [36, 42, 13, 10];
 
 /** A minimal Redis client that pipelines millions of keys. ioredis's object, promise and timer per command are too slow. */
@@ -21,10 +21,10 @@ export class BulkConnection implements BulkClient {
     socket.on('timeout', () => socket.destroy(new Error(`timed out after ${this.#timeoutMs / 1000} s`)));
   }
 
-  static async open(options: RedisNodeOptions, other?: OtherLogin): Promise<BulkClient> {
+  static async open(options: RedisNodeOptions, otherLogin?: OtherLogin): Promise<BulkClient> {
     const { host, port } = options;
-    const { username = 'default' } = other ?? options;
-    const password = other?.password ?? options.password?.reveal();
+    const { username = 'default' } = otherLogin ?? options;
+    const password = otherLogin?.password ?? options.password?.reveal();
     const tls = tlsOptions(options);
     const client = new BulkConnection(
       tls === undefined ? connect({ host, port }) : connectTls({ host, port, ...tls }),
@@ -62,11 +62,11 @@ export class BulkConnection implements BulkClient {
       const lineEnd = endOfLine(buffer, at);
       const isBulk = lineEnd > 0 && buffer[at] === dollar;
       const length = isBulk ? Number(textOf(buffer, at + 1, lineEnd - 2)) : -1;
-      if (!Number.isInteger(length) || (lineEnd === 0 && buffer.length - at > longestLine))
+      if (!Number.isInteger(length) || (lineEnd === 0 && buffer.length - at > maxLineBytes))
         throw new Error('the reply is not in the Redis protocol');
       const end = lineEnd === 0 ? buffer.length + 1 : lineEnd + (length < 0 ? 0 : length + 2);
       if (end > buffer.length) {
-        buffer = await this.#extend(buffer.subarray(at), end - at);
+        buffer = await this.#readAtLeast(buffer.subarray(at), end - at);
         at = 0;
         continue;
       }
@@ -77,7 +77,7 @@ export class BulkConnection implements BulkClient {
     return replies;
   }
 
-  async #extend(start: Buffer, wanted: number): Promise<Buffer> {
+  async #readAtLeast(start: Buffer, wanted: number): Promise<Buffer> {
     const parts = [start];
     for (let length = start.length; length < wanted; ) {
       const next = await this.#chunks.next();

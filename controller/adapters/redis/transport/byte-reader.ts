@@ -1,5 +1,5 @@
 /** Far above any expected line. It bounds the memory for a peer that never sends a newline. */
-const longestLine = 1_048_576;
+const maxLineBytes = 1_048_576;
 
 /** Reads a stream as lines or as raw chunks. */
 export class ByteReader {
@@ -11,11 +11,11 @@ export class ByteReader {
   }
 
   /** Returns the next line, without its CRLF. */
-  async line(longest = longestLine): Promise<string> {
+  async line(maxBytes = maxLineBytes): Promise<string> {
     for (;;) {
       const end = this.#unread.indexOf('\n');
-      if ((end === -1 ? this.#unread.length : end) > longest)
-        throw new Error(`a line has no end within ${longest} bytes`);
+      if ((end === -1 ? this.#unread.length : end) > maxBytes)
+        throw new Error(`a line has no end within ${maxBytes} bytes`);
       if (end !== -1) {
         const line = this.#unread.subarray(0, end).toString('latin1').replace(/\r$/, '');
         this.#unread = this.#unread.subarray(end + 1);
@@ -36,20 +36,20 @@ export class ByteReader {
   }
 
   /** Yields everything before `delimiter`, and consumes that too. */
-  async *until(mark: Buffer): AsyncGenerator<Buffer> {
+  async *until(delimiter: Buffer): AsyncGenerator<Buffer> {
     let pending = this.#unread;
     for (;;) {
-      const end = pending.indexOf(mark);
+      const end = pending.indexOf(delimiter);
       if (end !== -1) {
-        this.#unread = pending.subarray(end + mark.length);
+        this.#unread = pending.subarray(end + delimiter.length);
         if (end > 0) yield pending.subarray(0, end);
         return;
       }
       // The delimiter may be split between two chunks.
       const next = await this.#nextChunk();
-      const seam = Buffer.concat([pending.subarray(-mark.length), next.subarray(0, mark.length)]);
-      const mayBeTorn = next.length < mark.length || seam.includes(mark);
-      const safeBytes = mayBeTorn ? Math.max(0, pending.length - mark.length) : pending.length;
+      const seam = Buffer.concat([pending.subarray(-delimiter.length), next.subarray(0, delimiter.length)]);
+      const mayBeTorn = next.length < delimiter.length || seam.includes(delimiter);
+      const safeBytes = mayBeTorn ? Math.max(0, pending.length - delimiter.length) : pending.length;
       if (safeBytes > 0) yield pending.subarray(0, safeBytes);
       pending = mayBeTorn ? Buffer.concat([pending.subarray(safeBytes), next]) : next;
     }

@@ -7,7 +7,7 @@ import { RedisReason } from '../refusals.ts';
 /** Every view of a Redis that gave no usable answer. */
 export type NoAnswer = Exclude<RedisView, { state: 'answers' }>;
 
-function codeOf(cause: unknown): string | undefined {
+function errnoOf(cause: unknown): string | undefined {
   const error = firstError(cause);
   if (!(error instanceof Error)) return undefined;
   return 'code' in error && typeof error.code === 'string' ? error.code : undefined;
@@ -17,7 +17,7 @@ const noAnswerCodes = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOS
 
 /** Translates a failed TCP or TLS connect into the node's state. The codes are from errno(3) and Node's `dns` and `tls`. */
 export function viewOfConnectError(error: unknown, chain: () => readonly Validity[] = () => []): NoAnswer {
-  const code = codeOf(error);
+  const code = errnoOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
   if (code !== undefined && noAnswerCodes.has(code)) return { state: 'silent' };
   // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So it counts as unreachable.
@@ -33,7 +33,7 @@ export function viewOfConnectError(error: unknown, chain: () => readonly Validit
 
 /** Whether the server ended an open connection. That alone does not prove that no server is listening. */
 export function isClosedByPeer(error: unknown): boolean {
-  return codeOf(error) === 'ECONNRESET' || codeOf(error) === 'EPIPE';
+  return errnoOf(error) === 'ECONNRESET' || errnoOf(error) === 'EPIPE';
 }
 
 /** The fault in a server's TLS and how to fix it; codes are those of OpenSSL's X509_V_ERR_* and of Node's `tls`. */

@@ -4,10 +4,10 @@ import { Deadline } from '../../time/deadline.ts';
 import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
-import type { Credentials, Standing } from '../membership/membership.ts';
+import type { IdentitySettings, Standing } from '../membership/membership.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
 import { isClosedByPeer, type NoAnswer, viewOfConnectError, viewOfErrorReply } from './classify-fault.ts';
-import { answersPlainly } from './port-checks.ts';
+import { answersWithoutTls } from './port-checks.ts';
 import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
 
@@ -160,7 +160,7 @@ export class Connection implements Wire {
   /** Like ioredis's pipeline, but without support for clusters, transactions and scripts, which would slow every probe. */
   #send(commands: readonly Command[]): Promise<readonly Result[]> {
     let request = '';
-    const gathered = {
+    const requestBuffer = {
       isPipeline: true as const,
       destination: { redis: this.#redis },
       write: (text: string | Buffer) => {
@@ -169,7 +169,7 @@ export class Connection implements Wire {
     };
     const results = commands.map(([name, ...args]) => {
       const command = new RedisCommand(name, args, { replyEncoding: 'utf8' });
-      this.#redis.sendCommand(command, gathered);
+      this.#redis.sendCommand(command, requestBuffer);
       return command.promise.then(
         (value): Result => [null, value],
         (error: Error): Result => [error],
@@ -207,10 +207,10 @@ export class Connection implements Wire {
 
   /** Waits for the TLS handshake. Returns 'plain' if it is not done when `due`, and the server answers without TLS. */
   async #awaitTls(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
-    const soon = await due.ignoreStalls().race(connected, 'late' as const);
-    if (soon !== 'late') return soon;
+    const earlyResult = await due.ignoreStalls().race(connected, 'late' as const);
+    if (earlyResult !== 'late') return earlyResult;
     const plainCheck = new AbortController();
-    const plain: Promise<Settled> = answersPlainly(this.#options, plainCheck.signal).then((yes) =>
+    const plain: Promise<Settled> = answersWithoutTls(this.#options, plainCheck.signal).then((yes) =>
       yes ? 'plain' : connected,
     );
     const outcome = await deadline.race<Settled, 'late'>(Promise.race([connected, plain]), 'late');
@@ -254,8 +254,8 @@ export class Connection implements Wire {
       return { kind: 'none', view: foreignView({ masterauth }) };
     }
     this.#identity = identityOf(answers.at(-1));
-    const ownAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
-    this.isBehindProxy = ownAddress !== `${this.#tcp.remoteAddress}:${port}`;
+    const serverAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
+    this.isBehindProxy = serverAddress !== `${this.#tcp.remoteAddress}:${port}`;
     return { kind: 'open', connection: this };
   }
 
@@ -297,7 +297,7 @@ export const garbledView: NoAnswer = {
 };
 
 /** The view when a server outside this group has the node's address. The node may be anywhere, so it is unreachable. */
-export function foreignView({ masterauth }: Credentials): NoAnswer {
+export function foreignView({ masterauth }: IdentitySettings): NoAnswer {
   const mark = markIn(masterauth);
   const view = { state: 'silent', detail: 'another server has its address', isForeign: true } as const;
   return { ...view, ...(mark && { groupId: mark.groupId }) };

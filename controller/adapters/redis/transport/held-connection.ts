@@ -16,7 +16,7 @@ const maxAttempts = 3;
 /** The pauses (s) between new lookups of a name that may have been outdated. Together they outlast a usual DNS cache. */
 const recheckSeconds = [5, 10, 20, 40, 240];
 /** The timeout (ms) of `tryLogin`. It is generous, since nothing waits for the result. */
-const trialMs = 5_000;
+const loginTestMs = 5_000;
 
 /** Keeps one persistent connection to a node. It connects on demand, with one attempt at a time. */
 export class HeldConnection {
@@ -29,7 +29,7 @@ export class HeldConnection {
   #closed = false;
   /** From the latest login. The chain is built when it is first needed. */
   #certificates: { readonly presented: readonly Buffer[]; chain?: readonly Validity[] } = { presented: [] };
-  #foreign: Extract<Opened, { kind: 'none' }> | undefined;
+  #foreignResult: Extract<Opened, { kind: 'none' }> | undefined;
 
   constructor(options: RedisNodeOptions) {
     const secure = tlsOptions(options);
@@ -42,8 +42,8 @@ export class HeldConnection {
       if (this.#closed) return noConnection('this controller has closed its connection');
       if (this.#current?.isOpen) return { kind: 'open', connection: this.#current };
       this.#opening ??= this.#open();
-      const late = { kind: 'none' as const, view: { state: 'silent' as const } };
-      const opened = await deadline.race(this.#opening, late);
+      const timedOut = { kind: 'none' as const, view: { state: 'silent' as const } };
+      const opened = await deadline.race(this.#opening, timedOut);
       if (opened.kind !== 'closed') return this.#trackForeign(opened);
       if (attempt === maxAttempts)
         return { kind: 'none', view: droppedView(this.#options.secure !== undefined) };
@@ -61,7 +61,7 @@ export class HeldConnection {
       ...this.#options,
       // Change the part before the colon, or this connection would be counted as a controller.
       connectionName: this.#options.connectionName.replace(':', '-login:'),
-      connectTimeoutMs: trialMs,
+      connectTimeoutMs: loginTestMs,
       // A slow trial must not lengthen the timeouts of the probes.
       roundTrip: new RoundTrip(),
     });
@@ -70,7 +70,7 @@ export class HeldConnection {
     if (opened.kind === 'none')
       return ['loading', 'busy'].includes(opened.view.state) ? undefined : opened.view;
     this.#noteCertificates(opened.connection);
-    await opened.connection.run([['quit']], trialMs);
+    await opened.connection.run([['quit']], loginTestMs);
     opened.connection.close();
     return undefined;
   }
@@ -104,9 +104,9 @@ export class HeldConnection {
 
   /** Keeps reporting an address as foreign (used by a server outside this group) while it is unreachable or unresolved. */
   #trackForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
-    if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreign = undefined;
-    else if (opened.view.isForeign === true) this.#foreign = opened;
-    return this.#foreign ?? opened;
+    if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreignResult = undefined;
+    else if (opened.view.isForeign === true) this.#foreignResult = opened;
+    return this.#foreignResult ?? opened;
   }
 
   async #open(): Promise<Opened> {
@@ -120,7 +120,7 @@ export class HeldConnection {
     }
     this.#current = connection;
     this.#noteCertificates(connection);
-    this.#foreign = undefined;
+    this.#foreignResult = undefined;
     this.#predecessor = connection.identity;
     connection.onLost = () => {
       for (const listener of this.#lostListeners) listener();
@@ -135,8 +135,8 @@ export class HeldConnection {
     for (const seconds of ip === undefined ? [] : recheckSeconds) {
       await delay(seconds * 1000, undefined, { ref: false });
       if (!connection.isOpen) return;
-      const found = await membership?.names.addressesOf(host).catch(() => undefined);
-      if (found === undefined || found.some(({ address }) => address === ip)) continue;
+      const addresses = await membership?.names.addressesOf(host).catch(() => undefined);
+      if (addresses === undefined || addresses.some(({ address }) => address === ip)) continue;
       await this.#removeOwnMark(connection);
       connection.close();
     }

@@ -46,12 +46,12 @@ export class HostNames {
 
   /** Resolves the host. Rejects if the name does not exist, or if DNS fails and no address is cached. */
   async addressesOf(host: string): Promise<LookupAddress[]> {
-    const name = this.#entryOf(host);
-    const [wasAnswering, { last }] = [name.unansweredSince === undefined, name];
-    const answer = this.#query(host, name);
+    const entry = this.#entryOf(host);
+    const [wasAnswering, { last }] = [entry.unansweredSince === undefined, entry];
+    const answer = this.#query(host, entry);
     if (last === undefined) return answer;
-    const orLast = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
-    return new Deadline(wasAnswering ? dnsWaitMs : 0).ignoreStalls().race(orLast, last);
+    const answerOrCached = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
+    return new Deadline(wasAnswering ? dnsWaitMs : 0).ignoreStalls().race(answerOrCached, last);
   }
 
   isWaitingFor(host: string): boolean {
@@ -60,33 +60,33 @@ export class HostNames {
 
   /** Whether the name server has stopped answering. Until it answers, each call makes sure that it is being asked. */
   isDnsUnreachable(host: string): boolean {
-    const name = this.#names.get(host);
-    if (name?.unansweredSince === undefined) return false;
-    this.#query(host, name).catch(() => undefined);
-    return performance.now() - name.unansweredSince >= unreachableMs;
+    const entry = this.#names.get(host);
+    if (entry?.unansweredSince === undefined) return false;
+    this.#query(host, entry).catch(() => undefined);
+    return performance.now() - entry.unansweredSince >= unreachableMs;
   }
 
   #entryOf(host: string): CacheEntry {
-    const name = this.#names.get(host) ?? {};
-    this.#names.set(host, name);
-    return name;
+    const entry = this.#names.get(host) ?? {};
+    this.#names.set(host, entry);
+    return entry;
   }
 
   /** Runs one DNS query per host at a time, since each holds a thread until the resolver gives up. */
-  #query(host: string, name: CacheEntry): Promise<LookupAddress[]> {
-    name.unansweredSince ??= performance.now();
-    name.pending ??= this.#resolve(host).then(
+  #query(host: string, entry: CacheEntry): Promise<LookupAddress[]> {
+    entry.unansweredSince ??= performance.now();
+    entry.pending ??= this.#resolve(host).then(
       (found) => {
-        Object.assign(name, { last: found, pending: undefined, unansweredSince: undefined });
+        Object.assign(entry, { last: found, pending: undefined, unansweredSince: undefined });
         return found;
       },
       (error) => {
-        name.pending = undefined;
-        if (!isTemporary(error)) name.unansweredSince = undefined;
+        entry.pending = undefined;
+        if (!isTemporary(error)) entry.unansweredSince = undefined;
         throw error;
       },
     );
-    return name.pending;
+    return entry.pending;
   }
 }
 

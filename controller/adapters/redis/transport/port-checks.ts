@@ -2,17 +2,17 @@ import { connect } from 'node:net';
 import type { Endpoint } from '../../../ports/redis-node.ts';
 import { Deadline } from '../../time/deadline.ts';
 
-const limitMs = 1_000;
+const timeoutMs = 1_000;
 
 /** Whether a TCP connection from this machine to the address opens within a second. */
 export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = connect({ host, port }, () => resolve(true)).on('error', () => resolve(false));
-  const isAccepted = new Deadline(limitMs).ignoreStalls().race(promise, false);
+  const isAccepted = new Deadline(timeoutMs).ignoreStalls().race(promise, false);
   return isAccepted.finally(() => socket.destroy());
 }
 
-const pings = 5;
+const pingCount = 5;
 
 /** Returns the time (ms) of the fastest of a few PINGs, or undefined if none is answered. An error reply counts. */
 export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefined> {
@@ -23,8 +23,8 @@ export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefi
     sentAt = performance.now();
     socket.write('PING\r\n');
   };
-  const socket = connect({ host, port, noDelay: true, timeout: limitMs }, ping);
-  socket.on('data', () => (times.push(performance.now() - sentAt) < pings ? ping() : socket.destroy()));
+  const socket = connect({ host, port, noDelay: true, timeout: timeoutMs }, ping);
+  socket.on('data', () => (times.push(performance.now() - sentAt) < pingCount ? ping() : socket.destroy()));
   socket.on('error', () => undefined).on('timeout', () => socket.destroy());
   socket.on('close', () => resolve(times.length === 0 ? undefined : Math.min(...times)));
   return promise;
@@ -34,7 +34,7 @@ export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefi
  * Whether a server speaks Redis's protocol without TLS. Such a server does not respond when a client starts TLS, just like a
  * server that hangs. Only this check tells the two apart. It ends with the signal at the latest.
  */
-export function answersPlainly({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
+export function answersWithoutTls({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = connect({ host, port, signal }, () => socket.write('PING\r\n'));
   // +PONG, or -NOAUTH and the like; TLS begins its alerts with 0x15.

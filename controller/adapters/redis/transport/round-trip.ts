@@ -11,20 +11,20 @@ const sampleCount = 5;
  * own time, so the estimate is the fastest of the recent replies. It is 0 before the first reply.
  */
 export class RoundTrip {
-  #replies: readonly number[] = [];
+  #samplesMs: readonly number[] = [];
 
   noteReply(ms: number): void {
-    this.#replies = [...this.#replies.slice(1 - sampleCount), ms];
+    this.#samplesMs = [...this.#samplesMs.slice(1 - sampleCount), ms];
   }
 
   /** A new connection may take another route, so a slow step of its handshake counts at once, until a reply is faster. */
   noteHandshake(ms: number): void {
-    this.#replies = [Math.max(ms, this.allowanceMs(1))];
+    this.#samplesMs = [Math.max(ms, this.allowanceMs(1))];
   }
 
   /** Returns the time (ms) to add to a timeout for this many round trips. */
   allowanceMs(trips: number): number {
-    return this.#replies.length === 0 ? 0 : trips * Math.min(supportedRoundTripMs, ...this.#replies);
+    return this.#samplesMs.length === 0 ? 0 : trips * Math.min(supportedRoundTripMs, ...this.#samplesMs);
   }
 
   /** A deadline that adapts to round trips measured while it runs, such as those of the first connection. */

@@ -28,8 +28,8 @@ const alreadyRunning = (path: string): UnderstudyError =>
 
 const useStateDir = 'Pass --state-dir with a persistent, writable directory outside the checkout.';
 
-async function chooseStateDir(folder: string, defaultDir: string | undefined, given: string | undefined) {
-  if (given !== undefined) return { current: resolve(given), warning: undefined };
+async function chooseStateDir(folder: string, defaultDir: string | undefined, givenDir: string | undefined) {
+  if (givenDir !== undefined) return { current: resolve(givenDir), warning: undefined };
   const code = await access(folder, constants.W_OK).then(() => undefined, codeOf);
   if (code === undefined) {
     const warning = `The state is kept in ${folder}, where Git can delete it, because this user has no writable home directory. ${useStateDir}`;
@@ -47,11 +47,11 @@ async function chooseStateDir(folder: string, defaultDir: string | undefined, gi
 
 /** One controller's lock in each of several directories. */
 class Locks {
-  readonly #held = new Map<string, LockFile>();
+  readonly #locks = new Map<string, LockFile>();
 
   holds(path: string): boolean {
     const isAt = (lock: LockFile | undefined): boolean => lock?.isAt(path) === true;
-    return attempt(() => isAt(this.#held.get(path)) || [...this.#held.values()].some(isAt)) ?? false;
+    return attempt(() => isAt(this.#locks.get(path)) || [...this.#locks.values()].some(isAt)) ?? false;
   }
 
   /** Locks the file, and writes `claim` into the locks. Returns false if another process holds it. */
@@ -59,19 +59,19 @@ class Locks {
     if (this.holds(path)) return true;
     const lock = await LockFile.take(path);
     if (lock === undefined) return false;
-    this.#held.get(path)?.release();
-    this.#held.set(path, lock);
-    if (claim !== undefined) this.sign(claim);
+    this.#locks.get(path)?.release();
+    this.#locks.set(path, lock);
+    if (claim !== undefined) this.writeClaim(claim);
     return true;
   }
 
-  sign(claim: Claim): void {
-    for (const lock of this.#held.values()) lock.write(JSON.stringify(claim));
+  writeClaim(claim: Claim): void {
+    for (const lock of this.#locks.values()) lock.write(JSON.stringify(claim));
   }
 
   release(): void {
-    for (const lock of this.#held.values()) lock.release();
-    this.#held.clear();
+    for (const lock of this.#locks.values()) lock.release();
+    this.#locks.clear();
   }
 }
 
@@ -94,14 +94,14 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   const claims = await claimsOn(folder, [...overlapping.keys()]);
   const previous = new Set([...claims.map((one) => one.stateDir), ...(await knownStateDirs(folder))]);
   previous.delete(current);
-  const places = new Set([current, defaultDir ?? current, folder]);
+  const lockDirs = new Set([current, defaultDir ?? current, folder]);
   const locks = new Locks();
   const take = async (dir: string, claim?: Claim): Promise<boolean> => {
     if (dir !== folder) await mkdir(dir, { recursive: true });
     return locks.take(join(dir, name), claim);
   };
   try {
-    for (const dir of places) {
+    for (const dir of lockDirs) {
       const hasLock = await take(dir).catch(async (cause: unknown) => {
         if (cause instanceof UnderstudyError) throw cause;
         if (dir === current)
@@ -115,7 +115,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
       if (!hasLock)
         throw alreadyRunning(dir === current && stateDir !== undefined ? `the state in ${dir}` : path);
     }
-    for (const dir of new Set([...places, ...previous]))
+    for (const dir of new Set([...lockDirs, ...previous]))
       for (const [other, what] of overlapping)
         if (!locks.holds(join(dir, other)) && (await isLockHeld(join(dir, other))))
           throw alreadyRunning(what);
@@ -124,9 +124,9 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
     throw error;
   }
   const claim = { folder, stateDir: current, time: Math.max(Date.now(), (claims[0]?.time ?? 0) + 1) };
-  locks.sign(claim);
+  locks.writeClaim(claim);
   const stop = await keepClaim(path, claim, async () => {
-    for (const dir of places) if (!locks.holds(join(dir, name))) await take(dir, claim).catch(() => false);
+    for (const dir of lockDirs) if (!locks.holds(join(dir, name))) await take(dir, claim).catch(() => false);
   });
   return {
     folder,

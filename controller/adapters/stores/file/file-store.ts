@@ -26,7 +26,7 @@ const maxStartChecks = 100;
 /** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
 const groupsPerTurn = 20;
 /** The time (ms) between searches for ignored group files: `perMsSpent` times the last search's duration, within limits. */
-const searchMs = { least: 5_000, most: 300_000, perMsSpent: 200 };
+const searchMs = { min: 5_000, max: 300_000, perMsSpent: 200 };
 
 /** A file whose document is not in force, and why. */
 interface FileProblem {
@@ -50,13 +50,13 @@ export class FileStore implements StorePort {
   readonly #owners = new Map<string, ManagedGroup>();
   readonly #options: FileStoreOptions;
   #folder = '';
-  #skipped: readonly FileProblem[] = [];
+  #skippedFiles: readonly FileProblem[] = [];
   /** Groups whose state is moving to another file name. */
-  readonly #leaving = new Set<string>();
+  readonly #leavingKeys = new Set<string>();
   /** Files left out because their status file would be the same as another file's. */
   #shadowed: readonly FileProblem[] = [];
   #ignored: readonly IgnoredGroup[] = [];
-  #searchAt = 0;
+  #nextSearchAt = 0;
   readonly #watch: FolderWatch;
   #onChange: (key: string) => void = () => undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -107,7 +107,7 @@ export class FileStore implements StorePort {
       version: record.version,
       commandOptions: optionsForFile(source.file, serviceFolder, inFolder),
       ...(problem === undefined ? {} : { problem }),
-      ...(this.#skipped.length === 0 ? {} : { skippedFiles: this.#skipped }),
+      ...(this.#skippedFiles.length === 0 ? {} : { skippedFiles: this.#skippedFiles }),
     });
   }
 
@@ -133,22 +133,22 @@ export class FileStore implements StorePort {
   #problemOf(file: GroupFile): string | undefined {
     const name = file.group?.metadata.name;
     const owner = name === undefined ? undefined : this.#owners.get(name);
-    const twins = [...this.#files.values()]
+    const duplicates = [...this.#files.values()]
       .filter((other) => other !== file && !other.isMissing && other.group?.metadata.name === name)
       .map((other) => other.file);
-    const twin =
-      owner === undefined || file.isMissing || twins.length === 0
+    const duplicateProblem =
+      owner === undefined || file.isMissing || duplicates.length === 0
         ? undefined
-        : `${file.file}: the group ${name} is also defined in ${twins.join(', ')}. ${owner.source.file} is used. Rename one of the groups.`;
+        : `${file.file}: the group ${name} is also defined in ${duplicates.join(', ')}. ${owner.source.file} is used. Rename one of the groups.`;
     const state = owner?.source === file ? [owner.record.problem, owner.requests.problem] : [];
-    const problems = [file.problem, ...state, twin].filter((problem) => problem !== undefined);
+    const problems = [file.problem, ...state, duplicateProblem].filter((problem) => problem !== undefined);
     return problems.length === 0 ? undefined : problems.join('\n');
   }
 
   async writeStatus(key: string, status: Status, version: string): Promise<Outcome> {
     const owner = this.#owners.get(key);
     if (owner === undefined) return refused('NotFound', `There is no group ${key}.`);
-    if (this.#leaving.has(key)) return refused('Conflict', `The file of ${key} was renamed or removed.`);
+    if (this.#leavingKeys.has(key)) return refused('Conflict', `The file of ${key} was renamed or removed.`);
     return owner.record.write(status, version);
   }
 
@@ -183,14 +183,14 @@ export class FileStore implements StorePort {
 
   async #poll(): Promise<'moving' | 'settled'> {
     this.#pollOnceMore = false;
-    let isMoving = false;
+    let isChanging = false;
     for (const file of await this.#scanFiles())
       if (!this.#files.has(file)) this.#files.set(file, new GroupFile(file, this.#dirs));
     const changedKeys = new Set<string>();
     for (const file of [...this.#files.values()]) {
       const before = file.group?.metadata.name;
       const result = await file.poll(performance.now());
-      if (result === 'pollAgain') isMoving = true;
+      if (result === 'pollAgain') isChanging = true;
       if (result === 'gone') {
         this.#files.delete(file.file);
         await file.kept.forget();
@@ -200,58 +200,58 @@ export class FileStore implements StorePort {
     }
     for (const key of await this.#assignFiles()) changedKeys.add(key);
     void this.#reportIgnored();
-    const hasSkipped = this.#noteSkipped();
+    const skippedChanged = this.#noteSkipped();
     for (const [index, [key, owner]] of [...this.#owners].entries()) {
       if (index % groupsPerTurn === groupsPerTurn - 1) await turn();
-      if ((await owner.refresh()) || hasSkipped) changedKeys.add(key);
+      if ((await owner.refresh()) || skippedChanged) changedKeys.add(key);
     }
     await this.#watch.follow(this.#watchPaths(), [...this.#files.values()].map(({ inode }) => inode).join());
     for (const key of changedKeys) this.#onChange(key);
-    this.#pollOnceMore ||= isMoving;
-    return isMoving ? 'moving' : 'settled';
+    this.#pollOnceMore ||= isChanging;
+    return isChanging ? 'moving' : 'settled';
   }
 
   /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */
   async #assignFiles(): Promise<string[]> {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
-      this.#leaving.add(key);
+      this.#leavingKeys.add(key);
       // Forget a removed group's leases: its status file stays, but the loop may remove its watchdogs.
       if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
         await owner.record.forgetLeases();
       await owner.settled();
     }
-    const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leaving.has(key);
+    const isVacant = (key: string): boolean => !this.#owners.has(key) || this.#leavingKeys.has(key);
     const files = [...this.#files.values()].filter(({ group }) => group && isVacant(group.metadata.name));
     const opened = await openGroups(files, this.#dirs);
     // In one step, so that a group whose file was renamed never seems to be gone.
-    const moved = [...this.#leaving, ...opened.keys()];
-    for (const key of this.#leaving) this.#owners.delete(key);
+    const reassignedKeys = [...this.#leavingKeys, ...opened.keys()];
+    for (const key of this.#leavingKeys) this.#owners.delete(key);
     for (const [key, owner] of opened) this.#owners.set(key, owner);
-    this.#leaving.clear();
-    return moved;
+    this.#leavingKeys.clear();
+    return reassignedKeys;
   }
 
   /** Returns whether the list of skipped files has changed. */
   #noteSkipped(): boolean {
-    const before = this.#skipped;
+    const before = this.#skippedFiles;
     const invalid = [...this.#files.values()].flatMap(({ file, group, problem }) =>
       group === undefined && problem !== undefined ? [{ file, problem }] : [],
     );
-    this.#skipped = [...invalid, ...this.#shadowed];
-    const added = this.#skipped.filter(({ problem }) => !before.some((old) => old.problem === problem));
+    this.#skippedFiles = [...invalid, ...this.#shadowed];
+    const added = this.#skippedFiles.filter(({ problem }) => !before.some((old) => old.problem === problem));
     for (const skipped of added) this.#options.onSkipped?.(skipped);
-    return added.length > 0 || before.length !== this.#skipped.length;
+    return added.length > 0 || before.length !== this.#skippedFiles.length;
   }
 
   /** Reports ignored group files. Runs in the background, so that searching a large folder delays no edit. */
   async #reportIgnored(): Promise<void> {
     const [{ onSkipped }, begun, before] = [this.#options, performance.now(), this.#ignored];
-    if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#searchAt) return;
-    this.#searchAt = Number.POSITIVE_INFINITY;
+    if (onSkipped === undefined || this.#folder !== this.#path || begun < this.#nextSearchAt) return;
+    this.#nextSearchAt = Number.POSITIVE_INFINITY;
     this.#ignored = await ignoredIn(this.#folder);
-    const { least, most, perMsSpent } = searchMs;
-    this.#searchAt = begun + Math.min(most, Math.max(least, perMsSpent * (performance.now() - begun)));
+    const { min, max, perMsSpent } = searchMs;
+    this.#nextSearchAt = begun + Math.min(max, Math.max(min, perMsSpent * (performance.now() - begun)));
     for (const { file, message } of this.#ignored)
       if (!before.some((old) => old.file === file)) onSkipped({ file, problem: message });
   }

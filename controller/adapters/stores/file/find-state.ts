@@ -95,15 +95,15 @@ export async function newestRecord(
   others: readonly string[],
   group?: FailoverGroup,
 ): Promise<FoundRecord | undefined> {
-  const beside = statusFileOf(file);
-  const belongs = ({ path, record }: FoundRecord): boolean => {
+  const siblingPath = statusFileOf(file);
+  const belongsToGroup = ({ path, record }: FoundRecord): boolean => {
     if (group === undefined) return true;
     const hasName = record.group === group.metadata.name;
-    if (path === beside) return hasName || sharesServer(group, record.servers);
-    return (hasName || basename(path) === basename(beside)) && sharesServer(group, record.servers);
+    if (path === siblingPath) return hasName || sharesServer(group, record.servers);
+    return (hasName || basename(path) === basename(siblingPath)) && sharesServer(group, record.servers);
   };
   let newest: FoundRecord | undefined;
-  for (const found of (await recordsAt([beside, ...others])).filter(belongs))
+  for (const found of (await recordsAt([siblingPath, ...others])).filter(belongsToGroup))
     if (newest === undefined || isNewer(found.record, newest.record)) newest = found;
   return newest;
 }

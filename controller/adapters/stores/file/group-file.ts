@@ -57,13 +57,13 @@ export class GroupFile {
 
   /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
   async poll(now: number): Promise<PollResult> {
-    const found = await stampOf(this.file);
-    if (found === 'missing') return this.#noteMissing(now);
+    const stamp = await stampOf(this.file);
+    if (stamp === 'missing') return this.#noteMissing(now);
     this.#missingSince = undefined;
-    if ('fault' in found) return this.#noteReadFault(found.fault);
-    if (isDeepStrictEqual(found, this.#stamp)) return this.#clearReadFault();
-    const replaced = found.inode !== this.#stamp?.inode;
-    if (!replaced && !this.#hasSettled(found, now)) return 'pollAgain';
+    if ('fault' in stamp) return this.#noteReadFault(stamp.fault);
+    if (isDeepStrictEqual(stamp, this.#stamp)) return this.#clearReadFault();
+    const replaced = stamp.inode !== this.#stamp?.inode;
+    if (!replaced && !this.#hasSettled(stamp, now)) return 'pollAgain';
     let text: string;
     try {
       text = await readGroupText(this.file);
@@ -72,10 +72,10 @@ export class GroupFile {
       return this.#noteReadFault((error as Error).message);
     }
     const after = await stampOf(this.file);
-    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(found, after)) return 'pollAgain';
-    const healed = this.#clearReadFault() === 'changed';
-    const outcome = await this.#applyText(text, found, now);
-    return healed && outcome === 'same' ? 'changed' : outcome;
+    if (after === 'missing' || 'fault' in after || !isDeepStrictEqual(stamp, after)) return 'pollAgain';
+    const wasFixed = this.#clearReadFault() === 'changed';
+    const outcome = await this.#applyText(text, stamp, now);
+    return wasFixed && outcome === 'same' ? 'changed' : outcome;
   }
 
   async #noteMissing(now: number): Promise<PollResult> {
@@ -119,11 +119,11 @@ export class GroupFile {
       return 'changed';
     }
     this.kept.keep(text);
-    const healed = this.#problem !== undefined;
+    const wasFixed = this.#problem !== undefined;
     this.#problem = undefined;
     const before = JSON.stringify(this.#group);
     this.#group = parsed.group;
-    return healed || JSON.stringify(this.#group) !== before ? 'changed' : 'same';
+    return wasFixed || JSON.stringify(this.#group) !== before ? 'changed' : 'same';
   }
 }
 
@@ -134,12 +134,12 @@ export class GroupFile {
 export class KeptText {
   readonly #file: string;
   /** The status files that may have a text beside them: the current one first, then the copy beside the file. */
-  readonly #records: readonly [string, string, ...string[]];
+  readonly #statusFiles: readonly [string, string, ...string[]];
   #writing: Promise<void> = Promise.resolve();
 
   constructor(file: string, { current, previous }: StateDirs) {
     this.#file = file;
-    this.#records = [
+    this.#statusFiles = [
       statusFileOf(file, current),
       statusFileOf(file),
       ...previous.map((dir) => statusFileOf(file, dir)),
@@ -148,8 +148,8 @@ export class KeptText {
 
   /** The group that was in force when the last controller exited, and no older one. Never rejects. */
   async lastValid(): Promise<FailoverGroup | undefined> {
-    const newest = await newestRecord(this.#file, this.#records);
-    for (const record of newest === undefined ? [] : this.#records) {
+    const newest = await newestRecord(this.#file, this.#statusFiles);
+    for (const record of newest === undefined ? [] : this.#statusFiles) {
       const text = await readSaved(record);
       const parsed = parseFailoverGroup(text, this.#file);
       if (!parsed.ok || hashOf(parsed.group.spec) !== newest?.record.specHash) continue;
@@ -171,12 +171,12 @@ export class KeptText {
   /** Deletes the saved text of a removed group, so that a later file with this name does not inherit it. */
   async forget(): Promise<void> {
     await this.#writing;
-    await Promise.allSettled(this.#records.map((record) => rm(`${record}.spec`, { force: true })));
+    await Promise.allSettled(this.#statusFiles.map((record) => rm(`${record}.spec`, { force: true })));
   }
 
   async #write(text: string): Promise<void> {
     const { mode } = await stat(this.#file);
-    for (const record of this.#records.slice(0, 2))
+    for (const record of this.#statusFiles.slice(0, 2))
       if ((await readSaved(record)) !== text) await writeDurably(`${record}.spec`, text, mode & 0o666);
   }
 }

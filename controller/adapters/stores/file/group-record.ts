@@ -9,7 +9,7 @@ import { writeRemedy } from '../../../../reconcilers/facts/causes/file-errors.ts
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { codeOf } from '../../../ports/error-code.ts';
 import { clearDrafts, NotFlushed, writeDurably } from '../../files/durable-write.ts';
-import { stampNow } from '../../files/stamp.ts';
+import { stampOfSync } from '../../files/stamp.ts';
 import { newestRecord } from './find-state.ts';
 import { PreparedDrafts } from './prepared-drafts.ts';
 import { serversOf } from './state-dir.ts';
@@ -18,7 +18,7 @@ import {
   readStatusFile,
   type StatusRecord,
   statusFileOf,
-  unreadable,
+  unreadableVersion,
   versionOnDisk,
   writeStatusFile,
 } from './status-file.ts';
@@ -27,7 +27,7 @@ import {
 export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
-  readonly #copy: string | undefined;
+  readonly #copyPath: string | undefined;
   readonly #drafts: PreparedDrafts;
   #record = emptyRecord;
   #version = '';
@@ -43,8 +43,8 @@ export class GroupRecord {
   constructor(file: string, stateDir: string) {
     this.#file = file;
     this.#path = statusFileOf(file, stateDir);
-    this.#copy = this.#path === statusFileOf(file) ? undefined : statusFileOf(file);
-    this.#drafts = new PreparedDrafts(this.#path, this.#copy);
+    this.#copyPath = this.#path === statusFileOf(file) ? undefined : statusFileOf(file);
+    this.#drafts = new PreparedDrafts(this.#path, this.#copyPath);
   }
 
   get value(): StatusRecord {
@@ -62,14 +62,14 @@ export class GroupRecord {
   /** Loads the group's newest record. `others`: status files under an earlier name or directory. */
   async open(group: FailoverGroup, others: readonly string[]): Promise<void> {
     const newest = await newestRecord(this.#file, [this.#path, ...others], group);
-    const own = await readStatusFile(this.#path);
-    const from = newest?.path ?? this.#copy ?? this.#path;
-    const source = from === this.#path ? own : await readStatusFile(from);
+    const stored = await readStatusFile(this.#path);
+    const from = newest?.path ?? this.#copyPath ?? this.#path;
+    const source = from === this.#path ? stored : await readStatusFile(from);
     this.#record = newest?.record ?? emptyRecord;
-    this.#version = own.version;
-    this.#problem = own.problem ?? source.problem;
-    this.#isCopyUnreadable = source !== own && source.version === unreadable;
-    this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, own.record);
+    this.#version = stored.version;
+    this.#problem = stored.problem ?? source.problem;
+    this.#isCopyUnreadable = source !== stored && source.version === unreadableVersion;
+    this.#isCarriedOver = newest !== undefined && !isDeepStrictEqual(newest.record, stored.record);
   }
 
   /** Increments the generation if the spec has changed. A renamed group loses its leases, since hosts keep them by name. */
@@ -107,12 +107,12 @@ export class GroupRecord {
   /** Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is primary. */
   repair(): Promise<void> {
     return this.#writes.add(async () => {
-      if (this.#version === unreadable || Object.keys(this.#record.status).length === 0) return;
+      if (this.#version === unreadableVersion || Object.keys(this.#record.status).length === 0) return;
       const { status, revision } = this.#record;
       if (this.#isCarriedOver) await this.#write(status, this.#version);
       // Under the same revision the version stays, so a pass that is under way gets no conflict.
-      else if (stampNow(this.#path) === 'missing') await this.#write(status, this.#version, revision);
-      else if (this.#copy !== undefined) await this.#repairCopy(this.#copy).catch(() => undefined);
+      else if (stampOfSync(this.#path) === 'missing') await this.#write(status, this.#version, revision);
+      else if (this.#copyPath !== undefined) await this.#repairCopy(this.#copyPath).catch(() => undefined);
     });
   }
 
@@ -121,7 +121,7 @@ export class GroupRecord {
   }
 
   async #repairCopy(copy: string): Promise<void> {
-    const stamp = stampNow(copy);
+    const stamp = stampOfSync(copy);
     if (stamp !== 'missing' && isDeepStrictEqual([stamp, this.#version], this.#copyStamp)) return;
     const text = await readFile(this.#path, 'utf8');
     if (text === (await readFile(copy, 'utf8').catch(() => ''))) this.#copyStamp = [stamp, this.#version];
@@ -136,13 +136,13 @@ export class GroupRecord {
         return refused('Conflict', `${this.#path} was changed by somebody else.`);
       }
       if (!this.#hasClearedDrafts)
-        await Promise.allSettled([this.#path, this.#copy ?? []].flat().map(clearDrafts));
+        await Promise.allSettled([this.#path, this.#copyPath ?? []].flat().map(clearDrafts));
       this.#hasClearedDrafts = true;
       const revision = sameRevision ?? Math.max(Date.now(), (this.#record.revision ?? 0) + 1);
       this.#version = await writeStatusFile(
         this.#path,
         { ...this.#record, revision, status },
-        this.#copy,
+        this.#copyPath,
         this.#drafts,
       );
       // The spec may have been edited meanwhile: only the status is new.
@@ -167,10 +167,10 @@ export class GroupRecord {
   async #retryCopy(): Promise<Outcome> {
     const { record, version, problem } = await readStatusFile(statusFileOf(this.#file));
     this.#problem = problem;
-    this.#isCopyUnreadable = version === unreadable;
+    this.#isCopyUnreadable = version === unreadableVersion;
     if (this.#isCopyUnreadable) return refused(Reason.StoreUnavailable, problem ?? '');
     this.#record = { ...this.#record, status: record.status };
-    return refused('Conflict', `${this.#copy} is readable again.`);
+    return refused('Conflict', `${this.#copyPath} is readable again.`);
   }
 
   async #reload(): Promise<void> {

@@ -31,17 +31,17 @@ export async function ignoredAmong(
   paths: readonly string[],
   read: (file: string) => Promise<string>,
 ): Promise<IgnoredGroup[]> {
-  const found: IgnoredGroup[] = [];
+  const ignored: IgnoredGroup[] = [];
   for (const path of paths.filter(mayHideGroup).slice(0, maxFiles)) {
     if (!declaresGroup(await read(join(folder, path)).catch(() => ''))) continue;
     const file = terminalText(join(folder, path));
     const why = path.includes('/')
       ? `subfolders are not read. To use it, move it to ${folder === '' ? 'the top level' : terminalText(folder)}`
       : 'only names that end in .yaml or .yml, in lower case, are read. To use it, rename it';
-    found.push({ file, message: `${file} holds a group, but is ignored: ${why}.` });
-    if (found.length === maxReported) break;
+    ignored.push({ file, message: `${file} holds a group, but is ignored: ${why}.` });
+    if (ignored.length === maxReported) break;
   }
-  return found;
+  return ignored;
 }
 
 /** Searches `folder` for ignored groups, breadth first. Follows no link to a folder, and never rejects. */

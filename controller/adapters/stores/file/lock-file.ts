@@ -17,7 +17,7 @@ import { attempt, codeOf } from '../../../ports/error-code.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 /** How often to try for the lock: a process that only checks whether it is taken holds it for a moment. */
-const attempts = 5;
+const maxAttempts = 5;
 const pauseMs = 50;
 
 export const folderLockName = '.understudy.lock';
@@ -39,7 +39,7 @@ export class LockFile {
     try {
       // A controller that root ran by hand must not lock the service out.
       if (process.getuid?.() === 0) fchownSync(file, uid, gid);
-      for (let tries = 0; tries < attempts && lock === undefined; tries += 1)
+      for (let tries = 0; tries < maxAttempts && lock === undefined; tries += 1)
         if (await tryLock(file)) lock = new LockFile(file);
         else await delay(pauseMs);
       return lock;

@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
-import { stampNow } from '../../files/stamp.ts';
+import { stampOfSync } from '../../files/stamp.ts';
 import { type FoundRecord, recordsIn } from './find-state.ts';
 import type { GroupFile } from './group-file.ts';
 import { GroupRecord } from './group-record.ts';
@@ -86,13 +86,13 @@ export async function openGroups(
 /** Tracks one group's stored requests, such as holds and drains. Rewrites a request file that is missing or outdated. */
 class GroupRequests {
   #overlay: Overlay = {};
-  #damaged: string | undefined;
-  #seen: unknown;
+  #damagedFile: string | undefined;
+  #lastStamps: unknown;
   #writing: Promise<unknown> = Promise.resolve();
 
   get problem(): string | undefined {
-    if (this.#damaged === undefined) return undefined;
-    return `${this.#damaged} cannot be read, so its requests (holds, drains) are not in force. Submit them again, or delete the file.`;
+    if (this.#damagedFile === undefined) return undefined;
+    return `${this.#damagedFile} cannot be read, so its requests (holds, drains) are not in force. Submit them again, or delete the file.`;
   }
 
   applyTo(group: FailoverGroup): FailoverGroup {
@@ -106,20 +106,20 @@ class GroupRequests {
 
   /** Returns whether anything changed. Never rejects. */
   async refresh(place: RequestPlace): Promise<boolean> {
-    const seen = [place.group, requestFilesOf(place).map(stampNow)];
-    if (isDeepStrictEqual(seen, this.#seen) && this.#damaged === undefined) return false;
-    this.#seen = seen;
-    const before = [this.#overlay, this.#damaged];
+    const stamps = [place.group, requestFilesOf(place).map(stampOfSync)];
+    if (isDeepStrictEqual(stamps, this.#lastStamps) && this.#damagedFile === undefined) return false;
+    this.#lastStamps = stamps;
+    const before = [this.#overlay, this.#damagedFile];
     const { overlay, damaged } = await readRequests(place);
     this.#overlay = rebase(mergeOverlays([overlay, this.#overlay]), place.group);
-    const hasAny = Object.keys(this.#overlay).length > 0;
-    this.#damaged = hasAny ? undefined : damaged;
+    const hasRequests = Object.keys(this.#overlay).length > 0;
+    this.#damagedFile = hasRequests ? undefined : damaged;
     // Not awaited: a command may hold the lock.
-    if (hasAny)
+    if (hasRequests)
       this.#writing = this.#writing.then(() =>
         updateRequests(place, (stored) => mergeOverlays([stored, this.#overlay])),
       );
-    return !isDeepStrictEqual(before, [this.#overlay, this.#damaged]);
+    return !isDeepStrictEqual(before, [this.#overlay, this.#damagedFile]);
   }
 
   async settled(): Promise<void> {

@@ -26,8 +26,8 @@ export function defaultFile(
 /** The file or folder that a command without flags opens in this shell. Empty if it opens a database. */
 export function defaultPath(): string {
   const path = resolve(defaultFile(process.env));
-  const isReplaced = path === serviceFolder && existsSync(serviceDatabaseFile);
-  return process.env.UNDERSTUDY_DATABASE_FROM || isReplaced ? '' : path;
+  const usesDatabase = path === serviceFolder && existsSync(serviceDatabaseFile);
+  return process.env.UNDERSTUDY_DATABASE_FROM || usesDatabase ? '' : path;
 }
 
 /**
@@ -36,11 +36,11 @@ export function defaultPath(): string {
  */
 export function optionsForFile(
   file: string,
-  opened: string = defaultPath(),
+  implicitPath: string = defaultPath(),
   inFolder?: readonly string[],
 ): readonly string[] {
-  if (file === opened) return [];
-  return (dirname(file) === opened ? inFolder : undefined) ?? ['--file', file];
+  if (file === implicitPath) return [];
+  return (dirname(file) === implicitPath ? inFolder : undefined) ?? ['--file', file];
 }
 
 /** The flags that select a group among `count` documents. */

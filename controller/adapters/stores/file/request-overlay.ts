@@ -16,16 +16,16 @@ export const overlaySchema = z.record(z.string(), requestSchema);
 /** The requests of commands such as `hold` and `drain`, as changes to the annotations in the group's file, by name. */
 export type Overlay = Readonly<z.infer<typeof overlaySchema>>;
 
-const isList = (name: string): boolean => name === holdAnnotation || name === drainAnnotation;
+const isListAnnotation = (name: string): boolean => name === holdAnnotation || name === drainAnnotation;
 
 function entriesOf(name: string, value = ''): string[] {
-  const entries = isList(name)
+  const entries = isListAnnotation(name)
     ? value.split(',').map((entry) => entry.trim().replaceAll(/\s+/g, ' '))
     : [value];
   return entries.filter((entry) => entry !== '');
 }
 
-const inFile = (group: FailoverGroup, name: string): string[] =>
+const entriesInFile = (group: FailoverGroup, name: string): string[] =>
   entriesOf(name, group.metadata.annotations?.[name]);
 const without = (entries: readonly string[], others: readonly string[]): string[] =>
   entries.filter((entry) => !others.includes(entry));
@@ -33,9 +33,9 @@ const without = (entries: readonly string[], others: readonly string[]): string[
 /** Adapts the overlay to an edited file: it stops hiding removed entries, and a new single value replaces the request. */
 export function rebase(overlay: Overlay, group: FailoverGroup): Overlay {
   const entries = Object.entries(overlay).map(([name, request]) => {
-    const present = inFile(group, name);
+    const present = entriesInFile(group, name);
     const hidden = request.hidden.filter((entry) => present.includes(entry));
-    const added = !isList(name) && without(present, hidden).length > 0 ? [] : request.added;
+    const added = !isListAnnotation(name) && without(present, hidden).length > 0 ? [] : request.added;
     const isSame = hidden.length === request.hidden.length && added.length === request.added.length;
     return [name, isSame ? request : { ...request, added, hidden, revision: request.revision + 1 }];
   });
@@ -46,7 +46,7 @@ export function applyOverlay(overlay: Overlay, group: FailoverGroup): FailoverGr
   if (Object.keys(overlay).length === 0) return group;
   const annotations = { ...group.metadata.annotations };
   for (const [name, { added, hidden }] of Object.entries(rebase(overlay, group))) {
-    annotations[name] = [...new Set([...without(inFile(group, name), hidden), ...added])].join(', ');
+    annotations[name] = [...new Set([...without(entriesInFile(group, name), hidden), ...added])].join(', ');
     if (annotations[name] === '') delete annotations[name];
   }
   return { ...group, metadata: { ...group.metadata, annotations } };
@@ -58,7 +58,7 @@ export function withValue(
   group: FailoverGroup,
   [name, value]: readonly [string, string],
 ): Overlay {
-  const [wanted, present] = [entriesOf(name, value), inFile(group, name)];
+  const [wanted, present] = [entriesOf(name, value), entriesInFile(group, name)];
   const { added: own = [], revision = 0 } = overlay[name] ?? {};
   const request = {
     added: without(wanted, without(present, own)),

@@ -36,8 +36,8 @@ function nameFor(folder: string): string {
 
 /** The state directory of a folder of groups without --state-dir: systemd's StateDirectory=, or the user's. */
 function defaultStateDir(folder: string): string {
-  const given = (process.env.STATE_DIRECTORY ?? '').split(':').filter((dir) => dir !== '');
-  const dir = given.find((one) => one !== folder) ?? given[0];
+  const systemdDirs = (process.env.STATE_DIRECTORY ?? '').split(':').filter((dir) => dir !== '');
+  const dir = systemdDirs.find((one) => one !== folder) ?? systemdDirs[0];
   return join(dir === undefined ? userRoot() : rootIn(dir), nameFor(folder));
 }
 

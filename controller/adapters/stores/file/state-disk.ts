@@ -1,7 +1,7 @@
 import { statfsSync } from 'node:fs';
 import type { Status } from '../../../../crd/status.ts';
 import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
-import { type Found, reported } from '../../../../reconcilers/findings/reported.ts';
+import { type Found, toReportedFinding } from '../../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
@@ -42,8 +42,8 @@ function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
   if (level === undefined) return undefined;
   const advice = say`The controller's disk is ${level.is} (${dir}). Once its small reserve is used up, status cannot be saved, and then there is no failover. Free space there. To see what is used, run: ${runOn(theController, 'df', '-h', '--output=target,avail,pcent,ipcent', dir)}`;
   const { reason, severity } = level;
-  const keeps = reason === Reason.ControllerDiskFull ? { condition: 'FailoverReady' } : {};
-  return { reason, severity, subject: 'controller', ...keeps, ...advice };
+  const affectedCondition = reason === Reason.ControllerDiskFull ? { condition: 'FailoverReady' } : {};
+  return { reason, severity, subject: 'controller', ...affectedCondition, ...advice };
 }
 
 export function stateDiskFindings(dir: string): FindingSource {
@@ -56,8 +56,8 @@ export function stateDiskFindings(dir: string): FindingSource {
 
 /** Adds the full-disk finding to the status that a command reads, since the controller may have been unable to save it. */
 export function withFullDisk(status: Status, dir: string | undefined): Status {
-  const found = dir === undefined ? undefined : stateDiskFinding(dir);
-  if (found?.reason !== Reason.ControllerDiskFull) return status;
+  const finding = dir === undefined ? undefined : stateDiskFinding(dir);
+  if (finding?.reason !== Reason.ControllerDiskFull) return status;
   const others = (status.findings ?? []).filter((one) => !levels.some(({ reason }) => reason === one.reason));
-  return { ...status, findings: [reported({}, found), ...others] };
+  return { ...status, findings: [toReportedFinding({}, finding), ...others] };
 }

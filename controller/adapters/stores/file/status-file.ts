@@ -8,7 +8,7 @@ import { leftOutWarning, readStatus } from '../../../../crd/read-status.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
-import { readOrAbsent, stampNow } from '../../files/stamp.ts';
+import { readOrAbsent, stampOfSync } from '../../files/stamp.ts';
 import type { PreparedDrafts } from './prepared-drafts.ts';
 
 const recordFields = z.object({
@@ -37,7 +37,7 @@ export interface ReadStatus {
 }
 
 /** The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten. */
-export const unreadable = 'unreadable';
+export const unreadableVersion = 'unreadable';
 export const emptyRecord: StatusRecord = { generation: 0, specHash: '', status: {} };
 
 /** `group.yaml` → `group.status.json`, in the same folder or in `dir`. */
@@ -54,7 +54,7 @@ export async function readStatusFile(file: string): Promise<ReadStatus> {
   } catch (error) {
     const why = (error as Error).message;
     const problem = `${file}: cannot be read (${why}). Nothing is changed on the nodes until it can.`;
-    return { record: emptyRecord, version: unreadable, problem };
+    return { record: emptyRecord, version: unreadableVersion, problem };
   }
 }
 
@@ -77,8 +77,8 @@ async function readRecord(file: string): Promise<ReadStatus> {
   if (text === undefined) return { record: emptyRecord, version: '' };
   const parsed = parseRecord(file, text);
   if (parsed !== undefined) return parsed;
-  const aside = await putAside(file);
-  const problem = `${file} cannot be understood and was moved to ${aside}. The controller reads the epoch and the primary from the nodes again.`;
+  const corruptPath = await putAside(file);
+  const problem = `${file} cannot be understood and was moved to ${corruptPath}. The controller reads the epoch and the primary from the nodes again.`;
   return { record: emptyRecord, version: '', problem };
 }
 
@@ -86,7 +86,7 @@ async function readRecord(file: string): Promise<ReadStatus> {
 export function versionOnDisk(file: string, known: string): string {
   const text = readOrAbsent(file);
   if (text !== undefined) return versionOf(text);
-  return known === unreadable ? '' : known;
+  return known === unreadableVersion ? '' : known;
 }
 
 /** Writes the record to the disk and gives its new version. */
@@ -123,17 +123,17 @@ async function writeWithSpare(file: string, text: string, copy?: string): Promis
 }
 
 async function reserveSpace(spare: string): Promise<void> {
-  const kept = stampNow(spare);
-  const isWhole = kept !== 'missing' && 'size' in kept && kept.size === BigInt(spareBytes);
+  const stamp = stampOfSync(spare);
+  const isWhole = stamp !== 'missing' && 'size' in stamp && stamp.size === BigInt(spareBytes);
   // If the disk is still full, this reserves as much as fits.
   if (!isWhole) await writeFile(spare, randomBytes(spareBytes)).catch(() => undefined);
 }
 
 async function putAside(file: string): Promise<string> {
   for (let number = 1; ; number += 1) {
-    const aside = `${file}.corrupt-${number}`;
-    if (existsSync(aside)) continue;
-    await rename(file, aside);
-    return aside;
+    const corruptPath = `${file}.corrupt-${number}`;
+    if (existsSync(corruptPath)) continue;
+    await rename(file, corruptPath);
+    return corruptPath;
   }
 }

@@ -82,8 +82,8 @@ export function faultOfNoAnswer(cause: unknown, what: string): ApiFault {
   const code = codeIn(cause);
   if (code !== undefined && neverSentCodes.has(code))
     return new ApiFault('Unavailable', `${what}: the API server cannot be reached (${code})`, { cause });
-  const late = cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError');
-  const why = late ? 'no answer in time' : `the connection was lost (${code ?? 'unknown error'})`;
+  const isTimeout = cause instanceof Error && (cause.name === 'TimeoutError' || cause.name === 'AbortError');
+  const why = isTimeout ? 'no answer in time' : `the connection was lost (${code ?? 'unknown error'})`;
   return new ApiFault('Unknown', `${what}: ${why}`, { cause });
 }
 

@@ -37,16 +37,16 @@ export interface GroupObject {
 }
 
 /** The metadata that belongs to the group. The rest is the server's, and changes with its version. */
-const metadataKept = ['name', 'namespace', 'labels', 'annotations', 'generation', 'uid'] as const;
+const groupMetadataKeys = ['name', 'namespace', 'labels', 'annotations', 'generation', 'uid'] as const;
 
 /** Parses and validates a FailoverGroup object from the API server. Never throws. */
 export function readGroupObject(object: KubeObject): GroupObject {
   const { metadata, apiVersion, kind, spec } = object;
   const { status, lastValidSpec, lastCheck } = fromStored(object.status);
-  const kept = Object.fromEntries(
-    metadataKept.flatMap((name) => (metadata[name] === undefined ? [] : [[name, metadata[name]]])),
+  const groupMetadata = Object.fromEntries(
+    groupMetadataKeys.flatMap((name) => (metadata[name] === undefined ? [] : [[name, metadata[name]]])),
   );
-  const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: kept });
+  const parsed = validateFailoverGroup({ apiVersion, kind, spec, metadata: groupMetadata });
   const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers.map(String) : [];
   const read = readStatus(status);
   return {

@@ -3,7 +3,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Stopwatch } from '../../leadership/leadership.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } from './api-fault.ts';
-import { KeptConnections } from './kept-connections.ts';
+import { ConnectionPools } from './connection-pools.ts';
 import { HttpMethod, IsomorphicFetchHttpLibrary, KubeConfig, RequestContext, Watch } from './kube-library.ts';
 
 /** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
@@ -64,10 +64,10 @@ const watchSlackMs = 3_000;
 /** The client for the Kubernetes API: requests and watches. Every request has a timeout, and connections are pooled. */
 export class KubeAccess {
   readonly #config: KubeConfig;
-  readonly #connections: KeptConnections;
+  readonly #connections: ConnectionPools;
   readonly #server: string;
   readonly #timeoutMs: number;
-  readonly #note: CallListener;
+  readonly #onCall: CallListener;
   readonly #library = new IsomorphicFetchHttpLibrary();
   /** Namespace that the credentials belong to: the pod's own, or the context's. */
   readonly namespace: string | undefined;
@@ -83,10 +83,10 @@ export class KubeAccess {
         'The kubeconfig names no cluster. Use --kubeconfig FILE or set KUBECONFIG.',
       );
     this.#config = config;
-    this.#connections = new KeptConnections(config);
+    this.#connections = new ConnectionPools(config);
     this.#server = server.replace(/\/$/, '');
     this.#timeoutMs = timeoutMs;
-    this.#note = note;
+    this.#onCall = note;
     this.namespace = config.getContextObject(config.getCurrentContext())?.namespace;
   }
 
@@ -127,7 +127,7 @@ export class KubeAccess {
     const what = `${call.method} ${call.path}`;
     const { givenUp } = this.#connections;
     const note = (code: string): void =>
-      this.#note({ method: call.method, resource: resourceOf(call.path), code });
+      this.#onCall({ method: call.method, resource: resourceOf(call.path), code });
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
     // A write must not outlast the Lease, so only a read's timeout is extended by the time that this process was stalled.
@@ -162,7 +162,7 @@ export class KubeAccess {
     query: Readonly<Record<string, string>>,
     { onEvent, signal }: { onEvent: (event: WatchEvent) => void; signal: AbortSignal },
   ): Promise<'complete' | 'cut'> {
-    const since = new Stopwatch();
+    const stopwatch = new Stopwatch();
     let connectMs = 0;
     const what = `WATCH ${path}`;
     const { givenUp } = this.#connections;
@@ -180,7 +180,7 @@ export class KubeAccess {
     if (stopSignal.aborted) stop();
     stopSignal.addEventListener('abort', stop, { once: true });
     const params = { ...query, allowWatchBookmarks: true, timeoutSeconds: watchSeconds };
-    const begun = new Watch(this.#config).watch(
+    const opening = new Watch(this.#config).watch(
       path,
       params,
       (type: string, object: unknown) => {
@@ -192,21 +192,21 @@ export class KubeAccess {
       },
       onEnd,
     );
-    begun.then(
+    opening.then(
       () => {
-        connectMs = since.elapsedMs;
-        this.#note({ method: 'WATCH', resource: resourceOf(path), code: '200' });
+        connectMs = stopwatch.elapsedMs;
+        this.#onCall({ method: 'WATCH', resource: resourceOf(path), code: '200' });
       },
       (cause: unknown) => reject(faultOfNoAnswer(cause, what)),
     );
     try {
       // Do not await `opening`: the watch may have to end before the server has even answered.
       await promise;
-      const lateMs = since.elapsedMs - watchSeconds * 1000;
+      const lateMs = stopwatch.elapsedMs - watchSeconds * 1000;
       return signal.aborted || Math.max(-lateMs, lateMs - connectMs) < watchSlackMs ? 'complete' : 'cut';
     } finally {
       stopSignal.removeEventListener('abort', stop);
-      begun.then(
+      opening.then(
         (controller) => controller.abort(),
         () => undefined,
       );
@@ -241,6 +241,6 @@ function watchFault(cause: unknown, what: string): ApiFault {
 /** `/apis/understudy.dev/v1alpha1/namespaces/prod/failovergroups/a/status` → `failovergroups/status`. */
 function resourceOf(path: string): string {
   const parts = path.split('/').slice(path.startsWith('/apis/') ? 4 : 3);
-  const own = parts[0] === 'namespaces' && parts.length > 2 ? parts.slice(2) : parts;
-  return [own[0], own[2]].filter((part) => part !== undefined).join('/');
+  const resourceParts = parts[0] === 'namespaces' && parts.length > 2 ? parts.slice(2) : parts;
+  return [resourceParts[0], resourceParts[2]].filter((part) => part !== undefined).join('/');
 }

@@ -44,7 +44,7 @@ export class KubernetesSecrets implements SecretsPort {
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
   /** Recent passwords, in memory. They survive a loss of leadership, and serve while the `PasswordStore` is unreadable. */
-  readonly #seen = new GroupPasswords();
+  readonly #recentPasswords = new GroupPasswords();
   #passwords: PasswordStore | undefined;
   #listener: () => void = () => undefined;
 
@@ -77,9 +77,9 @@ export class KubernetesSecrets implements SecretsPort {
     const { passwordOf: group } = at;
     if (group === undefined) return read;
     const current = read.current.reveal();
-    const seen = await this.#seen.remember(group, current);
+    const recent = await this.#recentPasswords.remember(group, current);
     const saved = (await this.#passwords?.remember(group.metadata.uid ?? '', current)) ?? [];
-    const [, ...former] = new Set([current, ...saved, ...seen]);
+    const [, ...former] = new Set([current, ...saved, ...recent]);
     return { ...read, former: former.map((password) => new Secret(password)) };
   }
 
@@ -119,16 +119,16 @@ export class KubernetesSecrets implements SecretsPort {
   keepOnly(groups: readonly FailoverGroup[]): void {
     const placesOf = ({ spec, metadata }: FailoverGroup): string[] =>
       secretSourcesIn(spec).map(([, { secret }]) => `${metadata.namespace}/${secret?.name}/${secret?.key}`);
-    const named = new Set(groups.flatMap(placesOf));
-    for (const place of this.#watched.keys()) if (!named.has(place)) this.#watched.delete(place);
-    const passwords = this.#seen.keepOnly(groups);
+    const keysInUse = new Set(groups.flatMap(placesOf));
+    for (const place of this.#watched.keys()) if (!keysInUse.has(place)) this.#watched.delete(place);
+    const passwords = this.#recentPasswords.keepOnly(groups);
     this.#masker?.keepOnly(this, [
       ...passwords,
       ...[...this.#watched.values()].map(({ lastRead }) => lastRead),
     ]);
-    const needed = new Set([...named].map((place) => place.slice(0, place.lastIndexOf('/'))));
+    const secretsInUse = new Set([...keysInUse].map((place) => place.slice(0, place.lastIndexOf('/'))));
     for (const [key, { reflector }] of this.#mirrors) {
-      if (needed.has(key)) continue;
+      if (secretsInUse.has(key)) continue;
       this.#mirrors.delete(key);
       void reflector.stop();
     }

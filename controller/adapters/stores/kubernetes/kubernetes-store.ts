@@ -26,7 +26,7 @@ import type { Annotations, Claim } from './shards/claim.ts';
 /** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
 const maxConcurrentWrites = 16;
 /** A write that has waited longer than this (ms) for its turn is dropped: it was decided on old facts. */
-const longestWaitMs = 5_000;
+const maxWaitMs = 5_000;
 /** How often to try again to save a spec that an old CRD drops. */
 const saveSpecMs = 60_000;
 /** How long (ms) a refused write waits to learn whether it conflicted with our own `refreshCheck`. */
@@ -59,14 +59,14 @@ export class KubernetesStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #access: KubeAccess;
   readonly #reflector: Reflector;
-  readonly #known = new Map<string, CachedGroup>();
+  readonly #groups = new Map<string, CachedGroup>();
   /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
   readonly #awaitedVersions = new Map<string, string>();
   /** The writes in progress, with their keys. A group can have two, since a shard may annotate it during a pass. */
-  readonly #flights = new Map<PendingWrite, string>();
+  readonly #pendingWrites = new Map<PendingWrite, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
-  #dropsSpec = false;
+  #crdDropsSpec = false;
   readonly #pruned = new PrunedStatuses();
   readonly #queue = new PQueue({ concurrency: maxConcurrentWrites });
   #onChange: (key: string) => void = () => undefined;
@@ -99,11 +99,11 @@ export class KubernetesStore implements StorePort {
   /** Lists the groups afresh, so that a new leader never acts on an old view, and then reports changes. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#listenerId += 1;
-    const turn = this.#listenerId;
+    const listenerId = this.#listenerId;
     if (this.#started === undefined) await this.mirror();
     else await this.#reflector.relist();
     // The store may have been stopped meanwhile, or even started again with another listener.
-    if (turn === this.#listenerId) this.#onChange = onChange;
+    if (listenerId === this.#listenerId) this.#onChange = onChange;
   }
 
   /** Sets a read-only listener for every change from the cluster. It is still called after `stop`. */
@@ -132,21 +132,21 @@ export class KubernetesStore implements StorePort {
   }
 
   keys(): readonly string[] {
-    return [...this.#known.keys()];
+    return [...this.#groups.keys()];
   }
 
   get(key: string): StoredGroup | undefined {
-    const known = this.#known.get(key);
-    if (known?.good === undefined) return undefined;
-    const { object, good, version } = known;
-    const status = this.#pruned.whole(key, object.status);
-    const unknownToCrd = this.#pruned.field(key) ?? (this.#dropsSpec ? 'status.lastValidSpec' : undefined);
-    if (known.stored?.status === status && known.stored.unknownToCrd === unknownToCrd) return known.stored;
+    const cached = this.#groups.get(key);
+    if (cached?.good === undefined) return undefined;
+    const { object, good, version } = cached;
+    const status = this.#pruned.unpruned(key, object.status);
+    const unknownToCrd = this.#pruned.field(key) ?? (this.#crdDropsSpec ? 'status.lastValidSpec' : undefined);
+    if (cached.stored?.status === status && cached.stored.unknownToCrd === unknownToCrd) return cached.stored;
     const problem = problemOf(object);
     const [namespace, name] = key.split('/');
-    known.stored = this.#inForce({
+    cached.stored = this.#inForce({
       key,
-      creationTime: String(known.raw.metadata.creationTimestamp),
+      creationTime: String(cached.raw.metadata.creationTimestamp),
       commandOptions: optionsOf({ namespace, group: name }),
       group: { ...good, metadata: { ...good.metadata, generation: object.generation } },
       status,
@@ -155,34 +155,34 @@ export class KubernetesStore implements StorePort {
       ...(unknownToCrd === undefined ? {} : { unknownToCrd }),
       ...(object.deleting ? { retiring: true } : {}),
     });
-    return known.stored;
+    return cached.stored;
   }
 
   rejected(key: string): RejectedGroup | undefined {
-    const known = this.#known.get(key);
-    if (known === undefined || known.good !== undefined) return undefined;
-    const { version } = known;
-    const { status, generation } = known.object;
-    const problem = problemOf(known.object) ?? '';
-    const retiring = known.object.deleting ? { retiring: true } : {};
+    const cached = this.#groups.get(key);
+    if (cached === undefined || cached.good !== undefined) return undefined;
+    const { version } = cached;
+    const { status, generation } = cached.object;
+    const problem = problemOf(cached.object) ?? '';
+    const retiring = cached.object.deleting ? { retiring: true } : {};
     return { key, generation, status, version, problem, ...retiring };
   }
 
   /** The object's uid, also when its document is invalid. Events and owned objects refer to the group by it. */
   uid(key: string): string | undefined {
-    return this.#known.get(key)?.object.uid;
+    return this.#groups.get(key)?.object.uid;
   }
 
   /** `status.lastCheckTime` (ms). */
   lastCheckOf(key: string): number | undefined {
-    return this.#known.get(key)?.object.lastCheck;
+    return this.#groups.get(key)?.object.lastCheck;
   }
 
   /** Writes only `status.lastCheckTime`. This triggers no reconcile pass. */
   async refreshCheck(key: string, time: number): Promise<Outcome> {
-    const raw = this.#known.get(key)?.raw;
+    const raw = this.#groups.get(key)?.raw;
     if (raw === undefined) return noSuchGroup(key);
-    if (this.#queue.size > 0 || [...this.#flights.values()].includes(key)) return apiOverloaded;
+    if (this.#queue.size > 0 || [...this.#pendingWrites.values()].includes(key)) return apiOverloaded;
     const body = withCheckTime(raw, time);
     const refresh = this.#send(key, () => this.#access.call({ method: 'PUT', path: statusPath(key), body }));
     this.#refreshes.set(key, refresh);
@@ -201,8 +201,8 @@ export class KubernetesStore implements StorePort {
   }
 
   #resourceVersion(key: string, version: string): string {
-    const known = this.#known.get(key);
-    return known?.version === version ? known.object.version : version;
+    const cached = this.#groups.get(key);
+    return cached?.version === version ? cached.object.version : version;
   }
 
   async #putStatus(key: string, status: Status, version: string): Promise<Outcome> {
@@ -212,16 +212,16 @@ export class KubernetesStore implements StorePort {
     const object = this.#reflector.get(key);
     if (object === undefined || version === '') return noSuchGroup(key);
     const { apiVersion, kind, spec } = object;
-    const validSpec = this.#known.get(key)?.spec;
+    const validSpec = this.#groups.get(key)?.spec;
     const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
     this.#writtenAt.set(key, performance.now());
     // Clients wait until a change of primary has finished, or a write fence is lifted.
     const isUrgent = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
-      const kept = readGroupObject(answer);
-      this.#pruned.note(key, status, kept.status);
-      if (validSpec !== undefined) this.#dropsSpec = kept.lastValidSpec === undefined;
+      const saved = readGroupObject(answer);
+      this.#pruned.note(key, status, saved.status);
+      if (validSpec !== undefined) this.#crdDropsSpec = saved.lastValidSpec === undefined;
       return answer;
     };
     return this.#write(key, send, isUrgent);
@@ -229,7 +229,7 @@ export class KubernetesStore implements StorePort {
 
   /** Whether `lastValidSpec` is due to be saved. After an upgrade, a steady group has no other reason to write status. */
   #needsSpecSaved(key: string): boolean {
-    const { object, spec } = this.#known.get(key) ?? {};
+    const { object, spec } = this.#groups.get(key) ?? {};
     if (object?.lastValidSpec === spec || object?.status.observedGeneration !== object?.generation)
       return false;
     return performance.now() - (this.#writtenAt.get(key) ?? Number.NEGATIVE_INFINITY) > saveSpecMs;
@@ -253,7 +253,7 @@ export class KubernetesStore implements StorePort {
     key: string,
     change: (present: readonly string[]) => readonly string[],
   ): Promise<Outcome> {
-    const object = this.#known.get(key)?.object;
+    const object = this.#groups.get(key)?.object;
     if (object === undefined) return { kind: 'done' };
     const finalizers = change(object.finalizers);
     // The server accepts no new finalizers on an object that is being deleted.
@@ -263,7 +263,7 @@ export class KubernetesStore implements StorePort {
   }
 
   claimOn(key: string): Claim | undefined {
-    return this.#known.get(key)?.object.claim;
+    return this.#groups.get(key)?.object.claim;
   }
 
   /** Refused with Conflict unless the object still has that version. */
@@ -280,10 +280,10 @@ export class KubernetesStore implements StorePort {
 
   /** Queues a write. The response goes into the mirror at once, so that the next pass sees what this one wrote. */
   async #write(key: string, send: () => Promise<KubeObject>, isUrgent = false): Promise<Outcome> {
-    const askedAt = performance.now();
+    const queuedAt = performance.now();
     return this.#queue.add(
       async () => {
-        if (performance.now() - askedAt > longestWaitMs) return apiOverloaded;
+        if (performance.now() - queuedAt > maxWaitMs) return apiOverloaded;
         return this.#send(key, send);
       },
       { priority: isUrgent ? 1 : 0 },
@@ -292,7 +292,7 @@ export class KubernetesStore implements StorePort {
 
   async #send(key: string, send: () => Promise<KubeObject>): Promise<Outcome> {
     const flight: PendingWrite = { seen: new Set(), listed: false };
-    this.#flights.set(flight, key);
+    this.#pendingWrites.set(flight, key);
     try {
       this.#cacheResponse(key, await send(), flight);
       return { kind: 'done' };
@@ -300,7 +300,7 @@ export class KubernetesStore implements StorePort {
       if (cause instanceof ApiFault) return outcomeOf(cause, key);
       throw cause;
     } finally {
-      this.#flights.delete(flight);
+      this.#pendingWrites.delete(flight);
     }
   }
 
@@ -315,7 +315,7 @@ export class KubernetesStore implements StorePort {
       this.#reflector.relist().catch(() => undefined);
       return;
     }
-    const before = this.#known.get(key)?.object.version;
+    const before = this.#groups.get(key)?.object.version;
     // Skip if the watch has reported this version or a deletion (undefined), or if nothing changed, so no event will come.
     if (seen.has(version) || seen.has(undefined) || version === undefined || version === before) return;
     // Removing the last finalizer deletes the object, and the watch then reports the deletion without this version.
@@ -326,19 +326,19 @@ export class KubernetesStore implements StorePort {
 
   #onObjectChange(key: string, object: KubeObject | undefined): void {
     const version = object?.metadata.resourceVersion;
-    const flights = [...this.#flights].flatMap(([flight, of]) => (of === key ? [flight] : []));
+    const flights = [...this.#pendingWrites].flatMap(([flight, of]) => (of === key ? [flight] : []));
     for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaitedVersions.get(key);
     if (this.#reflector.isListing) {
       // A list without changes needs no relist, which would overlap the next writes in turn.
-      for (const flight of flights) flight.listed ||= version !== this.#known.get(key)?.object.version;
+      for (const flight of flights) flight.listed ||= version !== this.#groups.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaitedVersions.delete(key);
       return;
     }
     this.#awaitedVersions.delete(key);
     if (object === undefined) {
-      this.#known.delete(key);
+      this.#groups.delete(key);
       this.#pruned.forget(key);
       this.#writtenAt.delete(key);
     } else if (this.#cache(key, object) === 'checked') return;
@@ -348,16 +348,16 @@ export class KubernetesStore implements StorePort {
 
   #cache(key: string, object: KubeObject): 'checked' | 'changed' {
     const read = readGroupObject(object);
-    const before = this.#known.get(key);
+    const before = this.#groups.get(key);
     if (before !== undefined && isCheckTimeUpdate(before.raw, object)) {
-      this.#known.set(key, { ...before, raw: object, object: read });
+      this.#groups.set(key, { ...before, raw: object, object: read });
       return 'checked';
     }
     // An object that was deleted and created again does not inherit the old one's document.
-    const kept = (before?.object.uid === read.uid ? before.spec : undefined) ?? read.lastValidSpec;
-    const spec = read.document.ok ? JSON.stringify(object.spec) : kept;
+    const previousSpec = (before?.object.uid === read.uid ? before.spec : undefined) ?? read.lastValidSpec;
+    const spec = read.document.ok ? JSON.stringify(object.spec) : previousSpec;
     const good = read.document.ok ? read.document.group : withSpec(object, spec);
-    this.#known.set(key, { raw: object, object: read, version: read.version, good, spec });
+    this.#groups.set(key, { raw: object, object: read, version: read.version, good, spec });
     return 'changed';
   }
 }

@@ -8,7 +8,7 @@ import { Reflector } from './reflector.ts';
 const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000, attemptMs: 4_000 };
 
 /** If the server has accepted this many renewals and the watch has reported none, the watches' connections are dead. */
-const maxUnreported = 3;
+const maxUnseenRenewals = 3;
 
 /** Elects one leader among the controller's replicas, with a Kubernetes Lease. */
 export class LeaderElection extends Election<ApiFault> {
@@ -27,7 +27,7 @@ class LeaderLease implements LeasePort<ApiFault> {
   readonly #access: KubeAccess;
   readonly #name: string;
   readonly #namespace: string;
-  #unreported = 0;
+  #unseenRenewals = 0;
 
   constructor(access: KubeAccess, { namespace, name }: LeaseName) {
     this.#access = access;
@@ -36,7 +36,7 @@ class LeaderLease implements LeasePort<ApiFault> {
   }
 
   async read(timeoutMs: number): Promise<SeenLease | undefined> {
-    return this.#access.call({ method: 'GET', path: this.#path, timeoutMs }).then(seen, unlessNotFound);
+    return this.#access.call({ method: 'GET', path: this.#path, timeoutMs }).then(parseLease, unlessNotFound);
   }
 
   async write(
@@ -52,13 +52,13 @@ class LeaderLease implements LeasePort<ApiFault> {
       spec: record,
     };
     try {
-      const written = seen(
+      const written = parseLease(
         before === undefined
           ? await this.#access.call({ method: 'POST', path: this.#collection, body, timeoutMs })
           : await this.#access.call({ method: 'PUT', path: this.#path, body, timeoutMs }),
       );
-      this.#unreported += 1;
-      if (this.#unreported === maxUnreported) this.#access.reconnect();
+      this.#unseenRenewals += 1;
+      if (this.#unseenRenewals === maxUnseenRenewals) this.#access.reconnect();
       return written;
     } catch (cause) {
       if (cause instanceof ApiFault && cause.code === 'Conflict') return 'conflict';
@@ -71,8 +71,8 @@ class LeaderLease implements LeasePort<ApiFault> {
       path: this.#collection,
       query: { fieldSelector: `metadata.name=${this.#name}` },
       onChange: (_key, object) => {
-        this.#unreported = 0;
-        onChange(object && seen(object));
+        this.#unseenRenewals = 0;
+        onChange(object && parseLease(object));
       },
     });
     const watching = reflector.start();
@@ -96,7 +96,7 @@ class LeaderLease implements LeasePort<ApiFault> {
 }
 
 /** Reads a Lease object. Without a holder it counts as free. */
-export function seen(object: KubeObject): SeenLease {
+export function parseLease(object: KubeObject): SeenLease {
   const spec = (object.spec ?? {}) as Partial<LeaseRecord>;
   return {
     version: object.metadata.resourceVersion ?? '',

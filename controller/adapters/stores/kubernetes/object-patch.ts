@@ -16,8 +16,8 @@ type Labelled = { readonly labels: Readonly<Record<string, string>> };
 function labelPatch(live: KubeObject, { body }: OwnedObject): object | undefined {
   const { labels: wanted } = body.metadata as Labelled;
   const labels = (live.metadata.labels ?? {}) as Readonly<Record<string, string>>;
-  const lacking = Object.entries(wanted).filter(([name, value]) => labels[name] !== value);
-  return lacking.length === 0 ? undefined : Object.fromEntries(lacking);
+  const missingLabels = Object.entries(wanted).filter(([name, value]) => labels[name] !== value);
+  return missingLabels.length === 0 ? undefined : Object.fromEntries(missingLabels);
 }
 
 function servicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
@@ -27,9 +27,9 @@ function servicePatch(live: KubeObject, wanted: OwnedObject): object | undefined
   const samePorts = JSON.stringify(spec.ports?.map(portOf)) === JSON.stringify(ports.map(portOf));
   const hasSelector = Object.keys(spec.selector ?? {}).length > 0;
   // Nobody can change clusterIP. If our headless Service has an address, the server refuses this, and that is reported.
-  const others = Object.entries(fixed).filter(([name, value]) => spec[name] !== value);
+  const changedFields = Object.entries(fixed).filter(([name, value]) => spec[name] !== value);
   const change = {
-    ...Object.fromEntries(others),
+    ...Object.fromEntries(changedFields),
     ...(samePorts ? {} : { ports }),
     ...(hasSelector ? { selector: null } : {}),
   };
@@ -67,18 +67,18 @@ interface Endpoint {
 function slicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
   const labels = labelPatch(live, wanted);
   const { metadata: meta, endpoints, ports } = wanted.body;
-  const same = sliceKey(live.endpoints, live.ports) === sliceKey(endpoints, ports);
+  const isSameContent = sliceKey(live.endpoints, live.ports) === sliceKey(endpoints, ports);
   // An object without a readable epoch is written even if its content is right: only an epoch keeps older writers out.
-  if (labels === undefined && same && epochOn(live) !== undefined) return undefined;
+  if (labels === undefined && isSameContent && epochOn(live) !== undefined) return undefined;
   const { annotations } = meta as { annotations: object };
   return { metadata: { annotations, ...(labels === undefined ? {} : { labels }) }, endpoints, ports };
 }
 
 function sliceKey(endpoints: unknown, ports: unknown): string {
-  const found = ((endpoints ?? []) as readonly Endpoint[]).map(({ addresses, hostname, conditions }) => [
+  const entries = ((endpoints ?? []) as readonly Endpoint[]).map(({ addresses, hostname, conditions }) => [
     addresses,
     hostname,
     conditions?.ready ?? true,
   ]);
-  return JSON.stringify([found.sort(), ((ports ?? []) as readonly ServicePort[]).map(portOf)]);
+  return JSON.stringify([entries.sort(), ((ports ?? []) as readonly ServicePort[]).map(portOf)]);
 }

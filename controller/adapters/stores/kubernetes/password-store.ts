@@ -43,7 +43,7 @@ export class PasswordStore {
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #options: PasswordStoreOptions;
   /** By group UID: the passwords seen since this controller became the leader, newest first. */
-  readonly #seen = new Map<string, readonly string[]>();
+  readonly #recentPasswords = new Map<string, readonly string[]>();
   #entries = new Map<string, Entry>();
   #data: Readonly<Record<string, string>> | undefined;
   #hasFailed = false;
@@ -59,8 +59,8 @@ export class PasswordStore {
 
   /** Saves a group's password before it is used, and returns it with those before it, newest first. Never rejects. */
   async remember(uid: string, password: string): Promise<readonly string[]> {
-    const passwords = newestPasswords([password], this.#seen.get(uid) ?? []);
-    this.#seen.set(uid, passwords);
+    const passwords = newestPasswords([password], this.#recentPasswords.get(uid) ?? []);
+    this.#recentPasswords.set(uid, passwords);
     // The periodic sync retries failed saves, and removes the passwords of deleted groups.
     if (!this.#isStopped) this.#timer ??= setInterval(() => void this.#sync(), retryMs).unref();
     if (!this.#hasFailed && this.#entries.get(uid)?.passwords[0] !== password) await this.#sync();
@@ -134,10 +134,10 @@ export class PasswordStore {
     );
     const entries = new Map<string, Entry>();
     for (const uid of store.keys().flatMap((key) => store.get(key)?.group.metadata.uid ?? [])) {
-      const passwords = newestPasswords(this.#seen.get(uid) ?? [], stored.get(uid) ?? []);
+      const passwords = newestPasswords(this.#recentPasswords.get(uid) ?? [], stored.get(uid) ?? []);
       if (passwords.length > 0) entries.set(uid, { groups: [uid], passwords });
     }
-    for (const uid of this.#seen.keys()) if (!entries.has(uid)) this.#seen.delete(uid);
+    for (const uid of this.#recentPasswords.keys()) if (!entries.has(uid)) this.#recentPasswords.delete(uid);
     return entries;
   }
 }

@@ -24,7 +24,7 @@ interface Endpoint {
 const labelSelector =
   'service.kubernetes.io/headless,endpointslice.kubernetes.io/managed-by=endpointslice-controller.k8s.io';
 
-const none = {};
+const noPods = {};
 
 /**
  * Finds out on which machine each Redis pod runs and whether it is ready, from the EndpointSlices of its headless Service.
@@ -45,18 +45,18 @@ export class PodPlaces {
 
   /** The group's pods by node, from the mirror, which the first use starts. undefined: the slices are not listed yet. */
   of({ group: { metadata, spec } }: Pick<StoredGroup, 'group'>): Observation['pods'] {
-    const named = spec.nodes.flatMap(({ name: node, redis }) => {
+    const nodePods = spec.nodes.flatMap(({ name: node, redis }) => {
       const pod = podNamedBy(redis.host);
       // Skip pods in other namespaces, which a reader of the group may not be allowed to see.
       return pod !== undefined && pod.namespace === metadata.namespace ? [{ node, ...pod }] : [];
     });
-    if (named.length === 0) return none;
+    if (nodePods.length === 0) return noPods;
     this.#reflector ??= this.#watch();
     if (this.#reflector?.staleMs === undefined) return undefined;
     const { clusterDomain } = this.#options;
     const domain = clusterDomain === undefined ? {} : { clusterDomain };
     return Object.fromEntries(
-      named.flatMap(({ node, namespace, service, name }) => {
+      nodePods.flatMap(({ node, namespace, service, name }) => {
         const slices = this.#endpoints.get(`${namespace}/${service}`);
         return slices === undefined
           ? []
@@ -98,9 +98,9 @@ export class PodPlaces {
 }
 
 function viewOf(pod: string, endpoints: readonly Endpoint[]): PodView {
-  const own = endpoints.find(({ targetRef }) => targetRef?.kind === 'Pod' && targetRef.name === pod);
-  if (own === undefined) return { state: 'absent' };
-  const { nodeName: machine, targetRef, conditions } = own;
+  const endpoint = endpoints.find(({ targetRef }) => targetRef?.kind === 'Pod' && targetRef.name === pod);
+  if (endpoint === undefined) return { state: 'absent' };
+  const { nodeName: machine, targetRef, conditions } = endpoint;
   // `ready` is always true in a Service that publishes unready addresses.
   return { state: 'placed', uid: targetRef?.uid ?? '', machine, isReady: conditions?.serving === true };
 }

@@ -1,6 +1,6 @@
 import type { Status } from '../../../../crd/status.ts';
 
-interface Pruned {
+interface PrunedStatus {
   readonly written: Status;
   readonly kept: string;
   /** The first field that it dropped: `status.nodes.0.lease`. */
@@ -9,14 +9,14 @@ interface Pruned {
 }
 
 /** After this long (ms) the whole status is written again, since the CRD may have been updated. */
-const trustedMs = 60_000;
+const rememberMs = 60_000;
 
 /**
  * Remembers the status fields that the API server has pruned because an outdated CRD does not know them. Otherwise every
  * pass would miss those fields and write them again.
  */
 export class PrunedStatuses {
-  readonly #pruned = new Map<string, Pruned>();
+  readonly #pruned = new Map<string, PrunedStatus>();
 
   /** Records whether the server dropped a field of `written`. `kept` is the status that it stored. */
   note(key: string, written: Status, kept: Status): void {
@@ -31,9 +31,9 @@ export class PrunedStatuses {
   }
 
   /** The status as written, if the server shows exactly the part that it stored. Otherwise the status that it shows. */
-  whole(key: string, shown: Status): Status {
+  unpruned(key: string, shown: Status): Status {
     const pruned = this.#pruned.get(key);
-    if (pruned === undefined || performance.now() - pruned.at > trustedMs) return shown;
+    if (pruned === undefined || performance.now() - pruned.at > rememberMs) return shown;
     return JSON.stringify(shown) === pruned.kept ? pruned.written : shown;
   }
 
@@ -46,7 +46,7 @@ export class PrunedStatuses {
   }
 }
 
-/** The path of the first part of `whole` that `part` lacks. */
+/** The path of the first part of `unpruned` that `part` lacks. */
 function missingIn(whole: unknown, part: unknown, path: string): string | undefined {
   if (part === whole || whole === undefined) return undefined;
   if (part === undefined) return path;

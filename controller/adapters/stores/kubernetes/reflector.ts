@@ -21,7 +21,7 @@ interface List {
 
 const pageLength = 500;
 const firstBackoffMs = 100;
-const longestBackoffMs = 5_000;
+const maxBackoffMs = 5_000;
 
 /** `namespace/name`, or just the name for an object without a namespace. */
 function keyOf({ metadata: { namespace, name } }: KubeObject): string {
@@ -41,7 +41,7 @@ export class Reflector {
   #watching = new AbortController();
   /** The resourceVersion to watch from. undefined: a list must come first. */
   #version: string | undefined;
-  #heardAt: number | undefined;
+  #lastContactAt: number | undefined;
   #restarts = 0;
   #replacing = false;
   /** After a restore, a known version may have other content, so the next list reports every object. */
@@ -86,7 +86,7 @@ export class Reflector {
 
   /** Time (ms) since the server last answered or reported anything; undefined before the first list. */
   get staleMs(): number | undefined {
-    return this.#heardAt === undefined ? undefined : performance.now() - this.#heardAt;
+    return this.#lastContactAt === undefined ? undefined : performance.now() - this.#lastContactAt;
   }
 
   /** How often the mirror had to start again after a fault. */
@@ -112,7 +112,7 @@ export class Reflector {
         if (end === 'cut') {
           [this.#version, this.#mayBeRestored] = [undefined, true];
           await this.#backOff(1);
-        } else this.#heardAt = performance.now();
+        } else this.#lastContactAt = performance.now();
       } catch (cause) {
         if (this.#stopping.signal.aborted) return;
         const fault = cause instanceof ApiFault ? cause : unexpected(cause);
@@ -128,7 +128,7 @@ export class Reflector {
 
   /** Jittered, so that the replicas of a controller do not come back to a server all at once. */
   async #backOff(failures: number): Promise<void> {
-    const ms = backoffMs(failures, firstBackoffMs, longestBackoffMs) * (0.5 + Math.random() / 2);
+    const ms = backoffMs(failures, firstBackoffMs, maxBackoffMs) * (0.5 + Math.random() / 2);
     await delay(ms, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
   }
 
@@ -137,23 +137,23 @@ export class Reflector {
     this.#awaitingList = [];
     try {
       const { path, query = {} } = this.#options;
-      const found = new Map<string, KubeObject>();
-      let next: string | undefined;
+      const objects = new Map<string, KubeObject>();
+      let nextPage: string | undefined;
       let version = '';
       do {
         const page: Record<string, string | number> = { ...query, limit: pageLength };
         // Without a resourceVersion the server gives the newest state, read through a quorum.
-        if (next !== undefined) page.continue = next;
+        if (nextPage !== undefined) page.continue = nextPage;
         const list = await this.#access.call<List & KubeObject>({ method: 'GET', path, query: page });
-        for (const item of list.items) found.set(keyOf(item), item);
+        for (const item of list.items) objects.set(keyOf(item), item);
         version = list.metadata.resourceVersion;
-        next = list.metadata.continue === '' ? undefined : list.metadata.continue;
-      } while (next !== undefined);
+        nextPage = list.metadata.continue === '' ? undefined : list.metadata.continue;
+      } while (nextPage !== undefined);
       this.#replacing = true;
-      this.#replace(found);
+      this.#replace(objects);
       this.#replacing = false;
       this.#mayBeRestored = false;
-      this.#heardAt = performance.now();
+      this.#lastContactAt = performance.now();
       // Somebody may have asked for a newer list meanwhile.
       if (this.#awaitingList.length === 0) this.#version = version;
     } catch (cause) {
@@ -163,9 +163,9 @@ export class Reflector {
     for (const one of waiting) one.resolve();
   }
 
-  #replace(found: ReadonlyMap<string, KubeObject>): void {
-    for (const key of this.keys()) if (!found.has(key)) this.#update(key, undefined);
-    for (const [key, object] of found) {
+  #replace(objects: ReadonlyMap<string, KubeObject>): void {
+    for (const key of this.keys()) if (!objects.has(key)) this.#update(key, undefined);
+    for (const [key, object] of objects) {
       const known = this.#mayBeRestored ? undefined : this.#objects.get(key);
       if (known?.metadata.resourceVersion !== object.metadata.resourceVersion) this.#update(key, object);
     }
@@ -185,7 +185,7 @@ export class Reflector {
   }
 
   #applyEvent({ type, object }: WatchEvent): void {
-    this.#heardAt = performance.now();
+    this.#lastContactAt = performance.now();
     this.#version = object.metadata.resourceVersion;
     if (type === 'BOOKMARK') return;
     this.#update(keyOf(object), type === 'DELETED' ? undefined : object);

@@ -8,18 +8,18 @@ import type { Statement } from './database.ts';
 /** The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the clock. */
 const stepMs = 250;
 /** A sequence that is further from the clock (ms) is set, not stepped. */
-const driftMs = 2_500;
+const maxDriftMs = 2_500;
 
 /** How far (ms) a beating lease's revision is ahead of the clock: commands up to 0.4.0 read the lease's age from it. */
 export const revisionAheadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 
-const nameOf = (group: string, kind: string): string =>
+const sequenceNameOf = (group: string, kind: string): string =>
   `'understudy_beat_' || to_hex(hashtext(${group} || '/' || ${kind}))`;
 
 /** SQL for the current row's sequence. NULL if it has none that this role may both read and set. */
-export const sequence = `(SELECT named FROM to_regclass(${nameOf('group_name', 'kind')}) AS named
+export const sequence = `(SELECT named FROM to_regclass(${sequenceNameOf('group_name', 'kind')}) AS named
   WHERE has_sequence_privilege(named, 'USAGE') AND has_sequence_privilege(named, 'UPDATE'))`;
 
 export const lastBeat = `pg_sequence_last_value(${sequence})`;
@@ -50,10 +50,10 @@ export const beatStatement =
       WITH own AS MATERIALIZED (
         SELECT ${sequence} AS sequence, ${lastBeat} AS last, ${now} AS now FROM understudy_state
         WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${revision} AND ${mayBeat})
-      SELECT CASE WHEN now - last > ${driftMs} OR ${mustLog} THEN setval(sequence, greatest(now, last + 1))
+      SELECT CASE WHEN now - last > ${maxDriftMs} OR ${mustLog} THEN setval(sequence, greatest(now, last + 1))
         ELSE (SELECT max(step) FROM (
           SELECT nextval(sequence) AS step FROM generate_series(1, greatest(1, (now - last) / ${stepMs}))) AS steps)
-        END AS beat FROM own WHERE last - now < ${driftMs}`;
+        END AS beat FROM own WHERE last - now < ${maxDriftMs}`;
   };
 
 /**
@@ -83,7 +83,7 @@ END`;
 export const installStatement =
   (group: string, kinds: readonly string[]): Statement =>
   (quote) => {
-    const names = kinds.map((kind) => nameOf(quote(group), quote(kind)));
+    const names = kinds.map((kind) => sequenceNameOf(quote(group), quote(kind)));
     const body = `DECLARE place text; owner text; name text; BEGIN
       SELECT relnamespace::regnamespace, relowner::regrole INTO place, owner FROM pg_class
         WHERE oid = 'understudy_state'::regclass AND pg_has_role(relowner, 'USAGE') AND has_schema_privilege(relowner, relnamespace, 'CREATE');

@@ -37,7 +37,7 @@ export class Database {
   readonly #purpose: { readonly mustWrite: boolean };
   readonly #queue = new PQueue({ concurrency: 1 });
   /** The text that was last read from the file, shared with the other connections. */
-  #last: { connectionString?: string } = {};
+  #lastRead: { connectionString?: string } = {};
   #client: Client | undefined;
   #refusal: { readonly at: number; readonly fault: DatabaseFault } | undefined;
   #isClosed = false;
@@ -51,7 +51,7 @@ export class Database {
 
   another(limitMs: number = this.#limitMs): Database {
     const other = new Database(this.file, limitMs, this.#purpose);
-    other.#last = this.#last;
+    other.#lastRead = this.#lastRead;
     return other;
   }
 
@@ -60,20 +60,20 @@ export class Database {
     return this.#client?.host;
   }
 
-  /** The rows of the last statement. Rejects with DatabaseFault within `limitMs`, which includes the wait for its turn. */
+  /** The rows of the last statement. Rejects with DatabaseFault within `timeoutMs`, which includes the wait for its turn. */
   run<Row>(statement: Statement, limitMs: number = this.#limitMs): Promise<readonly Row[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly Row[]>();
     const deadline = new Deadline(limitMs);
     let isSent = false;
     const why = `no answer within ${Number((limitMs / 1000).toFixed(1))} s`;
     const cancel = deadline.onExpiry(() => reject(new DatabaseFault(why, { isUnknown: isSent })));
-    const inTurn = async (): Promise<readonly Row[]> => {
+    const execute = async (): Promise<readonly Row[]> => {
       const client = deadline.left <= 1 ? undefined : await this.#ensureClient();
       if (client === undefined || deadline.left <= 1) throw new DatabaseFault(why);
       isSent = true;
       return this.#send<Row>(client, statement);
     };
-    this.#queue.add(inTurn).then(resolve, reject);
+    this.#queue.add(execute).then(resolve, reject);
     return promise.finally(cancel);
   }
 
@@ -92,9 +92,9 @@ export class Database {
     const surroundings = { folder: process.cwd(), env: process.env };
     const text = await resolveSecret({ file: this.file }, { field: 'the database' }, surroundings).then(
       (secret) => secret.reveal(),
-      (cause: unknown): string | Promise<never> => this.#last.connectionString ?? Promise.reject(cause),
+      (cause: unknown): string | Promise<never> => this.#lastRead.connectionString ?? Promise.reject(cause),
     );
-    this.#last.connectionString = text;
+    this.#lastRead.connectionString = text;
     return text;
   }
 

@@ -76,9 +76,9 @@ export const optionsForDatabase = (
   file: string,
   name: string,
   names: readonly string[],
-  opened: string = serviceDatabaseFile,
+  defaultFile: string = serviceDatabaseFile,
 ): readonly string[] => [
-  ...(file === opened ? [] : ['--database-from', file]),
+  ...(file === defaultFile ? [] : ['--database-from', file]),
   ...optionsAmong(names.length, name),
 ];
 

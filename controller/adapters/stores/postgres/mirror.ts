@@ -23,7 +23,7 @@ const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'st
 /** Caches the PostgreSQL table by polling. If a database restore undoes a spec or status, it writes the newer row back. */
 export class Mirror {
   readonly table: Table;
-  readonly #lanes: Connections;
+  readonly #connections: Connections;
   readonly #options: MirrorOptions;
   readonly #rows = new Map<string, Row>();
   readonly #listeners = new Set<(key: RowKey) => void>();
@@ -36,7 +36,7 @@ export class Mirror {
 
   constructor(table: Table, options: MirrorOptions = {}) {
     this.table = table;
-    this.#lanes = new Connections(table);
+    this.#connections = new Connections(table);
     this.#options = options;
   }
 
@@ -65,7 +65,7 @@ export class Mirror {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    this.#lanes.close();
+    this.#connections.close();
     await this.#polling;
     await this.#saves.onIdle();
   }
@@ -85,30 +85,30 @@ export class Mirror {
   }
 
   /** Reads the table, over the connection that writes the row `viaRow`. Rejects with DatabaseFault. */
-  async refresh(limitMs?: number, beside?: RowKey): Promise<void> {
-    const table = beside === undefined ? this.table : this.#lanes.for(beside);
+  async refresh(limitMs?: number, viaRow?: RowKey): Promise<void> {
+    const table = viaRow === undefined ? this.table : this.#connections.for(viaRow);
     const before = new Map(this.#rows);
     // Only a process that has never seen the table creates it: doing so in the middle of a restore would break that.
     const rows = await (this.#hasSchema ? table.list(before, limitMs) : table.listOrCreate(before, limitMs));
     this.#hasSchema = true;
-    const found = new Map(rows.map((row) => [idOf(row), row]));
+    const fetched = new Map(rows.map((row) => [idOf(row), row]));
     const rolledBack: Row[] = [];
     for (const [id, known] of before) {
-      if ((found.get(id)?.revision ?? 0) >= known.revision) continue;
+      if ((fetched.get(id)?.revision ?? 0) >= known.revision) continue;
       if (isDurable(known)) rolledBack.push(known);
-      else if (!found.has(id) && this.#rows.get(id) === known) this.#drop(known);
+      else if (!fetched.has(id) && this.#rows.get(id) === known) this.#drop(known);
     }
-    for (const { ageMs: _, ...row } of found.values()) this.#cacheResponse(row, before.get(idOf(row)));
+    for (const { ageMs: _, ...row } of fetched.values()) this.#cacheResponse(row, before.get(idOf(row)));
     // Write status back first: next to an older status, the spec would look like a new request.
     for (const row of rolledBack.sort((one, other) => other.kind.localeCompare(one.kind)))
-      await this.#writeBack(row, found.get(idOf(row))?.revision ?? 0);
+      await this.#writeBack(row, fetched.get(idOf(row))?.revision ?? 0);
     this.#readAt = performance.now();
   }
 
   /** Writes a row as `Table.put` does, and keeps the result. */
   async put(key: RowKey, value: unknown, condition: Condition): Promise<Row | undefined> {
     const before = this.get(key);
-    const stamp = await this.#timed(this.#lanes.for(key).put(key, value, condition));
+    const stamp = await this.#timed(this.#connections.for(key).put(key, value, condition));
     if (stamp === undefined) return undefined;
     const row = { group: key.group, kind: key.kind, ...stamp, value };
     this.#cacheResponse(row, before);
@@ -117,7 +117,7 @@ export class Mirror {
 
   /** Renews a row as `Table.beat` does, and keeps the result. */
   async beat(before: Row, limitMs?: number): Promise<Row | undefined> {
-    const beat = await this.#timed(this.#lanes.for(before).beat(before, limitMs));
+    const beat = await this.#timed(this.#connections.for(before).beat(before, limitMs));
     if (beat === undefined) return undefined;
     const row = { ...before, beat };
     this.#cacheResponse(row, before);
@@ -126,11 +126,11 @@ export class Mirror {
 
   /** Creates the heartbeat sequences (beats.ts) for a controller's row and its group's lease, if the role may. */
   async allowBeats(key: RowKey): Promise<void> {
-    await this.#lanes.for(key).allowBeats(key.group, [key.kind, 'lease']);
+    await this.#connections.for(key).allowBeats(key.group, [key.kind, 'lease']);
   }
 
   async remove(row: Row): Promise<void> {
-    await this.#lanes.for(row).remove(row);
+    await this.#connections.for(row).remove(row);
   }
 
   async #timed<T>(write: Promise<T>): Promise<T> {
@@ -211,9 +211,9 @@ class Connections {
 
   for({ group, kind }: RowKey): Table {
     if (kind !== 'lease') return kind.startsWith('controller/') ? this.#reports : this.#main;
-    const lane = this.#byGroup.get(group) ?? this.#leases[this.#byGroup.size % leasePoolSize] ?? this.#main;
-    this.#byGroup.set(group, lane);
-    return lane;
+    const table = this.#byGroup.get(group) ?? this.#leases[this.#byGroup.size % leasePoolSize] ?? this.#main;
+    this.#byGroup.set(group, table);
+    return table;
   }
 
   close(): void {

@@ -33,30 +33,30 @@ interface CachedGroup {
 export class PostgresStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #mirror: Mirror;
-  readonly #leading: LeaderScope | undefined;
+  readonly #scope: LeaderScope | undefined;
   readonly #cache = new Map<string, CachedGroup>();
   #names: readonly string[] = [];
   #specs: readonly Row[] = [];
   #unsubscribe: (() => void) | undefined;
   /** The group whose own status write is in progress. */
-  #writing: string | undefined;
+  #writingGroup: string | undefined;
 
-  constructor(mirror: Mirror, leading?: LeaderScope) {
+  constructor(mirror: Mirror, scope?: LeaderScope) {
     this.#mirror = mirror;
-    this.#leading = leading;
+    this.#scope = scope;
   }
 
   /** Starts reporting changes. A failed refresh is ignored, since a write that is based on an outdated status is refused. */
   async start(onChange: (key: string) => void): Promise<void> {
     this.#unsubscribe = this.#mirror.onChange(({ group, kind }) => {
-      const mustNotify = kind === 'spec' || (kind === 'status' && this.#writing !== group);
-      if (mustNotify && this.#isOwn(group)) onChange(group);
+      const mustNotify = kind === 'spec' || (kind === 'status' && this.#writingGroup !== group);
+      if (mustNotify && this.#isInScope(group)) onChange(group);
     });
     await this.#mirror.refresh().catch(asFault);
   }
 
   keys(): readonly string[] {
-    return this.#allNames().filter((name) => this.#isOwn(name));
+    return this.#allNames().filter((name) => this.#isInScope(name));
   }
 
   get(key: string): StoredGroup | undefined {
@@ -96,8 +96,8 @@ export class PostgresStore implements StorePort {
     const { rows } = this.#rowsOf(key);
     if (rows === undefined) return refused('Conflict', `The database has no group ${key}.`);
     const value: StatusValue = { status, document: rows.inForce?.document };
-    const condition = { expected: Number(version), heldBy: this.#leading?.identity };
-    this.#writing = key;
+    const condition = { expected: Number(version), heldBy: this.#scope?.identity };
+    this.#writingGroup = key;
     try {
       if ((await this.#mirror.put({ group: key, kind: 'status' }, value, condition)) !== undefined)
         return { kind: 'done' };
@@ -106,7 +106,7 @@ export class PostgresStore implements StorePort {
       const { isUnknown, message } = asFault(cause);
       return isUnknown ? unknown(message) : refused(Reason.StoreUnavailable, message);
     } finally {
-      this.#writing = undefined;
+      this.#writingGroup = undefined;
     }
   }
 
@@ -114,8 +114,8 @@ export class PostgresStore implements StorePort {
     this.#unsubscribe?.();
   }
 
-  #isOwn(name: string): boolean {
-    return (this.#leading?.group ?? name) === name;
+  #isInScope(name: string): boolean {
+    return (this.#scope?.group ?? name) === name;
   }
 
   #allNames(): readonly string[] {
@@ -127,19 +127,19 @@ export class PostgresStore implements StorePort {
 
   #rowsOf(group: string): CachedGroup {
     const [spec, status] = ['spec', 'status'].map((kind) =>
-      this.#isOwn(group) ? this.#mirror.get({ group, kind }) : undefined,
+      this.#isInScope(group) ? this.#mirror.get({ group, kind }) : undefined,
     );
-    const known = this.#cache.get(group);
-    if (known !== undefined && known.spec === spec && known.status === status) return known;
+    const cached = this.#cache.get(group);
+    if (cached !== undefined && cached.spec === spec && cached.status === status) return cached;
     const documents = new Map<string, ParsedGroup>();
     const rows = readGroupRows(spec, status, (text, file) => {
-      const parsed = known?.documents.get(text) ?? parseFailoverGroup(text, file);
+      const parsed = cached?.documents.get(text) ?? parseFailoverGroup(text, file);
       documents.set(text, parsed);
       return parsed;
     });
-    const read = { spec, status, rows, documents };
+    const entry = { spec, status, rows, documents };
     // Cache only groups that exist, since a client may ask for any name.
-    if (spec !== undefined) this.#cache.set(group, read);
-    return read;
+    if (spec !== undefined) this.#cache.set(group, entry);
+    return entry;
   }
 }

@@ -4,7 +4,7 @@ import { lockNotAvailable } from '../../postgres/sql-state.ts';
 import { asFault, type Mirror } from './mirror.ts';
 import { beatsIn, type Row, type RowKey } from './table.ts';
 
-const prefix = 'controller/';
+const kindPrefix = 'controller/';
 
 const memberSchema = z.object({
   identity: z.string(),
@@ -30,13 +30,13 @@ export type Member = z.infer<typeof memberSchema>;
 
 export const membersIn = (rows: readonly Row[], group: string): Member[] =>
   rows
-    .filter((row) => row.group === group && row.kind.startsWith(prefix))
+    .filter((row) => row.group === group && row.kind.startsWith(kindPrefix))
     .flatMap(({ value }) => memberSchema.safeParse(value).data ?? []);
 
 /** After this long (ms), a controller that cannot see heartbeats, or has shut down, is no longer expected back. */
 const returnMs = 60_000;
 /** A crash of the database advances every sequence once. So a beat after a longer gap than this (ms) proves nothing. */
-const longestGapMs = 15_000;
+const maxGapMs = 15_000;
 /** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
 const reinstallMs = 600_000;
 /** The shorter retry delay (ms) after a lock timeout. */
@@ -61,7 +61,7 @@ export class Roster {
   #installAt = 0;
   readonly stop: () => void;
 
-  /** `forgetMs`: a controller that has not reported for this long loses its row, unless it ran on a node. */
+  /** `evictAfterMs`: a controller that has not reported for this long loses its row, unless it ran on a node. */
   constructor(mirror: Mirror, group: string, forgetMs = 3_600_000) {
     this.#forgetMs = forgetMs;
     this.#mirror = mirror;
@@ -81,7 +81,7 @@ export class Roster {
 
   /** Writes this controller's row. A database fault is not thrown, since the next report follows soon. */
   async report(name: string, member: Member): Promise<void> {
-    const key = { group: this.#group, kind: `${prefix}${encodeURIComponent(name)}` };
+    const key = { group: this.#group, kind: `${kindPrefix}${encodeURIComponent(name)}` };
     this.#ownKind = key.kind;
     try {
       await this.#write(key, member);
@@ -137,7 +137,7 @@ export class Roster {
     const member = this.#memberOf(row);
     if (row === undefined || member === undefined) return;
     const [{ revision }, at, last] = [row, performance.now(), this.#observations.get(row.kind)];
-    const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < longestGapMs);
+    const isAlive = last !== undefined && (revision !== last.revision || at - last.changedAt < maxGapMs);
     const heard = isAlive ? { identity: member.identity, at } : last?.heard;
     this.#observations.set(row.kind, { revision, changedAt: at, heard });
   }

@@ -186,10 +186,10 @@ export class Table {
     const aheadMs = kind === 'lease' && beatsIn(value) === true ? revisionAheadMs : 0;
     const stamp = `revision, ${beatsIn(value) === undefined ? lastBeat : `setval(${sequence}, ${now})`} AS beat`;
     const [row] = await this.database.run<StoredStamp>((quote) => {
-      const next = (before: string): string =>
+      const nextRevision = (before: string): string =>
         String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now} + ${aheadMs})`);
       // A change of holder waits for this lock, so a successor reads this status or has prevented it. A renewal does not.
-      const isHeld =
+      const holdsLease =
         heldBy === undefined
           ? 'true'
           : `EXISTS (SELECT FROM understudy_state WHERE group_name = ${quote(group)} AND kind = 'lease' AND value->>'holderIdentity' = ${quote(heldBy)} FOR KEY SHARE)`;
@@ -204,14 +204,14 @@ export class Table {
           ? ['', 'true']
           : [leaseLock(quote(group)) + beatsChecked, `${lastBeat} = ${seenBeat}`];
       if (typeof expected === 'number' && expected > 0)
-        return `${lock} ${beatLock} UPDATE understudy_state SET value = ${json}, revision = ${next('revision')}
-          WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${expected} AND ${isHeld} AND ${hasNoNewBeat}
+        return `${lock} ${beatLock} UPDATE understudy_state SET value = ${json}, revision = ${nextRevision('revision')}
+          WHERE group_name = ${quote(group)} AND kind = ${quote(kind)} AND revision = ${expected} AND ${holdsLease} AND ${hasNoNewBeat}
           RETURNING ${stamp}`;
       const onConflict =
         expected === 0
           ? 'NOTHING'
-          : `UPDATE SET value = excluded.value, revision = ${next('stored.revision')}`;
-      return `${lock} INSERT INTO understudy_state AS stored SELECT ${quote(group)}, ${quote(kind)}, ${next('0')}, ${json} WHERE ${isHeld}
+          : `UPDATE SET value = excluded.value, revision = ${nextRevision('stored.revision')}`;
+      return `${lock} INSERT INTO understudy_state AS stored SELECT ${quote(group)}, ${quote(kind)}, ${nextRevision('0')}, ${json} WHERE ${holdsLease}
         ON CONFLICT (group_name, kind) DO ${onConflict} RETURNING ${stamp}`;
     }, limitMs);
     return row && stampOf(row);

@@ -12,7 +12,7 @@ import {
   PatchType,
 } from '../../../adapters/stores/kubernetes/kube-access.ts';
 import { SecretReader } from '../../../adapters/stores/kubernetes/kubernetes-secrets.ts';
-import { seen } from '../../../adapters/stores/kubernetes/leader-election.ts';
+import { parseLease } from '../../../adapters/stores/kubernetes/leader-election.ts';
 import { claimOn } from '../../../adapters/stores/kubernetes/shards/claim.ts';
 import { leaseName } from '../../../adapters/stores/kubernetes/shards/shard.ts';
 import type {
@@ -44,7 +44,7 @@ export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAcce
   const get = (): Promise<KubeObject> => callApi(api, { method: 'GET', path });
   return {
     ...baseAccess(api, choice, found),
-    ...inForce(found),
+    ...effectiveGroup(found),
     isRemote: true,
     secrets: new SecretReader(api, choice.masker),
     read: async () => groupOf(await get()),
@@ -97,15 +97,15 @@ export async function listWholeCluster(choice: GroupChoice): Promise<Omit<Listed
     method: 'GET',
     path: groupsPath(undefined),
   });
-  const named = items.filter(({ metadata: { name } }) => name === (choice.group ?? name));
-  if (named.length === 0)
+  const matching = items.filter(({ metadata: { name } }) => name === (choice.group ?? name));
+  if (matching.length === 0)
     throw new UnderstudyError(
       'GroupInvalid',
       `The cluster has no failovergroup${choice.group === undefined ? '' : ` ${choice.group}`}.`,
     );
   // The Lease is read once for each shard.
   const leaders = new Map<string, Promise<boolean>>();
-  return named.map((object) => {
+  return matching.map((object) => {
     const [{ namespace = '', name: group }, { holder, challenge }] = [object.metadata, claimOn(object)];
     const shard = `${holder} ${challenge}`;
     const hasLeader = leaders.get(shard) ?? mayHaveLeader(api, object);
@@ -175,7 +175,7 @@ function groupOf(object: KubeObject): FailoverGroup {
 }
 
 /** Returns the group, with its last valid spec if need be: a typo must not block `confirm-off` or `hold`. */
-function inForce(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'> {
+function effectiveGroup(object: KubeObject): Pick<GroupAccess, 'group' | 'specProblem'> {
   const { document, lastValidSpec } = readGroupObject(object);
   if (document.ok) return { group: document.group };
   return { group: withSpec(object, lastValidSpec) ?? groupOf(object), specProblem: document.problem };
@@ -273,7 +273,7 @@ async function leasesNamed(api: Pick<KubeAccess, 'call'>, name: string): Promise
     path: '/apis/coordination.k8s.io/v1/leases',
     query: { fieldSelector: `metadata.name=${name}` },
   });
-  return items.map(seen);
+  return items.map(parseLease);
 }
 
 const isHeld = ({ record }: SeenLease): boolean =>

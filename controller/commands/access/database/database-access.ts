@@ -200,10 +200,10 @@ function poll(view: DatabaseView, onChange: () => void): () => void {
   const stopping = new AbortController();
   const { signal } = stopping;
   void (async () => {
-    for (let seen = view.stamp; !signal.aborted; ) {
+    for (let lastStamp = view.stamp; !signal.aborted; ) {
       await view.refresh().catch(() => undefined);
-      if (view.stamp !== seen && !signal.aborted) onChange();
-      seen = view.stamp;
+      if (view.stamp !== lastStamp && !signal.aborted) onChange();
+      lastStamp = view.stamp;
       await delay(pollMs, undefined, { signal }).catch(() => undefined);
     }
   })();

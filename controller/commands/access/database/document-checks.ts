@@ -9,17 +9,17 @@ import { hasSameRedis } from '../../../loop/pass/retire.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
 /** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
-const shortestLeaseSeconds = pairFailover.leaseSeconds;
+const minLeaseSeconds = pairFailover.leaseSeconds;
 
 /** Throws UnderstudyError unless the spec means the same on every machine, and its lease outlasts an election. */
 export function checkPortable({ spec }: FailoverGroup, location: string): void {
   const leaseSeconds = leaseSecondsOf(spec);
-  const isShort = leaseSeconds > 0 && leaseSeconds < shortestLeaseSeconds;
+  const isShort = leaseSeconds > 0 && leaseSeconds < minLeaseSeconds;
   const what = spec.units.length > 0 ? 'the programs' : 'writes';
   const problems = [
     ...(isShort
       ? [
-          `spec.failover.leaseSeconds is ${leaseSeconds}, so ${what} would stop while the controllers elect a leader. Remove that line, or set at least ${shortestLeaseSeconds}.`,
+          `spec.failover.leaseSeconds is ${leaseSeconds}, so ${what} would stop while the controllers elect a leader. Remove that line, or set at least ${minLeaseSeconds}.`,
         ]
       : []),
     ...spec.nodes.flatMap(({ local }, index) =>

@@ -87,8 +87,8 @@ async function editInto(
 }
 
 async function write(draft: FileHandle, bytes: Buffer, { mode, uid, gid }: Stats): Promise<void> {
-  const made = await draft.stat();
-  if (made.uid !== uid || made.gid !== gid) await draft.chown(uid, gid);
+  const draftStats = await draft.stat();
+  if (draftStats.uid !== uid || draftStats.gid !== gid) await draft.chown(uid, gid);
   // chmod comes after chown, which clears the setuid and setgid bits.
   await draft.chmod(mode & 0o7777);
   await draft.writeFile(bytes);

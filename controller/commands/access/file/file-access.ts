@@ -108,8 +108,8 @@ function watchFolder(folder: string, onChange: () => void): () => void {
   };
 }
 
-const onFileOrFolder = async (file: string, is: (path: string) => Promise<boolean>): Promise<boolean> =>
-  (await Promise.all([file, dirname(file)].map((path) => is(path).catch(() => false)))).includes(true);
+const onFileOrFolder = async (file: string, check: (path: string) => Promise<boolean>): Promise<boolean> =>
+  (await Promise.all([file, dirname(file)].map((path) => check(path).catch(() => false)))).includes(true);
 
 /** Whether a controller on this machine works on the file, or on the folder that it is in. */
 export const hasLocalController = (file: string): Promise<boolean> =>

@@ -40,10 +40,10 @@ export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   const { isFolder, documents } = await readDocuments(path);
   const good = documents.flatMap(({ file, parsed }) => (parsed.ok ? [{ file, group: parsed.group }] : []));
   const wanted = choice.group;
-  const named = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
-  const [found, second] = named;
+  const matching = good.filter(({ group }) => wanted === undefined || group.metadata.name === wanted);
+  const [found, second] = matching;
   if (found === undefined) throw await notFoundError(path, documents, wanted);
-  if (second !== undefined) throw notUnique(path, named);
+  if (second !== undefined) throw notUnique(path, matching);
   // An invalid file may hold the group that the operator means.
   for (const { file, parsed } of wanted === undefined ? documents : [])
     if (!parsed.ok && (await mayBeGroup(file, choice))) throw ambiguous(path, documents, found.group);

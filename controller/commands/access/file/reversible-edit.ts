@@ -16,8 +16,8 @@ import { editedSpec, editGroupFile } from './edit-group-file.ts';
 export async function editReversibly(file: string, edit: SpecEdit, stateDir?: string): Promise<boolean> {
   const folder = dirname(file);
   const copyIn = (dir: string): string => join(dir, `.${basename(file)}.original`);
-  const found = await findStateDir(file, stateDir);
-  const copies = [found, ...(await knownStateDirs(folder))].filter((dir) => dir !== undefined).map(copyIn);
+  const foundDir = await findStateDir(file, stateDir);
+  const copies = [foundDir, ...(await knownStateDirs(folder))].filter((dir) => dir !== undefined).map(copyIn);
   const saved = await Promise.any(copies.map((copy) => readFile(copy, 'utf8'))).catch(() => undefined);
   let result = { original: '', edited: '' };
   const isChanged = await editGroupFile(file, (text) => {
@@ -34,7 +34,7 @@ export async function editReversibly(file: string, edit: SpecEdit, stateDir?: st
         writeDurably(copyIn(dir), result.original, mode & 0o644, { ignoreUmask: true }),
       ),
     );
-  if (result.edited !== result.original && !(await saveIn(found)))
+  if (result.edited !== result.original && !(await saveIn(foundDir)))
     await saveIn(await createDefaultStateDir(folder));
   return true;
 }

@@ -16,9 +16,9 @@ export async function writableFile(source: SecretSource, folder: string): Promis
     const message = `The password comes from $${source.env}. Change it there, and start the controller again: it sets the new one on the nodes.`;
     throw new UnderstudyError('NotSupported', message);
   }
-  const named = resolve(folder, source.file);
-  const loadedFrom = await originOf(named, unitText);
-  const file = loadedFrom === undefined ? secretOrigin(named) : named;
+  const pathInSpec = resolve(folder, source.file);
+  const loadedFrom = await originOf(pathInSpec, unitText);
+  const file = loadedFrom === undefined ? secretOrigin(pathInSpec) : pathInSpec;
   const service = serviceOf(file);
   const location = service === undefined ? file : loadedFrom;
   if (location === undefined)

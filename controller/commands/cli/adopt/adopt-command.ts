@@ -56,24 +56,24 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
     return printOutcome(terminal, options, refused(lines.join('\n'), { obstacles: blocking }));
   }
   const name = groupName(options.name, hosts);
-  const written = file(name);
-  await checkUnmanaged(dirname(written), hosts);
+  const outputFile = file(name);
+  await checkUnmanaged(dirname(outputFile), hosts);
   const draft = groupDraft(name, hosts, groupSchemaUrl(), { namespace, copiesSettings: true });
-  checkNew(written);
-  await writeDurably(written, draft).catch((cause) => Promise.reject(writeFailure(written, cause)));
+  checkNew(outputFile);
+  await writeDurably(outputFile, draft).catch((cause) => Promise.reject(writeFailure(outputFile, cause)));
   const passwordNote = namespace === undefined ? await savePassword(hosts, inspection) : undefined;
   const obstacles = obstaclesOf(hosts, again);
   const notes = configNotes(hosts);
   const text = [
     ...hosts.map(hostSummary),
-    `Written to ${written}. Nothing was changed on the machines.`,
+    `Written to ${outputFile}. Nothing was changed on the machines.`,
     ...(passwordNote === undefined ? [] : [passwordNote]),
     ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...doctorLines(obstacles, terminal)]),
     ...(notes.length === 0 ? [] : ['', 'Notes:', ...doctorLines(notes, terminal)]),
     '',
-    nextStep(options, written),
+    nextStep(options, outputFile),
   ].join('\n');
-  return printOutcome(terminal, options, done(text, { group: name, file: written, obstacles, notes }));
+  return printOutcome(terminal, options, done(text, { group: name, file: outputFile, obstacles, notes }));
 }
 
 function nextStep({ namespace, kubeconfig, context }: AdoptOptions, file: string): string {
@@ -142,11 +142,11 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
       `--name ${given}: lower-case letters, digits, hyphens and dots only. To keep such a name for Sentinel clients, set spec.redis.masterName afterwards.`,
     );
   }
-  const starts = foundPrograms(hosts)
+  const prefixes = foundPrograms(hosts)
     .filter(isSingleton)
     .map(({ unit }) => unit.split(/[-.]/)[0] ?? '');
-  const [start = ''] = starts;
-  const isCommon = starts.every((other) => other === start) && dnsSubdomain.safeParse(start).success;
+  const [start = ''] = prefixes;
+  const isCommon = prefixes.every((other) => other === start) && dnsSubdomain.safeParse(start).success;
   return isCommon ? start : 'main';
 }
 
@@ -171,13 +171,13 @@ export async function checkUnmanaged(folder: string, hosts: readonly SurveyedHos
   const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
   for (const { location: file, parsed } of documents) {
     const nodes = parsed.ok ? parsed.group.spec.nodes : [];
-    const taken = nodes.find(({ redis }) =>
+    const managedNode = nodes.find(({ redis }) =>
       hosts.some(({ address, redis: own }) => redis.host === address && redis.port === own?.port),
     );
-    if (taken !== undefined)
+    if (managedNode !== undefined)
       throw new UnderstudyError(
         'EditFailed',
-        `${file} has a group with ${taken.name} already. Nothing was written.`,
+        `${file} has a group with ${managedNode.name} already. Nothing was written.`,
       );
   }
 }

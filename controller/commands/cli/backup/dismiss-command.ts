@@ -47,15 +47,15 @@ export async function dismissCommand(
 
 /** Resolves the arguments to explicit IDs, so that a snapshot that is preserved meanwhile is never deleted unseen. */
 async function selectedIds(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
-  const list = `To list them, run: ${operatorCommand(access, 'backups')}`;
+  const listHint = `To list them, run: ${operatorCommand(access, 'backups')}`;
   if (all === ids.length > 0)
-    throw new UnderstudyError('BadUsage', `Give either the IDs of preserved snapshots or --all. ${list}`);
-  const known = ((await access.record()).status.preserved ?? []).map(keptId);
-  const unknown = ids.find((id) => !known.includes(id));
+    throw new UnderstudyError('BadUsage', `Give either the IDs of preserved snapshots or --all. ${listHint}`);
+  const knownIds = ((await access.record()).status.preserved ?? []).map(keptId);
+  const unknown = ids.find((id) => !knownIds.includes(id));
   if (unknown !== undefined)
     throw new UnderstudyError(
       'BadUsage',
-      `No preserved snapshot has the ID "${unknown}".${didYouMean(unknown, known)} Nothing was deleted. ${list}`,
+      `No preserved snapshot has the ID "${unknown}".${didYouMean(unknown, knownIds)} Nothing was deleted. ${listHint}`,
     );
-  return all ? known : [...new Set(ids)];
+  return all ? knownIds : [...new Set(ids)];
 }

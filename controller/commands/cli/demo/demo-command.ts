@@ -51,13 +51,13 @@ function narratorFor({ stage }: Session, flags: DemoFlags): { narrator: Narrator
 
 async function play(session: Session, flags: DemoFlags, interrupted: AbortSignal): Promise<StepResult[]> {
   const { narrator, pictured } = narratorFor(session, flags);
-  session.status.onChange((status) => narrator.statusIs(status));
-  const cut = new Promise<never>((_, reject) => {
+  session.status.onChange((status) => narrator.setStatus(status));
+  const interruption = new Promise<never>((_, reject) => {
     interrupted.addEventListener('abort', () => reject(interrupted.reason));
   });
   const demo = runDemo({ session, narrator, interrupted, pauseMs: pictured ? picturePauseMs : plainPauseMs });
   try {
-    const results = await Promise.race([demo, cut]);
+    const results = await Promise.race([demo, interruption]);
     const shown = pictured || flags.json === true ? ['', ...resultLines(results, pictured), ''] : [];
     narrator.close(shown);
     if (flags.json !== true && !Screen.fits(process.stderr))

@@ -43,14 +43,14 @@ export async function diagnose(
 export function doctorText(
   name: string,
   { ailments, notes, acknowledged }: Examination,
-  page: Terminal,
+  terminal: Terminal,
 ): string {
-  const others = Object.entries({ Notes: notes, Acknowledged: acknowledged }).flatMap(([title, list]) =>
-    list.length === 0 ? [] : ['', page.paint.dim(title), ...doctorLines(list, page)],
+  const noteLines = Object.entries({ Notes: notes, Acknowledged: acknowledged }).flatMap(([title, list]) =>
+    list.length === 0 ? [] : ['', terminal.paint.dim(title), ...doctorLines(list, terminal)],
   );
   const summary =
-    others.length === 0
+    noteLines.length === 0
       ? `${name} is well: nothing was found that needs fixing.`
       : `${name} has findings, but none needs action.`;
-  return `${[...(ailments.length === 0 ? [summary] : doctorLines(ailments, page)), ...others].join('\n')}\n`;
+  return `${[...(ailments.length === 0 ? [summary] : doctorLines(ailments, terminal)), ...noteLines].join('\n')}\n`;
 }

@@ -49,7 +49,7 @@ export async function drainCommand(access: GroupAccess, options: DrainOptions): 
   const undrain = operatorCommand(access, 'undrain', node);
   const text = isDrained
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
-    : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? blocker((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
+    : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? whyNotDrained((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
   const code = isDrained || options.wait !== true ? ExitCode.done : ExitCode.timeout;
   const outcome = isDrained ? 'done' : code === ExitCode.done ? 'requested' : 'timeout';
   return { code, text, document: { outcome, node, canBeShutDown: isDrained, ...until } };
@@ -81,9 +81,9 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
     lastRequestedPrimary === node
       ? `To make it primary again, run: ${operatorCommand(access, 'failback')}`
       : 'spec.primary has asked for it meanwhile, so a switchover follows.';
-  const back = isElsewhere ? ` ${next}` : '';
+  const failbackHint = isElsewhere ? ` ${next}` : '';
   const why = idleReason ?? (isUndrained ? undefined : await absenceNote(access));
-  const text = `${node} is no longer drained: it may take over again.${why === undefined ? back : ` ${why}`}`;
+  const text = `${node} is no longer drained: it may take over again.${why === undefined ? failbackHint : ` ${why}`}`;
   const code = idleReason !== undefined || isUndrained ? ExitCode.done : ExitCode.timeout;
   return { code, text, document: { outcome: isUndrained ? 'done' : 'requested', node } };
 }
@@ -102,20 +102,20 @@ const programsOn = ({ nodes = [] }: Status, node: string): readonly string[] =>
 /** True once the drain is recorded, another node is a working primary, and every program is proved to run only there. */
 function canBeShutDown(status: Status, node: string): boolean {
   const { drainedNodes = [], currentPrimary, transition, failedAttempt } = status;
-  const isKnown = drainedNodes.some(({ name }) => name === node);
+  const isDrainRecorded = drainedNodes.some(({ name }) => name === node);
   const hasMoved = currentPrimary !== undefined && currentPrimary !== node && transition === undefined;
   const isServing = isTrue(status, 'PrimaryAvailable') && isTrue(status, 'UnitsPlaced');
-  const isNeeded = failedAttempt?.back === node || status.restores?.open?.to === node;
-  return isKnown && hasMoved && isServing && !isNeeded && programsOn(status, node).length === 0;
+  const isStillNeeded = failedAttempt?.back === node || status.restores?.open?.to === node;
+  return isDrainRecorded && hasMoved && isServing && !isStillNeeded && programsOn(status, node).length === 0;
 }
 
-function blocker(status: Status, node: string): string {
+function whyNotDrained(status: Status, node: string): string {
   const { currentPrimary, transition } = status;
   if (transition !== undefined) return 'The primary is on its way to another node.';
   if (status.restores?.open?.to === node) return 'A restore is still using it.';
   if (currentPrimary === node) {
-    const asked = conditionOf(status, 'PrimaryAsRequested');
-    const why = asked?.status === 'False' ? ` ${asked.message}` : '';
+    const condition = conditionOf(status, 'PrimaryAsRequested');
+    const why = condition?.status === 'False' ? ` ${condition.message}` : '';
     return `It is still the primary.${why}`;
   }
   const programs = programsOn(status, node);

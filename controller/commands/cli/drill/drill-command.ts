@@ -5,7 +5,7 @@ import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import type { Drill, DrillKind, DrillRecord, DrillStep } from '../../../../crd/spec/drill-spec.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { whyNoDrill } from '../../../../reconcilers/drill/due-drill.ts';
-import { usualStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
+import { defaultStartupSeconds } from '../../../../reconcilers/plan/programs/warm-standby.ts';
 import {
   type DrillDowntime,
   drillDowntime,
@@ -75,7 +75,7 @@ export async function drillCommand(
       const waited = (performance.now() - endedAt) / 1000;
       if (!hasClientResult && waited <= clientSeconds) return undefined;
       const programs = drillDowntime(status, last);
-      if (programs.isOpen && last.outcome === 'Passed' && waited <= usualStartupSeconds) {
+      if (programs.isOpen && last.outcome === 'Passed' && waited <= defaultStartupSeconds) {
         step("waiting for the programs' first heartbeat");
         return undefined;
       }

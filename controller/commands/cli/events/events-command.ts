@@ -22,7 +22,7 @@ const pollMs = 500;
 
 /** Prints the timeline. It reads only the store, so it needs neither a controller nor the nodes. */
 export async function eventsCommand(terminal: Terminal, options: Options): Promise<ExitCode> {
-  const source = await open(options);
+  const source = await openSource(options);
   if (options.follow === true) return follow(terminal, options, source);
   const record = await source.record().finally(() => source.close?.());
   const { problem } = record;
@@ -38,7 +38,7 @@ export async function eventsCommand(terminal: Terminal, options: Options): Promi
 }
 
 /** Opens the group. If the only document is invalid, its timeline can still be read. */
-async function open(choice: GroupChoice): Promise<Source> {
+async function openSource(choice: GroupChoice): Promise<Source> {
   try {
     return await openGroup(choice);
   } catch (error) {
@@ -67,12 +67,12 @@ async function follow(terminal: Terminal, options: Options, first: Source): Prom
   const stopped = new Promise<void>((resolve) => stopping.signal.addEventListener('abort', () => resolve()));
   process.once('SIGINT', stop).once('SIGTERM', stop);
   // A store that hangs must not delay Ctrl-C.
-  await Promise.race([stopped, printNew(terminal, options, first, stopping.signal)]);
+  await Promise.race([stopped, printNewEvents(terminal, options, first, stopping.signal)]);
   process.off('SIGINT', stop).off('SIGTERM', stop);
   return ExitCode.done;
 }
 
-async function printNew(
+async function printNewEvents(
   terminal: Terminal,
   options: Options,
   first: Source,
@@ -84,7 +84,7 @@ async function printNew(
   while (!signal.aborted && !terminal.isClosed) {
     const wasReadable = source !== undefined;
     try {
-      source ??= await open(options);
+      source ??= await openSource(options);
       const record = await source.record();
       if (printed.size === 0) warnIfTruncated(terminal, record, options);
       for (const event of eventsSince(record, options)) {

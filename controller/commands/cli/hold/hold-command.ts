@@ -106,11 +106,11 @@ const otherHolds = ({ group: { spec } }: GroupAccess, value: string, unit: strin
       (hold.until === undefined || Date.now() < Date.parse(hold.until)),
   );
 
-/** Finds a unit in the spec or in `extraNames`. The suffix .service or .timer is optional. Throws UnderstudyError. */
+/** Finds a unit in the spec or in `more`. The suffix .service or .timer is optional. Throws UnderstudyError. */
 function namedUnit({ group: { spec } }: GroupAccess, name: string, more: readonly string[] = []): string {
   const names = [...spec.units.map((unit) => unit.name), ...more];
-  const found = [name, `${name}.service`, `${name}.timer`].find((one) => names.includes(one));
-  if (found !== undefined) return found;
+  const fullName = [name, `${name}.service`, `${name}.timer`].find((one) => names.includes(one));
+  if (fullName !== undefined) return fullName;
   const hint = didYouMean(/\.(service|timer)$/.test(name) ? name : `${name}.service`, names);
   const known = names.length === 0 ? 'it has none' : `only ${names.join(', ')}`;
   throw new UnderstudyError('BadUsage', `The group has no unit ${name}, ${known}.${hint}`);

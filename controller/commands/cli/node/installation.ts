@@ -55,10 +55,10 @@ function allowlistArgs({ units, address }: FailoverGroup['spec']): string[] {
 }
 
 /** The group's other hosts: the only other machines that may hold the virtual IP. */
-const peersOf = ({ address, nodes }: FailoverGroup['spec'], own: string): string[] =>
+const peersOf = ({ address, nodes }: FailoverGroup['spec'], nodeName: string): string[] =>
   address === undefined
     ? []
-    : nodes.flatMap(({ name, redis }) => (name === own ? [] : [`peer=${redis.host}`]));
+    : nodes.flatMap(({ name, redis }) => (name === nodeName ? [] : [`peer=${redis.host}`]));
 
 export type Source = Pick<GroupAccess, 'group' | 'secrets'> & Partial<Pick<GroupAccess, 'record'>>;
 

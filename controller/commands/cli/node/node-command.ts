@@ -61,8 +61,8 @@ export async function nodeCommand(
     return { code: ExitCode.failed, text: message, document };
   }
   if (how === 'install') await endLoginBackoff(source.group, source.secrets);
-  const last = advice(how, options, controller);
-  return done([...installed.lines, last].join('\n'), { node, did: installed.lines, next: last });
+  const nextStep = advice(how, options, controller);
+  return done([...installed.lines, nextStep].join('\n'), { node, did: installed.lines, next: nextStep });
 }
 
 async function loginsOf(
@@ -83,11 +83,11 @@ async function loginsOf(
     if (!userName.safeParse(name).success)
       throw new UnderstudyError('BadUsage', `${name} is not a valid login name.`);
   const login = sshLogins(group, secrets);
-  const known = login({ ...target, user: options.as });
+  const baseLogin = login({ ...target, user: options.as });
   const checked =
     options.acceptNewHostKey === true
-      ? await acceptNewHostKey(known, spec.ssh.knownHostsFrom, terminal)
-      : known;
+      ? await acceptNewHostKey(baseLogin, spec.ssh.knownHostsFrom, terminal)
+      : baseLogin;
   const controller = { ...checked, user: options.user };
   const { identity } = options;
   const socket = process.env.SSH_AUTH_SOCK;
@@ -120,11 +120,11 @@ function withKey(login: SshLogin, path: string, field: string): SshLogin {
 
 /** The login with each key that may work: the one in the spec, then those that ssh(1) would try without asking. */
 async function withOwnKeys(login: SshLogin): Promise<readonly SshLogin[]> {
-  const own = usualKeys()
+  const userLogins = usualKeys()
     .filter((path) => existsSync(path))
     .map((path) => withKey(login, path, 'your own key'));
-  const readable = await Promise.all(own.map(isReadable));
-  return [login, ...own.filter((_login, index) => readable[index])];
+  const readable = await Promise.all(userLogins.map(isReadable));
+  return [login, ...userLogins.filter((_login, index) => readable[index])];
 }
 
 /** False for a key with a passphrase, which has to come from the ssh-agent. */

@@ -35,8 +35,8 @@ const summaryOf = (disruptions: readonly Disruption[]) => ({
 
 /** Answers whether the change moves the primary or stops a program: yes, not yet, possibly or no. */
 function forecast(disruptions: readonly Disruption[], kind: 'move' | 'stop'): string {
-  const own = disruptions.filter((one) => one.kind === kind);
-  if (own.length > 0) return own.some(({ when }) => when === 'now') ? 'yes' : 'not yet';
+  const ofKind = disruptions.filter((one) => one.kind === kind);
+  if (ofKind.length > 0) return ofKind.some(({ when }) => when === 'now') ? 'yes' : 'not yet';
   const isUncertain = (one: Disruption): boolean =>
     one.when === 'later' ? one.kind !== 'stop' : one.kind === 'group' || one.kind === 'primary';
   return disruptions.some(isUncertain) ? 'possibly' : 'no';

@@ -52,7 +52,7 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
     const other = [...absent, ...groups].find(
       (one) => one !== proposed && hasSameRedis(one.group, proposed.group),
     );
-    const found = mayExist
+    const result = mayExist
       ? await withGroup({ ...choice, group: nameOf(proposed) }, (access) =>
           previewEdit(choice, access, proposed),
         )
@@ -61,7 +61,7 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
       ...(other === undefined ? [] : [sharedRedis(nameOf(other))]),
       ...(await rejections(choice, proposed)),
     ];
-    previews.push({ ...found, disruptions: [...found.disruptions, ...obstacles] });
+    previews.push({ ...result, disruptions: [...result.disruptions, ...obstacles] });
   }
   if (isFolder && choice.group === undefined)
     for (const one of absent)
@@ -112,11 +112,11 @@ async function rejections(choice: GroupChoice, proposed: ProposedGroup): Promise
 }
 
 function previewAbsent(group: string, isRemoved: boolean): GroupPreview {
-  const found = { ...noChanges, group, change: 'absent' as const };
+  const result = { ...noChanges, group, change: 'absent' as const };
   if (!isRemoved)
-    return { ...found, notes: ['The folder has no file for it. It stays until it is deleted or pruned.'] };
+    return { ...result, notes: ['The folder has no file for it. It stays until it is deleted or pruned.'] };
   const message = 'The folder has no file for it, so its Redis and programs would be left unmanaged.';
-  return { ...found, disruptions: [{ kind: 'group', when: 'now', message }] };
+  return { ...result, disruptions: [{ kind: 'group', when: 'now', message }] };
 }
 
 async function previewEdit(
@@ -135,11 +135,11 @@ async function previewEdit(
     if (error instanceof UnderstudyError) return fromStatus(access, error.message);
     throw error;
   });
-  const found = preview(situation, {
+  const result = preview(situation, {
     spec: next.spec,
     overrides: overridesOf(next.metadata.annotations ?? {}),
   });
-  return { ...found, group, change: 'changed', fields, notes: [...notes, ...kept, ...found.notes] };
+  return { ...result, group, change: 'changed', fields, notes: [...notes, ...kept, ...result.notes] };
 }
 
 /** The group's current state, from a probe or else from status. `notes` says why it may be incomplete. */

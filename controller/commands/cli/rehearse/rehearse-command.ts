@@ -19,8 +19,8 @@ import { type CommandOutcome, done, refused } from '../outcome.ts';
 /** Runs the checks of all programs on the standbys now, and says whether a failover would succeed. */
 export async function rehearseCommand(access: GroupAccess, seconds: number): Promise<CommandOutcome> {
   const rehearsal = await rehearseStandbys(access, seconds);
-  const account = await healthAfterChecks(access, rehearsal);
-  return rehearsalOutcome(access, account, rehearsal);
+  const health = await healthAfterChecks(access, rehearsal);
+  return rehearsalOutcome(access, health, rehearsal);
 }
 
 /** How long (s) the controller gets to notice a fix, such as a check that passes now. */
@@ -43,8 +43,8 @@ async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Pro
 }
 
 /** Lists what keeps a failover from succeeding. Ignores `CheckNotRun`, because the checks have just been run. */
-function obstaclesIn(account: Partial<GroupHealth> | Status, skipsFailedChecks: boolean): readonly Advice[] {
-  const { findings = [], conditions = [] } = account;
+function obstaclesIn(health: Partial<GroupHealth> | Status, skipsFailedChecks: boolean): readonly Advice[] {
+  const { findings = [], conditions = [] } = health;
   const own = findings.filter(({ condition }) => condition === 'FailoverReady');
   // The finding behind an unmet FailoverReady may be listed under another condition.
   const unmet = conditions.filter(
@@ -81,25 +81,25 @@ function problemsOf(document: GroupDocument, { results, model }: Rehearsal): str
 
 export function rehearsalOutcome(
   document: GroupDocument,
-  account: GroupHealth,
+  health: GroupHealth,
   rehearsal: Rehearsal,
 ): CommandOutcome {
   const { results } = rehearsal;
   const own = problemsOf(document, rehearsal);
-  const problems = [...own, ...obstaclesIn(account, own.length > 0).map(({ message }) => message)];
+  const problems = [...own, ...obstaclesIn(health, own.length > 0).map(({ message }) => message)];
   const checks = results.map(({ node, checks: ended }) => ({ node, checks: ended }));
   if (problems.length === 0) {
     const names = results.map(({ node }) => node).join(', ');
     const passed = results.some((result) => result.checks.length > 0)
       ? `every check passed on ${names}.`
       : 'but no program has a check (units[].check), so none was tried.';
-    const warnings = account.findings.filter(isFenceFault).map(({ message }) => message);
+    const warnings = health.findings.filter(isFenceFault).map(({ message }) => message);
     const text = [`A failover would succeed now: ${passed}`, ...warnings.map((one) => `Warning: ${one}`)];
     return done(text.join('\n'), { checks, ...(warnings.length > 0 && { warnings }) });
   }
-  const again = operatorCommand(document, 'rehearse');
+  const retryCommand = operatorCommand(document, 'rehearse');
   const message = problems.join('\n');
-  const text = `The standby could not take over.\n${message}\nTo try again, run: ${again}`;
+  const text = `The standby could not take over.\n${message}\nTo try again, run: ${retryCommand}`;
   return refused(text, { message, checks });
 }
 
@@ -128,8 +128,8 @@ async function rehearseStandbys(access: GroupAccess, seconds: number): Promise<R
     const { epoch = 0 } = status;
     const results = await Promise.all(standbys.map((node) => rehearse(access, node, { epoch, deadline })));
     const primary = nodes.find(({ name }) => name === status.currentPrimary);
-    const asked = { ...checksAndFilesOf(access.group.spec), checks: [] };
-    const model = primary === undefined ? undefined : await filesOn(primary.name, primary.host, asked);
+    const query = { ...checksAndFilesOf(access.group.spec), checks: [] };
+    const model = primary === undefined ? undefined : await filesOn(primary.name, primary.host, query);
     return { results, model };
   };
   return withNodes(access, run, { status, commandTimeoutMs });
@@ -140,26 +140,26 @@ async function rehearse(
   { name: node, host }: GroupNode,
   { epoch, deadline }: { readonly epoch: number; readonly deadline: number },
 ): Promise<Result> {
-  const asked = checksAndFilesOf(group.spec);
-  if (asked.checks.length === 0) return filesOn(node, host, asked);
-  const begun = await host?.runChecks(asked.checks, epoch);
-  if (begun?.kind !== 'done')
-    return { node, checks: [], problem: begun?.message ?? 'its host cannot be reached.' };
+  const query = checksAndFilesOf(group.spec);
+  if (query.checks.length === 0) return filesOn(node, host, query);
+  const startReply = await host?.runChecks(query.checks, epoch);
+  if (startReply?.kind !== 'done')
+    return { node, checks: [], problem: startReply?.message ?? 'its host cannot be reached.' };
   for (;;) {
     await delay(pollMs);
-    const reply = await host?.rehearsal?.(asked);
+    const reply = await host?.rehearsal?.(query);
     if (reply?.kind === 'refused') return { node, checks: [], problem: reply.message };
     const checks = reply?.kind === 'done' ? reply.value.checks : [];
-    const isOver = checks.length > 0 && checks.every(({ state }) => state !== 'running');
-    if (isOver) return { node, checks, files: reply?.kind === 'done' ? reply.value.files : {} };
+    const haveChecksEnded = checks.length > 0 && checks.every(({ state }) => state !== 'running');
+    if (haveChecksEnded) return { node, checks, files: reply?.kind === 'done' ? reply.value.files : {} };
     if (performance.now() >= deadline)
       return { node, checks, problem: 'the checks have not ended yet (--timeout).' };
   }
 }
 
-async function filesOn(node: string, host: HostPort | undefined, asked: RehearsalQuestion): Promise<Result> {
-  if (asked.files.length === 0) return { node, checks: [] };
-  const reply = await host?.rehearsal?.(asked);
+async function filesOn(node: string, host: HostPort | undefined, query: RehearsalQuestion): Promise<Result> {
+  if (query.files.length === 0) return { node, checks: [] };
+  const reply = await host?.rehearsal?.(query);
   if (reply?.kind === 'done') return { node, checks: [], files: reply.value.files };
   return { node, checks: [], problem: reply?.message ?? 'its host cannot be reached.' };
 }

@@ -41,7 +41,7 @@ export async function followRestore(
   request: RestoreRequest,
   say: (step: string) => void,
 ): Promise<FollowedRestore | undefined> {
-  const replace = (next: string) =>
+  const replaceRequest = (next: string) =>
     access.request(restoreAnnotation, (value) =>
       value === '' || value.includes(request.time) ? next : value,
     );
@@ -49,7 +49,7 @@ export async function followRestore(
   const update = (change: Partial<RestoreRequest>): void => {
     current = { ...current, ...change };
     submitted = submitted
-      .then(() => replace(JSON.stringify(current)))
+      .then(() => replaceRequest(JSON.stringify(current)))
       .catch((cause: Error) => say(`the request could not be updated: ${cause.message}`));
   };
   const supplier = request.supplier && (await supplyBackup(access, update));
@@ -73,7 +73,7 @@ export async function followRestore(
     });
   await submitted;
   // A failure to clear the annotation is harmless: the request has no further effect.
-  if (result !== undefined) await replace('').catch(() => undefined);
+  if (result !== undefined) await replaceRequest('').catch(() => undefined);
   return result;
 }
 
@@ -84,22 +84,22 @@ async function awaitResult(
 ): Promise<FollowedRestore | undefined> {
   let result: RestoreResult | undefined;
   let running: Restore | undefined;
-  let isOpen = false;
+  let isInProgress = false;
   let isSecond = false;
-  let shown = 0;
-  const isOver = (status: Status): boolean => {
+  let shownStepIndex = 0;
+  const hasRestoreEnded = (status: Status): boolean => {
     const { open, last, refused } = status.restores ?? {};
-    isOpen = open?.request === time;
-    if (open !== undefined && isOpen) {
+    isInProgress = open?.request === time;
+    if (open !== undefined && isInProgress) {
       running = open;
       isSecond ||= isSecondAttempt(status, open);
       onOpen(status);
       const at = restoreSteps.indexOf(open.step);
       // Also print short steps that began and ended between two reads of status.
-      for (const step of restoreSteps.slice(open.failure === undefined ? shown : at, at + 1))
+      for (const step of restoreSteps.slice(open.failure === undefined ? shownStepIndex : at, at + 1))
         if (!isSecond || (step !== 'StopPrograms' && step !== 'SaveCurrent'))
           say(restoreStepText({ ...open, step }));
-      shown = at;
+      shownStepIndex = at;
     }
     if (last?.request === time) result = last;
     if (refused?.request === time)
@@ -111,8 +111,8 @@ async function awaitResult(
     return result !== undefined;
   };
   let wasRunning = true;
-  while (!(await untilTrue(access, waitSeconds, isOver))) {
-    if (!isOpen)
+  while (!(await untilTrue(access, waitSeconds, hasRestoreEnded))) {
+    if (!isInProgress)
       throw new UnderstudyError(
         'BackupFailed',
         "The controller has no record of this request, which has expired. Check that the controller and its CRD have this command's version, and that the clocks agree.",
@@ -134,29 +134,29 @@ const heartbeatMs = 5_000;
 async function supplyBackup(access: GroupAccess, update: (change: Partial<RestoreRequest>) => void) {
   const nodes = await connectNodes(access);
   const byName = new Map(nodes.map((node) => [node.name, node]));
-  let latest: Status = {};
+  let latestStatus: Status = {};
   const pollJob = () => {
-    const job = poller.take(access.group, latest, byName).restoreJob;
-    return job === undefined || latest.restores?.open?.wantsAhead === true
+    const job = poller.take(access.group, latestStatus, byName).restoreJob;
+    return job === undefined || latestStatus.restores?.open?.wantsAhead === true
       ? job
       : { ...job, ahead: undefined };
   };
   // The controller subtracts these times from each other, so a step of the wall clock must not show in them.
   const clock = monotonicClock();
   const report = (): void => update({ supplier: { time: isoTime(clock.now()), job: pollJob() } });
-  const ending = new AbortController();
-  const lifetime = { clock, signal: ending.signal, wake: report };
+  const aborter = new AbortController();
+  const lifetime = { clock, signal: aborter.signal, wake: report };
   const poller: RestorePoller = new RestorePoller(lifetime, storedBackups(access.secrets, serialQueue()));
   const timer = setInterval(report, heartbeatMs);
   return {
     follow(status: Status): void {
-      latest = status;
+      latestStatus = status;
       pollJob();
     },
     close(): void {
       clearInterval(timer);
       // No other process continues the work of this one.
-      ending.abort(restoreEnded);
+      aborter.abort(restoreEnded);
       closeNodes(nodes);
     },
   };

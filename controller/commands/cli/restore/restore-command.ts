@@ -9,7 +9,7 @@ import { formatAge } from '../../../../reconcilers/report/quantities.ts';
 import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { findCopy } from '../../../adapters/backup/find-copy.ts';
 import { timeOf } from '../../../adapters/backup/manifest.ts';
-import { isClosedByRestore, undoOf } from '../../../adapters/backup/undo.ts';
+import { isClosedByRestore, undoBackupOf } from '../../../adapters/backup/undo.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withGroup } from '../../access/open-group.ts';
@@ -28,11 +28,11 @@ import { restoreKeysCommand } from './restore-keys-command.ts';
 
 /** Runs `restore`: copies single keys back without downtime (--keys), or replaces all data with a backup. */
 export async function restoreCommand(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
-  const { id: wanted, keys: pattern } = options;
+  const { id: backupId, keys: pattern } = options;
   const mistake = mistakeIn(options);
   if (mistake !== undefined) throw new UnderstudyError('BadUsage', `${mistake} Nothing was changed.`);
-  if (wanted === undefined || pattern === undefined) return restoreWhole(terminal, options);
-  return restoreKeysCommand(terminal, { ...options, id: wanted, keys: pattern });
+  if (backupId === undefined || pattern === undefined) return restoreWhole(terminal, options);
+  return restoreKeysCommand(terminal, { ...options, id: backupId, keys: pattern });
 }
 
 /** Describes a misleading combination of flags, such as one that would replace all data instead of some keys. */
@@ -54,7 +54,7 @@ interface RestoreOptions extends Omit<CopyOptions, 'id'> {
   readonly yes?: boolean | undefined;
 }
 
-const settleSeconds = 120;
+const programsWaitSeconds = 120;
 
 /** Asks the controller to replace all data by that of a backup, and waits for the result. */
 function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<ExitCode> {
@@ -90,7 +90,7 @@ async function runRestore(
   return followRestore(access, { ...request, time, supplier: { time } }, say);
 }
 
-const newObstacles: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
+const exitCode3Reasons: readonly Reason[] = [Reason.TaskInProgress, Reason.PasswordChangeInProgress];
 
 /** Builds the error for a refused restore. Refusals that 0.2.0 had keep exit code 2; new ones use 3, like other commands. */
 const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
@@ -101,10 +101,10 @@ const riskWarning =
 
 /** Explains what a restore risks and keeps. A group that lost the only copy of the last restore already refuses writes. */
 function consequences(status: Status, undo: string): string {
-  const lost = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
-  return lost === undefined
+  const lostCopy = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
+  return lostCopy === undefined
     ? `${riskWarning}\nToday's data will be backed up first. To bring it back afterwards, run: ${undo}`
-    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lost) ? `that ${lost.backup} lacks` : 'since the last restore'} are lost, unless ${lost.node} has them on its disk.`;
+    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lostCopy) ? `that ${lostCopy.backup} lacks` : 'since the last restore'} are lost, unless ${lostCopy.node} has them on its disk.`;
 }
 
 /** Checks that a restore can start, asks for confirmation, and builds the request. Throws UnderstudyError. */
@@ -121,14 +121,14 @@ async function confirmRequest(
     return { time: open.request, undo: true, supplier: { time: new Date().toISOString() } };
   const idleReason = await whyCannotStart(access);
   if (idleReason !== undefined) throw refusal(idleReason, access.controllerAdvice.isStuck === true);
-  const running = blocker(await recordedAfterBackup(terminal, access), 'restore');
-  if (running !== undefined) throw refusal(running.message, newObstacles.includes(running.reason));
+  const conflict = blocker(await recordedAfterBackup(terminal, access), 'restore');
+  if (conflict !== undefined) throw refusal(conflict.message, exitCode3Reasons.includes(conflict.reason));
   if (undo !== true && !id)
     throw new UnderstudyError(
       'BadUsage',
       `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
     );
-  const age = undo === true ? await undoAge(access, status, to) : '';
+  const age = undo === true ? await undoAgeText(access, status, to) : '';
   const warning = age + consequences(status, storeCommand(access, to, 'restore', '--undo'));
   if (yes === true) terminal.err(`${warning}\n`);
   const backup = yes === true ? id : await confirmedBackup(terminal, options, { access, status, warning });
@@ -142,18 +142,18 @@ async function confirmRequest(
 }
 
 /** Says how old the data is that --undo brings back. Throws UnderstudyError if there is nothing to undo. */
-async function undoAge(access: GroupAccess, status: Status, to: string | undefined): Promise<string> {
+async function undoAgeText(access: GroupAccess, status: Status, to: string | undefined): Promise<string> {
   const { group, secrets } = access;
-  const isOutOfReach =
+  const isStoreRemote =
     to === undefined &&
     group.spec.backup?.to.directory !== undefined &&
     (access.isRemote === true || access.hasPeers === true);
   const id =
-    undoOf(access, status)?.backup ??
+    undoBackupOf(access, status)?.backup ??
     (await findCopy({ group, secrets, nodes: [], to }, status, undefined).then(
       (copy) => copy.id,
       (cause: unknown) => {
-        if (cause instanceof UnderstudyError && cause.code === 'BadUsage' && !isOutOfReach) throw cause;
+        if (cause instanceof UnderstudyError && cause.code === 'BadUsage' && !isStoreRemote) throw cause;
         // Only the controller can read the store, and may find a restore there.
         return undefined;
       },
@@ -210,7 +210,7 @@ async function outcomeOf(
   await untilTrue(
     access,
     // After a failure the standby resyncs first.
-    settleSeconds + (failure === undefined ? 0 : transferSeconds(result.running?.bytes ?? 0)),
+    programsWaitSeconds + (failure === undefined ? 0 : transferSeconds(result.running?.bytes ?? 0)),
     (status) =>
       isTrue(status, 'Paused') ||
       isClosedByRestore(status) ||
@@ -225,20 +225,21 @@ async function outcomeOf(
     );
   if (failure !== undefined) {
     const copy = result.before ?? result.ahead;
-    const kept = copy === undefined ? '' : ` The data from before the restore was backed up as ${copy}.`;
-    const rest = question === undefined ? kept : `\n${question}`;
+    const backupNote =
+      copy === undefined ? '' : ` The data from before the restore was backed up as ${copy}.`;
+    const rest = question === undefined ? backupNote : `\n${question}`;
     throw new UnderstudyError('BackupFailed', `The backup was not restored. ${failure.message}${rest}`);
   }
   const { currentPrimary: primary = '' } = status;
   const replaced = result.isSecondAttempt ? 'The data from before the first attempt' : "Today's data";
   // A recovery has just loaded the data from before the restore.
-  const saved = before === id ? undefined : `${replaced} is in ${before}.`;
+  const savedNote = before === id ? undefined : `${replaced} is in ${before}.`;
   if (!isTrue(status, 'PrimaryAvailable')) {
-    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}${saved === undefined ? '' : `\n${saved}`}`;
+    const message = `${id} was restored, but the group has no primary now: ${conditionOf(status, 'PrimaryAvailable')?.message}${savedNote === undefined ? '' : `\n${savedNote}`}`;
     return { code: ExitCode.failed, text: message, document: { outcome: 'notSettled', id, before, message } };
   }
   const undo = storeCommand(access, status.restores?.undo?.directory, 'restore', '--undo');
-  const hint = saved === undefined ? '' : ` ${saved} To bring it back, run: ${undo}`;
+  const hint = savedNote === undefined ? '' : ` ${savedNote} To bring it back, run: ${undo}`;
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 

@@ -42,7 +42,7 @@ export async function rotatePasswordCommand(
   const problem = await whyCannotStart(target);
   if (problem !== undefined) throw new UnderstudyError('AlreadyRunning', problem);
   const { passwordRotation: open } = (await target.record()).status;
-  if (options.finish === true && open !== undefined) return finish(terminal, options, target, open);
+  if (options.finish === true && open !== undefined) return revokePrevious(terminal, options, target, open);
   if (open === undefined && options.finish !== true && options.show !== true)
     await startRotation(terminal, options, target);
   return reportProgress(target);
@@ -57,8 +57,8 @@ async function whyNotRevoked(target: GroupAccess): Promise<string | undefined> {
 }
 
 async function startRotation(terminal: Terminal, options: RotateOptions, target: GroupAccess): Promise<void> {
-  const running = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
-  if (running !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${running}`);
+  const conflict = blocker(await recordedAfterBackup(terminal, target), 'password')?.message;
+  if (conflict !== undefined) throw new UnderstudyError('AlreadyRunning', `Nothing was changed. ${conflict}`);
   const [unreachable] = await unreachableNodes(target);
   if (unreachable !== undefined)
     throw new UnderstudyError(
@@ -75,10 +75,10 @@ async function outdatedClients(
   target: GroupAccess,
   { startTime }: Rotation,
 ): Promise<readonly RedisClient[]> {
-  const since = (Date.now() - Date.parse(startTime)) / 1000;
+  const rotationAgeSeconds = (Date.now() - Date.parse(startTime)) / 1000;
   const user = userOf(target);
   return (await withNodes(target, connectedClients)).filter(
-    (client) => client.user === user && client.age > since,
+    (client) => client.user === user && client.age > rotationAgeSeconds,
   );
 }
 
@@ -132,7 +132,7 @@ async function locationText(target: GroupAccess): Promise<string> {
   return `The new one is in ${secret?.location ?? "the controller's secret"}. ${advice}`;
 }
 
-async function finish(
+async function revokePrevious(
   terminal: Terminal,
   options: RotateOptions,
   target: GroupAccess,
@@ -147,8 +147,8 @@ async function finish(
     ];
     return refused(lines.join('\n'), { reason: 'FormerInUse', former });
   }
-  const running = await whyNotRevoked(target);
-  if (running !== undefined) terminal.err(`${running}\n`);
+  const conflict = await whyNotRevoked(target);
+  if (conflict !== undefined) terminal.err(`${conflict}\n`);
   const requestedAt = performance.now();
   await target.request(endFormerAnnotation, () => open.startTime);
   if (await untilTrue(target, options.timeout, (status) => status.passwordRotation === undefined)) {

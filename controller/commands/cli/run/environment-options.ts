@@ -33,19 +33,19 @@ const features = [
  * pods keep running there, and a default could select other groups.
  */
 export function applyEnvironment(command: Command): Mistakes {
-  const mistakes: Mistakes = skippedLines(serviceOptions(), process.env);
+  const mistakes: Mistakes = skippedLines(readOptionsFile(), process.env);
   const options = command.options.filter(({ required }) => required);
   const names = [...options.map((option) => variableOf(option.name())), ...otherVariables];
   for (const name of Object.keys(process.env)) {
-    const meant = closest(name.toUpperCase(), names);
-    if (name === meant) removeComment(name, mistakes);
+    const closestName = closest(name.toUpperCase(), names);
+    if (name === closestName) removeComment(name, mistakes);
     else if (names.includes(`${name}_FROM`))
       mistakes.set(
         name,
         `${name} is not an option. Put its value into a file, and name that with ${name}_FROM.`,
       );
-    else if (distance(name.toUpperCase(), meant) <= 2 && !unitVariables.includes(name))
-      mistakes.set(name, `${name} is not an option. Did you mean ${meant}?`);
+    else if (distance(name.toUpperCase(), closestName) <= 2 && !unitVariables.includes(name))
+      mistakes.set(name, `${name} is not an option. Did you mean ${closestName}?`);
   }
   for (const option of options) applyVariable(command, option, mistakes);
   if (command.opts().kubernetes !== true)
@@ -59,7 +59,7 @@ export function applyEnvironment(command: Command): Mistakes {
 }
 
 /** Reads /etc/default/understudy. Returns '' if this process is not the service, or cannot read the file. */
-function serviceOptions(): string {
+function readOptionsFile(): string {
   try {
     const isService = /\/understudy\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
     const hasCurrentUnit = process.env.UNDERSTUDY_SECRETS_MIRROR !== undefined;

@@ -108,8 +108,9 @@ function hostNames(text: string): readonly string[] {
   throw new InvalidArgumentError('must be host names without scheme or port, such as redis.example.org.');
 }
 
-function parseAddress(text: string, usual: string): string {
-  const [, host = usual, port = ''] = /^(?:([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):)?(\d+)$/.exec(text) ?? [];
+function parseAddress(text: string, defaultHost: string): string {
+  const [, host = defaultHost, port = ''] =
+    /^(?:([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]):)?(\d+)$/.exec(text) ?? [];
   if (port !== '' && Number(port) < 65_536) return `${host}:${port}`;
   throw new InvalidArgumentError('must be HOST:PORT or a port, such as 127.0.0.1:8080.');
 }

@@ -23,7 +23,7 @@ import type { Session } from './admin-logins.ts';
 import type { StorePlan } from './database/store-plan.ts';
 import { askOperator, offerFenceDrills, runStep } from './fence-drills.ts';
 import { awaitSource } from './git/git-plan.ts';
-import { awaitHandOver, type NodeRemovals, refuseAttached } from './removed-nodes.ts';
+import { awaitHandOver, type NodeRemovals, refuseIfReplicating } from './removed-nodes.ts';
 import { choiceOf } from './service-group.ts';
 import { type SetupRecord, writeRecord } from './setup-record.ts';
 
@@ -43,8 +43,8 @@ export function activate(
     await endLoginBackoff(access.group, access.secrets);
     await settle();
     await awaitController(access);
-    const unsynced = await awaitSource(session, access, choice);
-    if (unsynced !== undefined) return unsynced;
+    const syncFailure = await awaitSource(session, access, choice);
+    if (syncFailure !== undefined) return syncFailure;
     if (!isDeepStrictEqual(installedFields(await access.read()), installedFields(group))) return undefined;
     if (record.isUnfinished) {
       const staysPaused = session.flags.paused === true || gitOriginOf(await access.read())?.committed.paused;
@@ -53,7 +53,8 @@ export function activate(
       await writeRecord(group.metadata.name, { ...record, isUnfinished: false });
     }
     if (needed.length > 0) return awaitHandOver(session, access);
-    const outcome = (await refuseAttached(access, record)) ?? (await awaitProtection(session, access));
+    const outcome =
+      (await refuseIfReplicating(access, record)) ?? (await awaitFailoverReady(session, access));
     return runFinalChecks(session, choice, outcome);
   });
 }
@@ -144,7 +145,7 @@ async function resumeAfterPlan(
   return undefined;
 }
 
-async function awaitProtection({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
+async function awaitFailoverReady({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
   const { metadata, spec } = await access.read();
   if (spec.paused) {
     const text = `${metadata.name} is up to date, and stays paused. To resume it, run: ${operatorCommand(access, 'resume')}`;
@@ -153,18 +154,18 @@ async function awaitProtection({ terminal }: Session, access: GroupAccess): Prom
   terminal.err(
     `Waiting up to ${readySeconds} s until a failover would succeed. Ctrl-C ends only the wait.\n`,
   );
-  const shown = new Set<string>();
+  const shownReasons = new Set<string>();
   const isDone = await untilTrue(access, readySeconds, (status) => {
     const unmet = status.conditions?.find(
       (one) => ['Ready', 'FailoverReady'].includes(one.type) && one.status !== 'True',
     );
-    if (unmet !== undefined && !isTrue(status, 'Paused') && !shown.has(unmet.reason)) {
-      shown.add(unmet.reason);
+    if (unmet !== undefined && !isTrue(status, 'Paused') && !shownReasons.has(unmet.reason)) {
+      shownReasons.add(unmet.reason);
       terminal.err(`      ${unmet.message}\n`);
     }
-    const isCurrent = spec.nodes.every(({ name }) => status.nodes?.some((node) => node.name === name));
+    const listsAllNodes = spec.nodes.every(({ name }) => status.nodes?.some((node) => node.name === name));
     return (
-      isCurrent &&
+      listsAllNodes &&
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
       (isStandbyReady(spec, status) ||

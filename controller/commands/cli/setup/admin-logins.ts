@@ -84,7 +84,7 @@ export async function logIn(
   const checked: AdminLogin[] = [];
   for (const [index, login] of logins.entries()) {
     const failure = failures[index];
-    const isRebuilt = hasOtherKey(login, failure) && login.hostKeys.knownFrom === controllerKeys;
+    const isRebuilt = isHostKeyMismatch(login, failure) && login.hostKeys.knownFrom === controllerKeys;
     if (failure !== undefined && !isRebuilt) throw loginError(login, failure);
     checked.push(isRebuilt ? await confirmChangedKey(session, login) : login);
   }
@@ -187,12 +187,12 @@ async function loginFailure({ place, options }: AdminLogin): Promise<string | un
   return code === 0 ? undefined : stderr;
 }
 
-const hasOtherKey = ({ hostKeys }: AdminLogin, stderr = ''): boolean =>
+const isHostKeyMismatch = ({ hostKeys }: AdminLogin, stderr = ''): boolean =>
   hostKeys.knownFrom !== undefined && stderr.includes('Host key verification failed');
 
 function loginError(login: AdminLogin, stderr: string): UnderstudyError {
   const [{ place }, { host, port, knownFrom = '' }] = [login, login.hostKeys];
-  const advice = hasOtherKey(login, stderr)
+  const advice = isHostKeyMismatch(login, stderr)
     ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
     : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
   return new UnderstudyError(
@@ -203,15 +203,15 @@ function loginError(login: AdminLogin, stderr: string): UnderstudyError {
 
 /** Runs a shell script as root, and returns its stdout. */
 export async function asRoot({ user, place, run }: AdminLogin, script: string): Promise<string> {
-  const ran = await run({
+  const result = await run({
     command: user === 'root' ? 'sh -e' : 'sudo -n sh -e',
     stdin: script,
     limitMs: 60_000,
   });
-  if (ran.kind === 'ended' && ran.code === 0) return ran.stdout;
+  if (result.kind === 'ended' && result.code === 0) return result.stdout;
   throw new UnderstudyError(
     'EditFailed',
-    `${place}: ${ran.kind === 'lost' ? ran.detail : lastLine(ran.stderr) || `exit code ${ran.code}`}`,
+    `${place}: ${result.kind === 'lost' ? result.detail : lastLine(result.stderr) || `exit code ${result.code}`}`,
   );
 }
 

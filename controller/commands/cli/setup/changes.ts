@@ -61,7 +61,7 @@ export const textTerminal = (terminal: Terminal, { json }: ChangeFlags): Termina
   json === true ? { ...terminal, out: terminal.err } : terminal;
 
 /** Prints the changes and asks for confirmation. Returns an outcome if the command must stop here. */
-export async function review(
+export async function reviewChanges(
   terminal: Terminal,
   changes: readonly Listed[],
   flags: ChangeFlags,

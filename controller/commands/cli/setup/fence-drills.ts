@@ -45,9 +45,9 @@ export async function offerFenceDrills(outcome: CommandOutcome, offer: FenceOffe
   const [possible = [], impossible = []] = [true, false].map((wanted) =>
     untested.filter(({ isPossible }) => isPossible === wanted).map(({ name }) => name),
   );
-  const ended = await offerDrills(outcome, offer, possible);
-  if (impossible.length === 0) return ended;
-  return withAdvice(ended, `${untestedText(impossible)} For that drill, add powerOn to the fence.`);
+  const drillOutcome = await offerDrills(outcome, offer, possible);
+  if (impossible.length === 0) return drillOutcome;
+  return withAdvice(drillOutcome, `${untestedText(impossible)} For that drill, add powerOn to the fence.`);
 }
 
 const untestedText = (nodes: readonly string[]): string =>

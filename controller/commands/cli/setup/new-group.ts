@@ -55,25 +55,25 @@ export async function newGroup(
   const options = await surveyOptions(logins, flags);
   const hosts = await survey(options);
   terminal.out(`${hosts.map(hostSummary).join('\n')}\n`);
-  const again = (...more: string[]): string =>
+  const retryCommand = (...more: string[]): string =>
     operatorCommand({}, 'setup', ...setupArguments(flags), ...options.places, ...more);
   const staysPaused = flags.paused === true;
-  const found = obstaclesOf(hosts, again, { staysPaused }).filter(
+  const findings = obstaclesOf(hosts, retryCommand, { staysPaused }).filter(
     ({ subject }) => traitsOf(subject).setup !== 'fixes',
   );
   // A paused controller does not compete with Sentinel.
   const isAccepted = (reason: string): boolean =>
     traitsOf(reason).setup === 'warns' || (staysPaused && reason === Reason['other-agent']);
-  const obstacles = found.filter(({ subject }) => !isAccepted(subject));
+  const obstacles = findings.filter(({ subject }) => !isAccepted(subject));
   if (obstacles.length > 0) {
     const hint =
-      blockingObstacles(hosts, again).length > 0
+      blockingObstacles(hosts, retryCommand).length > 0
         ? []
         : ['If this is intended, write the group by hand: see "New hosts" in docs/two-hosts.md.'];
     const lines = ['Nothing was changed. Fix this first:', ...doctorLines(obstacles, terminal), ...hint];
     return refused(lines.join('\n'), { obstacles });
   }
-  if (found.length > 0) terminal.out(['', 'Warnings:', ...doctorLines(found, terminal), ''].join('\n'));
+  if (findings.length > 0) terminal.out(['', 'Warnings:', ...doctorLines(findings, terminal), ''].join('\n'));
   await checkUnmanaged(serviceFolder, hosts);
   const name = groupName(flags.name ?? flags.group, hosts);
   const links = await linksBetween(options, hosts);
@@ -83,7 +83,7 @@ export async function newGroup(
     ? timingsFor([...links, ...(await linksFromHere(hosts))], 'one')
     : timingsFor(links, 'onEachNode');
   terminal.out(`${timings.message}\n`);
-  const hasLease = !(hasOneController && (await isOneOfPair(hosts)));
+  const hasLease = !(hasOneController && (await runsOnOneOfTwoNodes(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines });
   return finishDraft(name, text, options, await serviceGroups(flags));
@@ -92,7 +92,7 @@ export async function newGroup(
 const noLeaseMessage =
   'This machine is one of the two nodes, so the group gets no lease unless it has programs. With one, the loss of this machine would stop the writes on the other.';
 
-async function isOneOfPair(hosts: readonly SurveyedHost[]): Promise<boolean> {
+async function runsOnOneOfTwoNodes(hosts: readonly SurveyedHost[]): Promise<boolean> {
   if (hosts.length > 2) return false;
   return (await Promise.all(hosts.map(({ address }) => isOwnMachine(address)))).includes(true);
 }
@@ -110,12 +110,13 @@ async function finishDraft(
       `The service already has a group ${name} on other hosts. Choose another name with --name.`,
     );
   // Groups do not share a password file: a rotation of one would rotate the other.
-  const stored = (await textOf(`${secretsFolder}/redis-password`)).trim();
-  const isTaken =
-    others.length > 0 || (stored !== '' && stored !== (options.password ?? (await passwordAt(options, 0))));
+  const storedPassword = (await textOf(`${secretsFolder}/redis-password`)).trim();
+  const needsOwnPasswordFile =
+    others.length > 0 ||
+    (storedPassword !== '' && storedPassword !== (options.password ?? (await passwordAt(options, 0))));
   const draft = text
     .replaceAll('/run/credentials/understudy.service', secretsFolder)
-    .replace('/redis-password', isTaken ? `/${name}-redis-password` : '$&');
+    .replace('/redis-password', needsOwnPasswordFile ? `/${name}-redis-password` : '$&');
   const parsed = parseFailoverGroup(draft, file);
   if (parsed.ok) return { file, group: parsed.group, draft };
   throw new UnderstudyError(

@@ -209,8 +209,8 @@ function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): 
 }
 
 /** Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds it. */
-export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
-  const { file, group, database } = found;
+export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
+  const { file, group, database } = serviceGroup;
   const { name: on, login, enabledUnits, missingUnits } = node;
   refuseSecondGroup(group, node);
   if (missingUnits.length > 0)
@@ -248,7 +248,7 @@ export function nodeChanges(found: ServiceGroup, node: NodeState, isFirstSetup: 
       details: [...installedParts(group, node), ...partsKeptOnRemoval(group)],
       undo: 'A teardown removes them. It keeps the sysctl file, since Redis may listen on the virtual IP, and /var/lib/understudy with the epoch and the preserved snapshots',
       apply: async (report) =>
-        report((await runInstaller(choiceOf(found), node)).join('\n      ') || 'up to date'),
+        report((await runInstaller(choiceOf(serviceGroup), node)).join('\n      ') || 'up to date'),
     });
   if (enabledUnits.length > 0)
     changes.push({

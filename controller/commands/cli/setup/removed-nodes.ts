@@ -50,7 +50,7 @@ export interface NodeRemovals {
 }
 
 type Endpoint = RecordedNode['redis'];
-const isSame = (one: Endpoint, other: Endpoint | undefined): boolean =>
+const isSameEndpoint = (one: Endpoint, other: Endpoint | undefined): boolean =>
   one.host === other?.host && one.port === other.port;
 
 /** Lists the nodes of the last setup that have left the spec. Compares addresses, since names may be changed or reused. */
@@ -72,7 +72,8 @@ async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupReco
   const oldLogins = Object.entries(logins).filter(([name]) => !spec.nodes.some((node) => node.name === name));
   // An older record has no `nodes`, so the addresses are derived from its SSH logins.
   return (nodes ?? (await Promise.all(oldLogins.map(fromLogin)))).filter(
-    ({ ssh, redis }) => !spec.nodes.some((node) => isSame(ssh, node.ssh) || isSame(redis, node.redis)),
+    ({ ssh, redis }) =>
+      !spec.nodes.some((node) => isSameEndpoint(ssh, node.ssh) || isSameEndpoint(redis, node.redis)),
   );
 }
 
@@ -86,17 +87,17 @@ export async function nodeRemovals(
   const [{ group }, { forget = [], stateDir }] = [found, session.flags];
   const all = await removedFrom(group, record);
   const choice = { ...choiceOf(found), stateDir };
-  const needed = all.length === 0 ? [] : await withGroup(choice, (access) => stillNeeded(access, all));
+  const needed = all.length === 0 ? [] : await withGroup(choice, (access) => stillInGroup(access, all));
   const member = members.find(({ name }) => forget.includes(name) && !all.some((node) => node.name === name));
   if (member !== undefined)
     throw new UnderstudyError(
       'BadUsage',
       `--forget is for a removed node, but ${member.name} is in spec.nodes. Nothing was changed.`,
     );
-  const keys = await secretFile(group.spec.ssh?.knownHostsFrom);
+  const knownHostsFile = await secretFile(group.spec.ssh?.knownHostsFrom);
   const [reached, pending, advice]: [NodeState[], RecordedNode[], string[]] = [[], [], []];
   for (const node of all.filter((one) => !forget.includes(one.name) && !needed.includes(one))) {
-    const login = await knownLogin(session, await destinationAt(node.place, node.ssh), keys);
+    const login = await knownLogin(session, await destinationAt(node.place, node.ssh), knownHostsFile);
     if (typeof login === 'string') {
       pending.push(node);
       advice.push(
@@ -108,22 +109,22 @@ export async function nodeRemovals(
     // Skip a machine that is still in the spec under another address.
     if (!members.some(({ identity }) => identity === state.identity)) reached.push(state);
   }
-  if (reached.length > 0) await checkIndependent(choice, reached);
+  if (reached.length > 0) await checkSafeToRemove(choice, reached);
   const changes = await Promise.all(
     reached.map(async (node) => [
       ...(await controllerRemoval(session, found, node)),
       ...(await droppedProgramChanges(group, [node], record)),
-      retirement(found, node, record, () => checkIndependent(choice, [node])),
+      uninstallChange(found, node, record, () => checkSafeToRemove(choice, [node])),
       ...restartDropInRemoval(group, node),
     ]),
   );
   return { changes: changes.flat(), pending, needed, advice: advice.join('\n') };
 }
 
-async function stillNeeded(access: GroupAccess, removed: readonly RecordedNode[]): Promise<RecordedNode[]> {
+async function stillInGroup(access: GroupAccess, removed: readonly RecordedNode[]): Promise<RecordedNode[]> {
   const { status } = await access.record();
   const { nodes } = withMembers({ spec: access.group.spec, status }).spec;
-  return removed.filter(({ redis }) => nodes.some((node) => isSame(redis, node.redis)));
+  return removed.filter(({ redis }) => nodes.some((node) => isSameEndpoint(redis, node.redis)));
 }
 
 /** How long setup waits for a removed primary to hand over. That may take a full resync, plus `trialSeconds`. */
@@ -135,16 +136,16 @@ export async function awaitHandOver(
   access: GroupAccess,
 ): Promise<CommandOutcome | undefined> {
   const { spec } = access.group;
-  const staying = (status: Status): string =>
+  const remainingNames = (status: Status): string =>
     withMembers({ spec, status })
       .spec.nodes.filter(isRemoved)
       .map(({ name }) => name)
       .join(' and ');
   if (!spec.paused) {
     terminal.err(`Waiting up to ${handOverSeconds} s for the handover. Ctrl-C ends only the wait.\n`);
-    await untilTrue(access, handOverSeconds, (status) => staying(status) === '');
+    await untilTrue(access, handOverSeconds, (status) => remainingNames(status) === '');
   }
-  const names = staying((await access.record()).status);
+  const names = remainingNames((await access.record()).status);
   if (names === '') return undefined;
   const fact = `${names} has left the spec, but stays in the group until another node has taken over.`;
   const message = spec.paused
@@ -154,20 +155,20 @@ export async function awaitHandOver(
 }
 
 /** Throws unless the primary is among the nodes that stay, and none of them replicates from a removed one. */
-async function checkIndependent(choice: GroupChoice, removed: readonly NodeState[]): Promise<void> {
+async function checkSafeToRemove(choice: GroupChoice, removed: readonly NodeState[]): Promise<void> {
   await checkSettled(choice);
   const { situation, recorded } = await withGroup(choice, (access) => probeBeforeChange(access));
   const { nodes } = situation.observation;
-  const answers = nodes.flatMap(({ redis }) => (redis.state === 'answers' ? redis : []));
+  const servers = nodes.flatMap(({ redis }) => (redis.state === 'answers' ? redis : []));
   const hasPrimary = nodes.some(
     ({ name, redis }) =>
       name === recorded.currentPrimary && redis.state === 'answers' && redis.role === 'primary',
   );
-  const source = removed.find(({ redis }) =>
-    answers.some((one) => one.role === 'replica' && isSame(redis, one.of)),
+  const replicationSource = removed.find(({ redis }) =>
+    servers.some((one) => one.role === 'replica' && isSameEndpoint(redis, one.of)),
   );
-  if (hasPrimary && source === undefined) return;
-  const names = source?.name ?? removed.map(({ name }) => name).join(' or ');
+  if (hasPrimary && replicationSource === undefined) return;
+  const names = replicationSource?.name ?? removed.map(({ name }) => name).join(' or ');
   throw new UnderstudyError(
     'EditFailed',
     `Nothing was removed, because ${names} has left the spec but may still be the primary. Put it back into spec.nodes, switch over, and then remove it. If it is gone for good, follow the advice of: ${operatorCommand(situation, 'status')}`,
@@ -175,7 +176,7 @@ async function checkIndependent(choice: GroupChoice, removed: readonly NodeState
 }
 
 /** Plans to uninstall Understudy from a removed node and to stop its Redis. `check` runs again just before that. */
-function retirement(
+function uninstallChange(
   found: ServiceGroup,
   node: NodeState,
   record: SetupRecord,
@@ -209,7 +210,7 @@ async function controllerRemoval(
 ): Promise<Change[]> {
   if (database === undefined) return [];
   const groups = await serviceGroups(flags);
-  if (groups.some((one) => one.group.spec.nodes.some(({ ssh }) => isSame(node.ssh, ssh)))) return [];
+  if (groups.some((one) => one.group.spec.nodes.some(({ ssh }) => isSameEndpoint(node.ssh, ssh)))) return [];
   const { own } = await machinesOf(group, []);
   if ((await own.run(printIdentity)).trim() === node.identity)
     throw new UnderstudyError(
@@ -225,7 +226,7 @@ async function controllerRemoval(
 }
 
 /** Returns a refusal while a removed node replicates: it would satisfy `min-replicas-to-write` on an isolated primary. */
-export async function refuseAttached(
+export async function refuseIfReplicating(
   access: GroupAccess,
   record: SetupRecord,
 ): Promise<CommandOutcome | undefined> {
@@ -235,7 +236,7 @@ export async function refuseAttached(
   const replicas = nodes
     .flatMap(({ redis }) => (redis.state === 'answers' && redis.role === 'primary' ? redis.replicas : []))
     .filter(({ lagSeconds }) => lagSeconds <= maxLagSeconds);
-  const attached = removed.find(({ redis }) => replicas.some((replica) => isSame(redis, replica)));
+  const attached = removed.find(({ redis }) => replicas.some((replica) => isSameEndpoint(redis, replica)));
   if (attached === undefined) return undefined;
   const message = `${access.group.metadata.name} is not protected yet: ${attached.name} has left the spec, but still replicates and counts for write fencing. Stop its Redis or repair its SSH, and repeat the setup.`;
   return refused(message, { message });

@@ -1,5 +1,5 @@
 import { restoredSettings } from '../../../../reconcilers/plan/settings/apply-overrides.ts';
-import { earlierOn, withEarlier } from '../../../../reconcilers/plan/settings/override-record.ts';
+import { earlierSettingsOn, withEarlier } from '../../../../reconcilers/plan/settings/override-record.ts';
 import { probeForRelease, restoreSettings } from '../../../loop/pass/release-nodes.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { withGroup } from '../../access/open-group.ts';
@@ -14,25 +14,25 @@ type Settings = SetupRecord['settings'];
  */
 export function restoreRedis(
   choice: GroupChoice,
-  found: Settings,
+  atSetup: Settings,
 ): Promise<{ resets: Settings; left: string[] }> {
   return withGroup(choice, async (access) => {
     let { status } = await access.record();
-    for (const [node, values] of Object.entries(found))
-      status = withEarlier(status, node, { ...values, ...earlierOn(status, node) });
+    for (const [node, values] of Object.entries(atSetup))
+      status = withEarlier(status, node, { ...values, ...earlierSettingsOn(status, node) });
     return withNodes(access, async (connected) => {
       const nodes = new Map(connected.map((node) => [node.name, node]));
       const group = await probeForRelease({ group: access.group, nodes, status }, Date.now());
       const resets = group.nodes.map((node) => {
-        const after = { ...node.data?.config, ...restoredSettings(group, node, 'released') };
-        const earlier = Object.entries(earlierOn(status, node.name) ?? {});
+        const restoredConfig = { ...node.data?.config, ...restoredSettings(group, node, 'released') };
+        const earlier = Object.entries(earlierSettingsOn(status, node.name) ?? {});
         return [
           node.name,
-          Object.fromEntries(earlier.filter(([name, value]) => (after[name] ?? value) === value)),
+          Object.fromEntries(earlier.filter(([name, value]) => (restoredConfig[name] ?? value) === value)),
         ];
       });
       const left = await restoreSettings(group, nodes, 'released');
-      return { resets: { ...found, ...Object.fromEntries(resets) }, left };
+      return { resets: { ...atSetup, ...Object.fromEntries(resets) }, left };
     });
   });
 }

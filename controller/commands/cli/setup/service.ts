@@ -14,7 +14,7 @@ const units = ['understudy-secrets.service', service];
 const unitPath = (unit: string): string => `/etc/systemd/system/${unit}`;
 const isPackaged = (): boolean => existsSync(`/lib/systemd/system/${service}`);
 
-export function checkMachine(): void {
+export function checkRootAndSystemd(): void {
   if (process.getuid?.() !== 0)
     throw new UnderstudyError('BadUsage', 'This command manages a system service. Run it as root.');
   if (!existsSync('/run/systemd/system'))

@@ -13,7 +13,7 @@ import {
   type Change,
   changeDocuments,
   type Listed,
-  review,
+  reviewChanges,
   type SetupFlags,
   textTerminal,
   thisMachine,
@@ -28,7 +28,7 @@ import { type DraftedGroup, newGroup, surveyOptions } from './new-group.ts';
 import { inspectNodes, type NodeState, nodeChanges, programsOf } from './node-changes.ts';
 import { type NodeRemovals, nodeRemovals } from './removed-nodes.ts';
 import { hostKeyChanges, keyChanges, passwordChanges } from './secret-changes.ts';
-import { checkMachine } from './service.ts';
+import { checkRootAndSystemd } from './service.ts';
 import {
   choiceOf,
   chosenGroup,
@@ -47,7 +47,7 @@ export async function setupCommand(
   flags: SetupFlags,
 ): Promise<ExitCode> {
   const destinations = await Promise.all([...new Set(places)].map((place) => destinationOf(place)));
-  checkMachine();
+  checkRootAndSystemd();
   if (unfinishedTeardown() !== undefined)
     throw new UnderstudyError(
       'EditFailed',
@@ -124,7 +124,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     summary: `Record what teardown restores in ${recordFile(metadata.name)}`,
     apply: () => writeRecord(metadata.name, record),
   };
-  const recording = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
+  const recordChanges = isDeepStrictEqual(record, await readRecord(metadata.name)) ? [] : [save];
   const installations = nodes.flatMap((node) => nodeChanges(store.during, node, record.isUnfinished));
   // The service comes last: logins that fail before its user exists could get this machine banned.
   const changes = [
@@ -133,23 +133,23 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     // Clean up removed nodes and programs before the record drops them, and before a program's successor may start.
     ...removals.changes,
     ...(await droppedProgramChanges(found.group, nodes, previous)),
-    ...recording,
+    ...recordChanges,
     ...store.draft,
     ...(await primaryLast(found, installations, flags)),
     ...git.configure,
     ...(await store.services({
       hasNewSecrets: secrets.length + store.fetch.length > 0,
-      hasNewRecord: recording.length > 0,
+      hasNewRecord: recordChanges.length > 0,
     })),
     ...git.retire,
   ];
   const listed = [
     ...changes,
     ...git.effects,
-    ...(record.isUnfinished && flags.paused !== true ? [resumption] : []),
+    ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : []),
   ];
   const outcome =
-    (await review(terminal, listed, flags)) ??
+    (await reviewChanges(terminal, listed, flags)) ??
     (await applyChanges(terminal, changes)) ??
     (await activate(session, store, record, removals)) ??
     (await setUpAgain(session, metadata.name, listed));
@@ -190,7 +190,7 @@ async function setUpAgain(first: Session, group: string, made: readonly Listed[]
   return { ...outcome, document: { ...outcome.document, changes } };
 }
 
-const resumption = {
+const resumeStep = {
   on: 'every node',
   summary: "Show the controller's plan for Redis, and resume the group",
   details: overrides.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
@@ -208,14 +208,14 @@ async function nextRecord(
   for (const [index, { name, redis }] of group.spec.nodes.entries())
     if (group.spec.paused && nodes[index]?.isNew)
       found[name] = await settingsAt({ ...options, port: redis.port }, index, implicitSettings);
-  const isFirst = previous === undefined && nodes.every(({ isNew }) => isNew);
+  const isFirstSetup = previous === undefined && nodes.every(({ isNew }) => isNew);
   const programs = programsOf(group);
   return {
-    isUnfinished: group.spec.paused && (draft !== undefined || (previous?.isUnfinished ?? isFirst)),
+    isUnfinished: group.spec.paused && (draft !== undefined || (previous?.isUnfinished ?? isFirstSetup)),
     logins: Object.fromEntries(nodes.map(({ name, login }) => [name, login.place])),
     settings: { ...found, ...settings },
     enabled: [...new Set([...enabled, ...nodes.flatMap(({ enabledUnits }) => enabledUnits)])],
-    disabled: isFirst
+    disabled: isFirstSetup
       ? programs.filter((unit) => nodes.every(({ enabledUnits }) => !enabledUnits.includes(unit)))
       : disabled,
     programs,

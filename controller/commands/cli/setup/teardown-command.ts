@@ -15,7 +15,7 @@ import {
   type Change,
   type ChangeFlags,
   changeDocuments,
-  review,
+  reviewChanges,
   textTerminal,
   thisMachine,
   withAdvice,
@@ -35,7 +35,7 @@ import {
 } from './node-changes.ts';
 import { nodeRemovals } from './removed-nodes.ts';
 import { restoreRedis } from './restore-redis.ts';
-import { checkMachine, service, serviceRemoval, stopService, systemctl } from './service.ts';
+import { checkRootAndSystemd, service, serviceRemoval, stopService, systemctl } from './service.ts';
 import {
   checkSettled,
   choiceOf,
@@ -57,7 +57,7 @@ import {
   writeRecord,
 } from './setup-record.ts';
 
-interface Removal extends ServiceGroup {
+interface Teardown extends ServiceGroup {
   readonly stateDir: string | undefined;
   readonly record: SetupRecord;
   readonly primary: string;
@@ -67,18 +67,18 @@ interface Removal extends ServiceGroup {
 
 /** Undoes setup, or an installation made by hand. Every node must be reachable. */
 export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): Promise<ExitCode> {
-  checkMachine();
-  const found = await findRemoval(flags);
+  checkRootAndSystemd();
+  const found = await findTeardown(flags);
   if (found === undefined)
     return printOutcome(terminal, flags, done('The service has no group: nothing to undo.', { changes: [] }));
   const { group, primary, others } = found;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
     const logins = await logInToNodes(session, found, []);
     // Another group on the same Redis unit that the service does not know is this group under a previous name.
-    const isPrevious = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
+    const isPreviousName = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
     const nodes = (await inspectNodes(group, logins)).map((node) => ({
       ...node,
-      otherGroups: node.otherGroups.filter(isPrevious),
+      otherGroups: node.otherGroups.filter(isPreviousName),
     }));
     const names = [group.metadata.name, ...new Set(nodes.flatMap(({ otherGroups }) => otherGroups))];
     const removal = {
@@ -114,7 +114,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     ];
     const text = `${group.metadata.name} is no longer managed. ${primary} stays primary and keeps its programs; there is no failover. Backups and preserved snapshots were kept.`;
     return withAdvice(
-      (await review(session.terminal, changes, flags)) ??
+      (await reviewChanges(session.terminal, changes, flags)) ??
         (await applyChanges(terminal, changes)) ??
         done(text, { group: group.metadata.name, primary, changes: changeDocuments(changes) }),
       advice.join('\n'),
@@ -124,7 +124,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
 }
 
 /** Plans to stop following Git if this is the last group. Otherwise checks that the repository no longer has the group. */
-async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+async function leaveGit(removal: Teardown, logins: readonly AdminLogin[]): Promise<Change[]> {
   const { group, database, others, stateDir } = removal;
   if (others.length === 0) {
     const { own, nodes } = await machinesOf(group, logins);
@@ -135,7 +135,7 @@ async function leaveGit(removal: Removal, logins: readonly AdminLogin[]): Promis
 }
 
 /** Plans to move a group from the database to a file on this machine, since the later steps work on that file. */
-async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): Promise<Change[]> {
+async function leaveDatabase(removal: Teardown, logins: readonly AdminLogin[]): Promise<Change[]> {
   const { group, database, others } = removal;
   if (database === undefined && (others.length > 0 || !usesDatabase())) return [];
   const machines = await machinesOf(group, logins);
@@ -148,7 +148,7 @@ async function leaveDatabase(removal: Removal, logins: readonly AdminLogin[]): P
   );
 }
 
-async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> | undefined> {
+async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'> | undefined> {
   const flags = { ...given, fileMode: true };
   const { stateDir } = flags;
   const all = await serviceGroups(flags);
@@ -165,7 +165,7 @@ async function findRemoval(given: ChangeFlags): Promise<Omit<Removal, 'record'> 
 }
 
 /** Plans to stop the controller, so that it cannot act during the cleanup, and to restore the Redis settings. */
-function releaseGroup({ file, group, stateDir, record, primary, others }: Removal): Change {
+function releaseGroup({ file, group, stateDir, record, primary, others }: Teardown): Change {
   const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
@@ -194,7 +194,7 @@ function releaseGroup({ file, group, stateDir, record, primary, others }: Remova
   };
 }
 
-function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState): Change[] {
+function nodeRemoval({ file, group, record, primary }: Teardown, node: NodeState): Change[] {
   const { name: on, login } = node;
   // A program that was added later was never enabled, because the controller started it.
   const wasAdded = (unit: string): boolean =>
@@ -232,7 +232,7 @@ function nodeRemoval({ file, group, record, primary }: Removal, node: NodeState)
 
 /** Deletes the secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
 async function fileRemoval(
-  { file, group: { spec }, others }: Removal,
+  { file, group: { spec }, others }: Teardown,
   names: readonly string[],
 ): Promise<Change> {
   const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];

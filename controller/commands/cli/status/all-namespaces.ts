@@ -19,17 +19,17 @@ export async function statusOfAll(
   const records = await Promise.all((await listAllNamespaces(options)).map(lastRecord));
   const groups = records.map((record) => {
     const [namespace = '', group = ''] = record.location.split('/');
-    const account = recordedHealth(record, Date.now());
-    const [ready, failover] = [conditionOf(account, 'Ready'), conditionOf(account, 'FailoverReady')];
+    const health = recordedHealth(record, Date.now());
+    const [ready, failover] = [conditionOf(health, 'Ready'), conditionOf(health, 'FailoverReady')];
     return {
       namespace,
       group,
       currentPrimary: record.status.currentPrimary,
-      ready: isReady(account),
+      ready: isReady(health),
       failoverReady: failover?.status === 'True',
       reason: (ready?.status === 'True' && failover?.status !== 'True' ? failover : ready)?.reason,
       controllerRunning: record.controllerRunning,
-      findings: account.findings,
+      findings: health.findings,
     };
   });
   const rows = groups.map(({ namespace, group, currentPrimary = '–', ready, failoverReady, reason = '–' }) =>

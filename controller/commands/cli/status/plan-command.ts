@@ -1,7 +1,7 @@
 import { withFormerNames } from '../../../../crd/former-names.ts';
 import type { Action } from '../../../../reconcilers/action.ts';
 import { derive } from '../../../../reconcilers/facts/derive.ts';
-import { editCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
+import { pendingEditCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
 import { keepalive } from '../../../../reconcilers/plan/settings/imposed-keepalive.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
@@ -33,7 +33,7 @@ export function asResumed(view: GroupView): GroupView {
 
 function planDocument({ document, controllerRunning, situation, decision }: GroupView): object {
   const { verdict, epoch, plan, actions, lookAgainInMs } = decision;
-  const costs = editCosts(derive(situation));
+  const costs = pendingEditCosts(derive(situation));
   return {
     group: document.group.metadata.name,
     controllerRunning,

@@ -44,30 +44,30 @@ interface StatusReport extends CommandOutcome {
   readonly error?: UnderstudyError;
 }
 
-const codeOf = (account: GroupHealth): ExitCode => (isReady(account) ? ExitCode.done : ExitCode.failed);
+const healthExitCode = (health: GroupHealth): ExitCode => (isReady(health) ? ExitCode.done : ExitCode.failed);
 
 export function probeReport(view: GroupView, page: Page): StatusReport {
   const { document, controllerRunning, recorded: status, recordProblem, leader, situation, decision } = view;
-  const account = healthOf(view);
+  const health = healthOf(view);
   const nodes = (decision.status.nodes ?? []).map((node) => {
-    const seen = situation.observation.nodes.find((one) => one.name === node.name);
-    return { ...node, redis: seen?.redis.state, host: seen?.host.state };
+    const observed = situation.observation.nodes.find((one) => one.name === node.name);
+    return { ...node, redis: observed?.redis.state, host: observed?.host.state };
   });
   const { current: currentPrimary, analysis } = decision.verdict;
   return {
-    code: codeOf(account),
+    code: healthExitCode(health),
     text: statusText(view, page),
     document: {
       ...groupDocument(
         document,
         { controllerRunning, status },
-        account,
+        health,
         onWall(situation.wall, situation.now),
       ),
       recordProblem,
       leader,
       worstDowntime: downtimeOf(view),
-      observation: { currentPrimary, analysis, conditions: account.conditions, nodes },
+      observation: { currentPrimary, analysis, conditions: health.conditions, nodes },
     },
   };
 }
@@ -81,16 +81,16 @@ export async function recordReport(
 ): Promise<StatusReport> {
   if (!(error instanceof UnderstudyError)) throw error;
   const sources = access === undefined ? await invalidDocuments(choice) : [access];
-  const read = await Promise.all(sources.map(lastRecord)).catch(() => []);
-  const records = read.filter(({ status }) => status.conditions !== undefined);
+  const allRecords = await Promise.all(sources.map(lastRecord)).catch(() => []);
+  const records = allRecords.filter(({ status }) => status.conditions !== undefined);
   const now = Date.now();
   const text = records.map((record) => `${recordText(record, now, page)}\n`).join('');
   const [record] = records;
   // Recorded status decides the exit code if the controller is remote, or reaches nodes that this command cannot.
   if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {
-    const account = recordedHealth(record, now);
-    const document = { ...groupDocument(access, record, account, now), probeProblem: error.message };
-    return { code: codeOf(account), text, document, error };
+    const health = recordedHealth(record, now);
+    const document = { ...groupDocument(access, record, health, now), probeProblem: error.message };
+    return { code: healthExitCode(health), text, document, error };
   }
   const document = {
     outcome: 'error',
@@ -108,18 +108,18 @@ export async function recordReport(
 function groupDocument(
   { group, location }: GroupDocument,
   { controllerRunning, status }: Pick<LastRecord, 'controllerRunning' | 'status'>,
-  account: GroupHealth,
+  health: GroupHealth,
   now: number,
 ): object {
   const { primary, paused, nodes, units } = withoutRemoved(group).spec;
   return {
     group: group.metadata.name,
     file: location,
-    ready: isReady(account),
-    headline: headlines(account, group.spec, now)
+    ready: isReady(health),
+    headline: headlines(health, group.spec, now)
       .map(({ text }) => text.message)
       .join('\n'),
-    findings: account.findings,
+    findings: health.findings,
     controllerRunning,
     spec: { primary, paused, nodes: nodes.map(({ name }) => name), units: units.map(({ name }) => name) },
     // The timeline has its own command.

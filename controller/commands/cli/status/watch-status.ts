@@ -8,7 +8,7 @@ import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
 import { probeReport, recordReport } from './status-command.ts';
 
-const everyMs = 1_000;
+const refreshMs = 1_000;
 // ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.
 const screen = {
   open: '\u001b[?1049h\u001b[?25l\u001b[?7l',
@@ -20,25 +20,26 @@ const screen = {
 
 /** Refreshes the status every second until q or Ctrl-C. The exit code is that of the last refresh. */
 export async function watchStatus(terminal: Terminal, choice: GroupChoice): Promise<ExitCode> {
-  const ended = new AbortController();
-  const release = terminal.isInteractive ? listenForQuit(ended) : () => undefined;
+  const quit = new AbortController();
+  const stopListening = terminal.isInteractive ? listenForQuit(quit) : () => undefined;
   if (terminal.isInteractive) terminal.raw('stdout', screen.open);
-  let last: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
+  let lastPage: { text: string; code: ExitCode } = { text: '', code: ExitCode.failed };
   const source = new StatusSource(choice);
   try {
-    while (!ended.signal.aborted && !terminal.isClosed) {
-      last = await source.page(terminal);
-      last.text = terminal.masker.mask(last.text);
-      if (terminal.isInteractive) terminal.raw('stdout', frame(last.text, terminal.rows));
-      else terminal.out(`${last.text}\n`);
-      await delay(everyMs, undefined, { signal: ended.signal }).catch(() => undefined);
+    while (!quit.signal.aborted && !terminal.isClosed) {
+      lastPage = await source.page(terminal);
+      lastPage.text = terminal.masker.mask(lastPage.text);
+      if (terminal.isInteractive) terminal.raw('stdout', frame(lastPage.text, terminal.rows));
+      else terminal.out(`${lastPage.text}\n`);
+      await delay(refreshMs, undefined, { signal: quit.signal }).catch(() => undefined);
     }
   } finally {
     source.close();
-    release();
-    if (terminal.isInteractive) terminal.raw('stdout', `${screen.close}${terminalOutput(last.text, true)}`);
+    stopListening();
+    if (terminal.isInteractive)
+      terminal.raw('stdout', `${screen.close}${terminalOutput(lastPage.text, true)}`);
   }
-  return last.code;
+  return lastPage.code;
 }
 
 /** Overwrites the previous frame line by line, to avoid flicker. Lines beyond the terminal's height are dropped. */
@@ -79,9 +80,9 @@ class StatusSource {
   }
 }
 
-function listenForQuit(ended: AbortController): () => void {
+function listenForQuit(quit: AbortController): () => void {
   const { stdin } = process;
-  const end = () => ended.abort();
+  const end = () => quit.abort();
   const onKey = (key: Buffer) => {
     // In raw mode Ctrl-C comes as a character, and so does Ctrl-D.
     if (['q', 'Q', '\u0003', '\u0004'].includes(key.toString('latin1'))) end();

@@ -39,19 +39,19 @@ interface CheckedMove {
 export async function checkMove(access: GroupAccess, to: string): Promise<CheckedMove> {
   try {
     const view = await (access.isRemote === true ? reliableProbe(access) : probeBeforeChange(access));
-    if (knowsLessThanController(view)) return await checkByRecord(access, to);
+    if (knowsLessThanController(view)) return await checkByStatus(access, to);
     const { recorded } = view;
     const from = view.decision.verdict.current;
     const request = moveRequest(recorded, to, from);
     const isThere = isPrimaryAlready(view, to);
     return { recorded, from, request, isThere, refusal: whyRefused(view, request) };
   } catch (error) {
-    if (access.isRemote === true && error instanceof UnderstudyError) return checkByRecord(access, to);
+    if (access.isRemote === true && error instanceof UnderstudyError) return checkByStatus(access, to);
     throw error;
   }
 }
 
-async function checkByRecord(access: GroupAccess, to: string): Promise<CheckedMove> {
+async function checkByStatus(access: GroupAccess, to: string): Promise<CheckedMove> {
   const isRunning = await access.isControllerRunning();
   const { status: recorded } = await access.record();
   const { currentPrimary: from, transition } = recorded;
@@ -110,28 +110,28 @@ async function submitAndFollow(
 const notStarted = (to: string): string => `the controller has not started the switchover to ${to} yet`;
 
 /** Adds a full stop, unless the step has one or ends with a command: the stop would be pasted with it. */
-const lastStep = (step: string): string => (/\.$| run(?: there)?: /.test(step) ? step : `${step}.`);
+const withFullStop = (step: string): string => (/\.$| run(?: there)?: /.test(step) ? step : `${step}.`);
 
 async function unfinishedOutcome(
   access: GroupAccess,
   from: string | undefined,
   outcome: Unfinished,
-  reached: { readonly to: string; readonly seconds: number; readonly message: string },
+  lastState: { readonly to: string; readonly seconds: number; readonly message: string },
 ): Promise<CommandOutcome> {
-  const { to, seconds, message } = reached;
-  const wanted = (await access.read().catch(() => undefined))?.spec.primary ?? to;
+  const { to, seconds, message } = lastState;
+  const specPrimary = (await access.read().catch(() => undefined))?.spec.primary ?? to;
   const text = [
     outcome === 'interrupted'
-      ? `The switchover to ${to} continues without this command. Last step: ${lastStep(message)}`
-      : `The switchover to ${to} is not complete after ${seconds.toFixed(1)} s. Last step: ${lastStep(message)}`,
-    ...(wanted === to ? [] : [`Another edit or a sync has set spec.primary to ${wanted} since.`]),
+      ? `The switchover to ${to} continues without this command. Last step: ${withFullStop(message)}`
+      : `The switchover to ${to} is not complete after ${seconds.toFixed(1)} s. Last step: ${withFullStop(message)}`,
+    ...(specPrimary === to ? [] : [`Another edit or a sync has set spec.primary to ${specPrimary} since.`]),
     ...((await access.isControllerRunning())
       ? []
       : [`The controller has stopped. ${access.controllerAdvice.start.message}`]),
     `To watch it, run: ${operatorCommand(access, 'status', '--watch')}`,
-    ...(from === undefined || wanted !== to ? [] : [cancelAdvice(access, from)]),
+    ...(from === undefined || specPrimary !== to ? [] : [cancelAdvice(access, from)]),
   ].join('\n');
-  return { code: ExitCode.timeout, text, document: { outcome, ...reached } };
+  return { code: ExitCode.timeout, text, document: { outcome, ...lastState } };
 }
 
 function finalOutcome(

@@ -25,18 +25,19 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
   if (status.transition !== undefined) return undefined;
   const { currentPrimary, lastRequestedPrimary, lastTransition, failedAttempt, history = [] } = status;
   // Count a transition that was already open at the request: the same switchover may have been requested before.
-  const first = before.transition?.epoch ?? (before.epoch ?? 0) + 1;
-  const record = lastTransition !== undefined && lastTransition.epoch >= first ? lastTransition : undefined;
+  const firstEpoch = before.transition?.epoch ?? (before.epoch ?? 0) + 1;
+  const record =
+    lastTransition !== undefined && lastTransition.epoch >= firstEpoch ? lastTransition : undefined;
   if (failedAttempt?.to === to && failedAttempt.time !== before.failedAttempt?.time) {
     const { reason, message } = failedAttempt;
     const retryTime = waitsForPerson(failedAttempt) ? undefined : failedAttempt.retryTime;
-    const isBack = failedAttempt.back === undefined && areUnitsStarted(status);
-    return isBack ? { kind: 'rolledBack', reason, message, retryTime } : undefined;
+    const isRolledBack = failedAttempt.back === undefined && areUnitsStarted(status);
+    return isRolledBack ? { kind: 'rolledBack', reason, message, retryTime } : undefined;
   }
   if (currentPrimary === to && lastRequestedPrimary === to)
     return record === undefined ? { kind: 'done' } : { kind: 'done', record };
-  const wasMade = history.some((change) => change.to === to && change.epoch >= first);
-  if (record !== undefined && record.to !== to && (lastRequestedPrimary === to || wasMade))
+  const hadReachedTarget = history.some((change) => change.to === to && change.epoch >= firstEpoch);
+  if (record !== undefined && record.to !== to && (lastRequestedPrimary === to || hadReachedTarget))
     return {
       kind: 'superseded',
       reason: record.cause,

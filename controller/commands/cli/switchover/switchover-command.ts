@@ -5,7 +5,7 @@ import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { CommandOutcome } from '../outcome.ts';
 import { shouldWait, type WaitFlags } from '../program-frame.ts';
-import { requested, withGitWarning } from '../spec-edit.ts';
+import { requestedOutcome, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 import { checkMove, movePrimary } from './move-primary.ts';
 
@@ -21,17 +21,17 @@ export async function switchoverCommand(
     withGitWarning(terminal, access, { primary: node }, () => apply(access, node));
   if (!shouldWait(options)) return edit(submit);
   const move = await checkMove(access, node);
-  return move.isThere ? edit(alreadyThere) : movePrimary(terminal, access, move, options.timeout);
+  return move.isThere ? edit(keepPrimary) : movePrimary(terminal, access, move, options.timeout);
 }
 
 async function submit(access: GroupAccess, node: string): Promise<CommandOutcome> {
   const { status } = await access.record();
   await submitMove(access, moveRequest(status, node, status.currentPrimary));
-  return requested(access, { kind: 'switchover', node });
+  return requestedOutcome(access, { kind: 'switchover', node });
 }
 
 /** Handles a switchover to the current primary. Resets `spec.primary`, or a pending request would still move it. */
-async function alreadyThere(access: GroupAccess, node: string): Promise<CommandOutcome> {
+async function keepPrimary(access: GroupAccess, node: string): Promise<CommandOutcome> {
   const before = access.group.spec.primary;
   const edited = before !== node && (await access.editSpec({ primary: node }));
   const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
@@ -50,7 +50,7 @@ export async function failbackCommand(
   if (!shouldWait(options)) {
     const { epoch = 0 } = (await access.record()).status;
     await access.request(failbackAnnotation, () => String(epoch));
-    return requested(access, { kind: 'failback' });
+    return requestedOutcome(access, { kind: 'failback' });
   }
   const to = access.group.spec.primary;
   const move = await checkMove(access, to);

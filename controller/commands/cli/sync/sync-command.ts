@@ -110,16 +110,16 @@ async function followGroups(
     });
     outcomes.push({ ...end, group });
   }
-  const worst = outcomes.find(({ code }) => code !== ExitCode.done) ?? done('');
+  const firstFailure = outcomes.find(({ code }) => code !== ExitCode.done) ?? done('');
   return {
-    code: worst.code,
+    code: firstFailure.code,
     text: [
       `Fetched ${commitText(head)}.`,
       ...warnings,
       ...outcomes.map(({ group, text }) => `${group}: ${text}`),
     ].join('\n'),
     document: {
-      ...worst.document,
+      ...firstFailure.document,
       ...head,
       ...(warnings.length > 0 && { warnings }),
       groups: outcomes.map(({ group, text, document }) => ({ group, ...document, message: text })),

@@ -3,11 +3,11 @@ import { connectPostgres } from '../../../adapters/postgres/connect.ts';
 import { chainOf, presentedOn } from '../../../adapters/tls/certificate-chain.ts';
 import type { Chains } from '../store-logins.ts';
 
-const limitMs = 10_000;
+const timeoutMs = 10_000;
 
 /** Tests a new login to PostgreSQL, and returns its TLS certificate chains for the expiry check. Rejects if it fails. */
 export async function tryDatabaseLogin(connectionString: string): Promise<Chains> {
-  const { client, config } = await connectPostgres(connectionString, limitMs, { mustWrite: true });
+  const { client, config } = await connectPostgres(connectionString, timeoutMs, { mustWrite: true });
   const { stream } = client.connection;
   try {
     if (!(stream instanceof TLSSocket) || typeof config.ssl !== 'object') return { server: [], client: [] };

@@ -34,7 +34,7 @@ export class DatabaseMonitor {
     this.#log = log;
   }
 
-  note(fault: DatabaseFault | undefined): void {
+  notePoll(fault: DatabaseFault | undefined): void {
     const wasUp = this.#isUp;
     this.#isUp = fault === undefined;
     if (fault !== undefined) {

@@ -62,7 +62,7 @@ export interface ContenderOptions {
 
 const reportMs = 1_000;
 const secretCheckMs = 4_000;
-const successionMs = 100;
+const handoverCheckMs = 100;
 const noReach: Reach = { redis: [], hosts: [] };
 
 /**
@@ -126,20 +126,20 @@ export class GroupContender {
 
   async #keepReporting(name: string, signal: AbortSignal): Promise<void> {
     for (let spec: unknown, checkedAt = 0; !signal.aborted; ) {
-      const next = delay(reportMs, undefined, { signal }).catch(() => undefined);
+      const nextReport = delay(reportMs, undefined, { signal }).catch(() => undefined);
       const group = this.#options.store.get(this.#key)?.group;
       if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretCheckMs)) {
         [spec, checkedAt] = [group.spec, performance.now()];
         this.#secrets.keepOnly([group]);
-        const found = { node: await this.#ownNode(), ...(await secretReport(group)) };
-        this.#member = { ...this.#member, ...found };
+        const ownState = { node: await this.#ownNode(), ...(await secretReport(group)) };
+        this.#member = { ...this.#member, ...ownState };
       }
       if (this.isLeading) this.#probe.close();
       else await this.#probeAsFollower();
       const { hasDatabase, flapping } = this.#options;
       this.#member = { ...this.#member, hasDatabase: hasDatabase(), flapping: flapping() };
       await this.#roster.report(name, this.#member);
-      await next;
+      await nextReport;
     }
     this.#probe.close();
   }
@@ -172,13 +172,13 @@ export class GroupContender {
   async #lead(term: Term): Promise<void> {
     const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];
-    const seen = this.#view?.situation.observation.nodes ?? [];
+    const lastObserved = this.#view?.situation.observation.nodes ?? [];
     [this.#leadership, this.#view] = ['leading', undefined];
     const shared = { hasPeers: true, databaseFolder: foldersIn(mirror.table.database) };
     const logins = reuseSshLogins(
       connectGroups({ secrets, commandTimeoutMs, ...shared, connectionPrefix: controllerPrefix }),
       this.#probe.release(),
-      seen,
+      lastObserved,
     );
     const [eventLog, findings, succession] = [new EventLog(log), new PeerFindings(), new Succession()];
     const controllers = () => ({
@@ -187,10 +187,10 @@ export class GroupContender {
       now: performance.now(),
     });
     // Hand over only after a probe. While a foreign controller owns the servers, a peer could not probe them either.
-    let probe: 'pending' | 'made' | 'impossible' = 'pending';
+    let probeState: 'pending' | 'made' | 'impossible' = 'pending';
     const timer = setInterval(() => {
       const stored = this.#options.store.get(key);
-      if (stored === undefined || probe !== 'made' || term.signal.aborted) return;
+      if (stored === undefined || probeState !== 'made' || term.signal.aborted) return;
       const { own, peers, now } = controllers();
       const eligible = peers.filter((peer) => secretMismatch(own, peer) === undefined);
       const next = succession.decide({
@@ -203,12 +203,12 @@ export class GroupContender {
       if (next === undefined) return;
       log.write('info', 'handing over', { group: key, detail: `to ${next.to.identity}: ${next.why}` });
       term.handOver(next.to.identity);
-    }, successionMs);
+    }, handoverCheckMs);
     await runTerm(term, {
       ...{ secrets, commandTimeoutMs, probeMs, log, identity, specSource, namesOf: this.#options.namesOf },
       store: new PostgresStore(mirror, { group: key, identity }),
       firstMemory: (now) => this.#lastSeen.memory(now),
-      connect: expectUnreachable(over(logins.connect), seen),
+      connect: expectUnreachable(over(logins.connect), lastObserved),
       performTask: (task, context) => performTask(task, context, { over, portFindings, ...shared }),
       findingSources: [(stored) => findings.of(stored, controllers()), ...findingSources],
       emit: (event) => {
@@ -218,11 +218,11 @@ export class GroupContender {
         if (event.kind === 'decided') {
           this.#lastSeen.note(event.situation);
           this.#noteReach(reachOf(event.situation.observation));
-          probe = 'made';
-        } else if (event.kind === 'waiting') probe = 'impossible';
-        else if (event.kind === 'fault' && probe === 'pending') {
+          probeState = 'made';
+        } else if (event.kind === 'waiting') probeState = 'impossible';
+        else if (event.kind === 'fault' && probeState === 'pending') {
           this.#noteReach(noReach);
-          probe = 'made';
+          probeState = 'made';
         }
       },
     });

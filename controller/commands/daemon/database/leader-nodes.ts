@@ -28,21 +28,22 @@ export function reuseSshLogins(
   { nodes, fit }: FollowerNodes,
   seen: readonly NodeObservation[],
 ): { readonly connect: ConnectGroup; readonly close: () => void } {
-  const kept = new Map<string, HostPort>();
+  const reusableHosts = new Map<string, HostPort>();
   for (const { host, ...rest } of nodes) {
     const last = seen.find(({ name }) => name === rest.name);
-    if (host && last?.host.state === 'answers' && last.redis.state === 'answers') kept.set(rest.name, host);
+    if (host && last?.host.state === 'answers' && last.redis.state === 'answers')
+      reusableHosts.set(rest.name, host);
     else host?.close();
     closeNodes([rest]);
   }
   const close = (): void => {
-    for (const host of kept.values()) host.close();
-    kept.clear();
+    for (const host of reusableHosts.values()) host.close();
+    reusableHosts.clear();
   };
   const withLogin = (node: GroupNode): GroupNode => {
-    const host = kept.get(node.name);
+    const host = reusableHosts.get(node.name);
     if (host === undefined) return node;
-    kept.delete(node.name);
+    reusableHosts.delete(node.name);
     node.host?.close();
     return { ...node, host };
   };

@@ -17,7 +17,7 @@ interface Controllers {
 }
 
 /** Grace period (ms), so that a restart or a slow probe causes no finding. */
-const patienceMs = 15_000;
+const graceMs = 15_000;
 
 const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
 
@@ -25,7 +25,7 @@ const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.Pee
 export class PeerFindings {
   /** When (ms) a peer was last able to take over: it reached the same nodes and had the same secrets. */
   #fitAt: number | undefined;
-  #hasSeenFit = false;
+  #hasSeenReadyPeer = false;
 
   of(stored: StoredGroup, controllers: Controllers): Finding[] {
     const peers = this.#takeoverFindings(stored, controllers);
@@ -36,22 +36,22 @@ export class PeerFindings {
   }
 
   #takeoverFindings({ group: { spec }, status }: StoredGroup, { own, peers, now }: Controllers): Finding[] {
-    const live = peers.filter(({ heardAt }) => now - heardAt < patienceMs);
-    const fit = live.filter(
+    const livePeers = peers.filter(({ heardAt }) => now - heardAt < graceMs);
+    const fit = livePeers.filter(
       (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
     );
     // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
     const isHostLost = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
     this.#fitAt = Math.max(isHostLost ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
-    this.#hasSeenFit ||= fit.length > 0;
+    this.#hasSeenReadyPeer ||= fit.length > 0;
     // During the grace period, keep the previous leader's findings, unless a peer was ready or a host is unreachable.
-    if (now - this.#fitAt < patienceMs)
-      return this.#hasSeenFit || isHostLost
+    if (now - this.#fitAt < graceMs)
+      return this.#hasSeenReadyPeer || isHostLost
         ? []
         : (status.findings ?? [])
             .filter(({ reason }) => peerReasons.includes(reason))
             .map((one) => one as Finding);
-    const [impaired] = live;
+    const [impaired] = livePeers;
     const subject = impaired?.node ?? spec.nodes.find(({ name }) => name !== own.node)?.name ?? '';
     const risk =
       own.node === undefined
@@ -74,7 +74,7 @@ export class PeerFindings {
 /** Reports a peer that could not use a fence. Only the leader checks fences, so this would show only after a takeover. */
 function fenceFindings({ peers, now }: Controllers): Finding[] {
   const peer = peers.find(
-    ({ fenceProblem, heardAt }) => fenceProblem !== undefined && now - heardAt < patienceMs,
+    ({ fenceProblem, heardAt }) => fenceProblem !== undefined && now - heardAt < graceMs,
   );
   if (peer === undefined) return [];
   const subject = peer.node ?? peer.identity;
@@ -112,10 +112,10 @@ function fenceProblemOf(
   { nodes }: FailoverGroup['spec'],
   unreadable: string | undefined,
 ): string | undefined {
-  const absent = nodes
+  const missingAgent = nodes
     .flatMap(({ fence }) => fence?.agent?.name ?? [])
     .find((name) => findAgent(name) === undefined);
-  if (absent !== undefined) return notInstalled(absent);
+  if (missingAgent !== undefined) return notInstalled(missingAgent);
   return unreadable && `It cannot read ${unreadable}. Copy that secret to its machine.`;
 }
 

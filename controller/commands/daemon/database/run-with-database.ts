@@ -49,8 +49,8 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const { databaseFrom, stateDir, probeMs, identity, over = withoutLocalHosts } = options;
   const database = new Database(databaseFrom, nodeElectionTimes.attemptMs, { mustWrite: true });
   const warning = connectionWarning(await database.readConnectionString());
-  const slips = new Map(options.slips);
-  if (warning !== undefined) slips.set('database', `${databaseFrom}: ${warning}`);
+  const settingMistakes = new Map(options.slips);
+  if (warning !== undefined) settingMistakes.set('database', `${databaseFrom}: ${warning}`);
   const log = stderrLog(options.logLevel, options.logFormat);
   exitOnFault(log);
   const copyFile = await ownCopyFile(databaseFrom, stateDir);
@@ -61,7 +61,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
   const store = new PostgresStore(mirror);
   const contenders = new Map<string, RunningContender>();
   const leadsAny = (): boolean => [...contenders.values()].some(({ contender }) => contender.isLeading);
-  const follower =
+  const gitFollower =
     source &&
     new (await import('../../git/follower.ts')).GitFollower(source, {
       destination: (await import('../../git/destinations.ts')).databaseDestination(store, mirror.table),
@@ -83,10 +83,10 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     firstRead: firstRead.promise,
     isStale: () => mirror.staleMs >= nodeElectionTimes.renewDeadlineMs,
   });
-  const ending = new AbortController();
+  const shutdown = new AbortController();
   const ended = endSignal(log);
   const ports = await openPorts(options, {
-    ...{ directory, find, log, ending: ending.signal },
+    ...{ directory, find, log, ending: shutdown.signal },
     choiceOf: ({ group }) => ({ file: '', databaseFrom, stateDir, group: group.metadata.name }),
     whyNotReady: () => (mirror.staleMs < 30_000 ? undefined : 'the database cannot be read'),
   });
@@ -104,11 +104,11 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     if (event.kind === 'waiting') alarm.forgetWrites();
     if (event.kind === 'waiting' || event.kind === 'decided') ports.setLeading(leadsAny());
   };
-  const shared: ContenderOptions = {
+  const contenderOptions: ContenderOptions = {
     loginBackoffs: secrets.loginBackoffs,
     ...{ mirror, store, find, log, probeMs, identity, over, note },
     findingSources: [
-      settingFindings(log, slips),
+      settingFindings(log, settingMistakes),
       ports.unserved,
       certificateFindings(options, secrets),
       startStoreLoginChecks({
@@ -117,11 +117,11 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
         connect: async () => tryDatabaseLogin(await database.readConnectionString()),
         isServing: () => mirror.staleMs < nodeElectionTimes.renewDeadlineMs,
         probeMs,
-        signal: ending.signal,
+        signal: shutdown.signal,
       }),
     ],
     portFindings: ports.findings,
-    specSource: follower,
+    specSource: gitFollower,
     namesOf: (stored) => directory.names.report(stored, 'warning'),
     hasDatabase: () => monitor.isHere,
     flapping: () => outage.flapping,
@@ -135,26 +135,26 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     },
   };
   const stopFollowing = mirror.onChange(({ group, kind }) => {
-    if (kind === 'spec') syncContenders(contenders, shared);
+    if (kind === 'spec') syncContenders(contenders, contenderOptions);
     if (kind === 'status') directory.refresh(group);
   });
   await mirror.start((fault) => {
     firstRead.resolve();
-    if (!ending.signal.aborted) monitor.note(fault);
+    if (!shutdown.signal.aborted) monitor.notePoll(fault);
   });
   // If the database hangs, route clients from the rows cached on disk. Wait first: they may lack a recent failover.
   if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
   });
-  void follower?.run();
+  void gitFollower?.run();
   sweepSecrets(secrets, store);
-  void keepProbingRoutes(directory, secrets, ending.signal);
+  void keepProbingRoutes(directory, secrets, shutdown.signal);
   await ended;
-  ending.abort();
+  shutdown.abort();
   stopFollowing();
   alarm.stop();
-  await Promise.all([follower?.stop(), ...[...contenders.values()].map(({ stop }) => stop())]);
+  await Promise.all([gitFollower?.stop(), ...[...contenders.values()].map(({ stop }) => stop())]);
   await mirror.stop();
   await ports.close();
   log.write('info', 'stopped');

@@ -6,7 +6,7 @@ import type { Cluster, User } from '@kubernetes/client-node';
 import { chainOf, presentedOn } from '../../../adapters/tls/certificate-chain.ts';
 import type { Chains } from '../store-logins.ts';
 
-const limitMs = 10_000;
+const timeoutMs = 10_000;
 
 /** Returns the certificate chains of the API server and the kubeconfig's user. Rejects if the TLS connection fails. */
 export async function apiCertificates(cluster: Cluster | null, user: User | null): Promise<Chains> {
@@ -22,7 +22,7 @@ export async function apiCertificates(cluster: Cluster | null, user: User | null
   const host = hostname.replace(/^\[|\]$/g, '');
   const servername = cluster.tlsServerName ?? (isIP(host) === 0 ? host : '');
   const socket = connect({ host, port: Number(port || 443), servername, ca }).unref();
-  socket.on('error', () => undefined).setTimeout(limitMs, () => socket.destroy(new Error('timed out')));
+  socket.on('error', () => undefined).setTimeout(timeoutMs, () => socket.destroy(new Error('timed out')));
   await once(socket, 'secureConnect');
   const presented = presentedOn(socket);
   socket.resume().end();

@@ -63,18 +63,18 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
     note: (call) => metrics.call(call),
   });
   const identity = `${options.identity ?? hostname()}_${randomBytes(8).toString('hex')}`;
-  const served: { side?: HttpSide; directory?: Directory } = {};
+  const listeners: { side?: HttpSide; directory?: Directory } = {};
   const note = (event: ControllerEvent): void => {
-    served.directory?.note(event);
+    listeners.directory?.note(event);
     alarm.note(event);
-    served.side?.feed.note(event);
+    listeners.side?.feed.note(event);
   };
   const ownNamespace =
     options.leaseNamespace ?? process.env.POD_NAMESPACE ?? access.namespace ?? 'understudy-system';
-  const unserved = new Map<string, Finding>();
+  const portFindings = new Map<string, Finding>();
   const replica: Replica = new Replica(access, {
     findingSources: [
-      () => [...unserved.values()],
+      () => [...portFindings.values()],
       certificateFindings(options, { read: (source, place) => replica.secrets.read(source, place) }),
       startStoreLoginChecks({
         subject: 'kubernetes',
@@ -102,15 +102,15 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
   );
   const alarm = new StoreAlarm({ store, secrets, clock: monotonicClock(), probe: () => lease.problem });
   const directory = new Directory({ store, isStale: () => !isMirrorFresh(store.staleMs) });
-  served.directory = directory;
+  listeners.directory = directory;
   store.onSeen((key) => {
     directory.refresh(key);
     secrets.prefetch(store.get(key)?.group);
   });
-  const ending = new AbortController();
-  const ended = endSignal(log).then(() => ending.abort());
+  const shutdown = new AbortController();
+  const ended = endSignal(log).then(() => shutdown.abort());
   const { http: place = '[::]:8080', httpCertFrom, httpHost } = options;
-  served.side = await httpSide(
+  listeners.side = await httpSide(
     { http: place, httpCertFrom, httpHost },
     {
       metrics,
@@ -121,21 +121,21 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       find: documentIn(store),
     },
   );
-  const sentinel = await openSentinel(options, directory, { log, ending: ending.signal }, unserved);
+  const sentinel = await openSentinel(options, directory, { log, ending: shutdown.signal }, portFindings);
   const labels = selector === undefined ? '' : `, selector ${selector}`;
   log.write('info', 'started', {
-    detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await served.side.open()}`,
+    detail: `${namespace ?? 'the whole cluster'}${labels}; http port ${await listeners.side.open()}`,
   });
   await Promise.race([replica.mirror(), ended]);
   const standbyPage = new StandbyPage({
-    feed: served.side.feed,
+    feed: listeners.side.feed,
     store,
     secrets: replica.secrets,
     find: documentIn(store),
     isStoreReachable: () => isMirrorFresh(store.staleMs),
   });
   standbyPage.start();
-  void keepProbingRoutes(directory, secrets, ending.signal);
+  void keepProbingRoutes(directory, secrets, shutdown.signal);
   const election = new LeaderElection(access, {
     namespace: ownNamespace,
     name: shardedName(leaseName, selector),
@@ -148,18 +148,18 @@ export async function runInKubernetes(options: ClusterRunOptions): Promise<void>
       if (event.kind === 'following') alarm.forgetWrites();
       // What this replica knows of the groups goes stale from now on.
       if (event.kind === 'lost') {
-        served.side?.feed.clear();
+        listeners.side?.feed.clear();
         directory.clear();
         standbyPage.start();
       }
       if (event.kind === 'fault') replica.faults.note('leases', event.fault);
     },
   });
-  await election.run(ending.signal, (term) => replica.lead(term));
+  await election.run(shutdown.signal, (term) => replica.lead(term));
   standbyPage.stop();
   alarm.stop();
   await replica.stop();
-  await served.side.close();
+  await listeners.side.close();
   await sentinel?.close();
   log.write('info', 'stopped');
   log.flush();
@@ -169,7 +169,7 @@ async function openSentinel(
   options: ClusterRunOptions,
   directory: Directory,
   { log, ending }: { readonly log: Log; readonly ending: AbortSignal },
-  unserved: Map<string, Finding>,
+  portFindings: Map<string, Finding>,
 ): Promise<SentinelSide | undefined> {
   const { sentinel } = options;
   if (sentinel === undefined) return undefined;
@@ -180,7 +180,7 @@ async function openSentinel(
     throw new UnderstudyError('NotSupported', message);
   };
   const side = sentinelSide({ ...options, sentinel }, { directory, failover, warn: certificateLog(log) });
-  await openPort(side, 'sentinel', { log, ending }, unserved);
+  await openPort(side, 'sentinel', { log, ending }, portFindings);
   return side;
 }
 

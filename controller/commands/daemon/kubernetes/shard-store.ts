@@ -5,7 +5,7 @@ import { guardedStore } from '../../../loop/guarded/guarded-store.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
 import type { StorePort } from '../../../ports/store.ts';
 
-const noHold: Leadership = { leftMs: () => 0 };
+const noClaim: Leadership = { leftMs: () => 0 };
 
 /** The store as the leader of a shard (--selector) sees it: only the groups that the shard has claimed. */
 export interface ShardStore extends Required<StorePort> {
@@ -16,7 +16,7 @@ export interface ShardStore extends Required<StorePort> {
 export function shardStore(options: ClaimsOptions): ShardStore {
   const { store } = options;
   const claims = new ShardClaims(options);
-  const holdOn = (key: string): Leadership => claims.holdOn(key) ?? noHold;
+  const holdOn = (key: string): Leadership => claims.holdOn(key) ?? noClaim;
   return {
     guard: (connect) => (group, status) => {
       const { namespace, name } = group.metadata;

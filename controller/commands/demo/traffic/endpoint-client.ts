@@ -37,7 +37,7 @@ export type WriteOutcome = { kind: 'acked' } | { kind: 'refused' | 'unsent' | 'u
 export class EndpointClient {
   readonly #settings: ClientSettings;
   #connection: Redis | undefined;
-  #endpoint = 0;
+  #endpointIndex = 0;
   #failuresInRow = 0;
 
   constructor(settings: ClientSettings) {
@@ -58,14 +58,14 @@ export class EndpointClient {
     for (let round = 0; round < warmUpRounds * this.#settings.endpoints.length; round += 1) {
       await this.#connect().catch(() => undefined);
       this.close();
-      this.#endpoint += 1;
+      this.#endpointIndex += 1;
     }
   }
 
   /** Where the last write that was acknowledged went, and where the next attempt goes. */
   get endpoint(): Endpoint {
     const { endpoints } = this.#settings;
-    const endpoint = endpoints[this.#endpoint % endpoints.length];
+    const endpoint = endpoints[this.#endpointIndex % endpoints.length];
     if (endpoint === undefined) throw new Error('no endpoints');
     return endpoint;
   }
@@ -93,8 +93,8 @@ export class EndpointClient {
         return { kind: 'unsent', error: 'closed' };
       }
       // An error reply from Redis proves that the write was not applied. After any other error the outcome is unknown.
-      const answered = error instanceof Error && error.name === 'ReplyError';
-      return { kind: answered ? 'refused' : 'unknown', error: errorKind(error) };
+      const isErrorReply = error instanceof Error && error.name === 'ReplyError';
+      return { kind: isErrorReply ? 'refused' : 'unknown', error: errorKind(error) };
     }
   }
 
@@ -126,7 +126,7 @@ export class EndpointClient {
 
   async #advanceAndBackOff(): Promise<void> {
     this.close();
-    this.#endpoint += 1;
+    this.#endpointIndex += 1;
     const { backoffMs } = this.#settings;
     const wait = backoffMs[Math.min(this.#failuresInRow, backoffMs.length - 1)] ?? 0;
     this.#failuresInRow += 1;

@@ -14,7 +14,7 @@ export interface TrafficSettings {
 }
 
 /** From the parent to the writer process. The password travels here, never on a command line. */
-export type TrafficRequest = { kind: 'start'; settings: TrafficSettings } | (Question & { id: number });
+export type TrafficRequest = { kind: 'start'; settings: TrafficSettings } | (Query & { id: number });
 
 /** From the writer process to its parent. `id` is that of the request. */
 export interface TrafficReply {
@@ -47,7 +47,7 @@ export interface TrafficOptions
   client?: Partial<Omit<ClientSettings, 'endpoints' | 'sentinels' | 'password'>>;
 }
 
-type Question =
+type Query =
   | { kind: 'whenAcked'; total: number }
   | { kind: 'report'; window: Partial<Window> }
   | { kind: 'stop' };
@@ -61,20 +61,20 @@ const YOUNG_GENERATION = '--max-semi-space-size=64';
  */
 export class Traffic {
   readonly #child: ChildProcess;
-  readonly #waiting = new Map<number, PromiseWithResolvers<TrafficReply>>();
+  readonly #pendingReplies = new Map<number, PromiseWithResolvers<TrafficReply>>();
   #lastId = 0;
   #stopped = false;
 
   private constructor(child: ChildProcess) {
     this.#child = child;
     child.on('message', (reply: TrafficReply) => {
-      this.#waiting.get(reply.id)?.resolve(reply);
-      this.#waiting.delete(reply.id);
+      this.#pendingReplies.get(reply.id)?.resolve(reply);
+      this.#pendingReplies.delete(reply.id);
     });
     child.once('exit', (code, signal) => {
       const error = new Error(`the writer process ended early (${code ?? signal})`);
-      for (const { reject } of this.#waiting.values()) reject(error);
-      this.#waiting.clear();
+      for (const { reject } of this.#pendingReplies.values()) reject(error);
+      this.#pendingReplies.clear();
     });
   }
 
@@ -130,12 +130,12 @@ export class Traffic {
     await exited;
   }
 
-  #ask(question: Question): Promise<TrafficReply> {
+  #ask(query: Query): Promise<TrafficReply> {
     this.#lastId += 1;
     const id = this.#lastId;
     const reply = Promise.withResolvers<TrafficReply>();
-    this.#waiting.set(id, reply);
-    this.#child.send({ ...question, id } satisfies TrafficRequest, (error) => {
+    this.#pendingReplies.set(id, reply);
+    this.#child.send({ ...query, id } satisfies TrafficRequest, (error) => {
       if (error !== null) reply.reject(error);
     });
     return reply.promise;

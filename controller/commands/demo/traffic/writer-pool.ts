@@ -7,19 +7,19 @@ import type { TrafficReport, TrafficSettings } from './traffic.ts';
 
 /** Runs concurrent writers against Redis, and records when each write was acknowledged, to measure downtime and loss. */
 export class WriterPool {
-  readonly #logs: AckLog[];
+  readonly #writerLogs: AckLog[];
   readonly #errors: Record<string, number> = {};
   readonly #stop = new AbortController();
   readonly #running: Promise<unknown>;
   readonly #waits = new Set<{ total: number; reached: () => void }>();
-  #total = 0;
+  #ackedCount = 0;
   #unknownWrites = 0;
   #stoppedAt: number | undefined;
 
   /** Starts writing at once. */
   constructor(settings: TrafficSettings) {
-    this.#logs = Array.from({ length: settings.writers }, () => new AckLog());
-    this.#running = Promise.all(this.#logs.map((log, writer) => this.#write(writer, log, settings)));
+    this.#writerLogs = Array.from({ length: settings.writers }, () => new AckLog());
+    this.#running = Promise.all(this.#writerLogs.map((log, writer) => this.#write(writer, log, settings)));
   }
 
   /** Calls `reached` when `total` writes have been acknowledged since the start. */
@@ -29,18 +29,18 @@ export class WriterPool {
   }
 
   /** Reports on a time window. By default it runs from the first acknowledgement until now, or until `stop`. */
-  report(asked: Partial<Window>): TrafficReport {
+  report(range: Partial<Window>): TrafficReport {
     const times = this.#ackTimes();
     const now = monotonicMs();
-    const window: Window = { from: times[0] ?? now, to: this.#stoppedAt ?? now, ...asked };
+    const window: Window = { from: times[0] ?? now, to: this.#stoppedAt ?? now, ...range };
     return {
       window,
       ackedWrites: times.filter((time) => time >= window.from && time <= window.to).length,
       unknownWrites: this.#unknownWrites,
       gap: longestGap(times, window),
-      slowestWriterGapMs: Math.max(...this.#logs.map((log) => longestGap(log.times, window).gapMs)),
+      slowestWriterGapMs: Math.max(...this.#writerLogs.map((log) => longestGap(log.times, window).gapMs)),
       errors: { ...this.#errors },
-      acked: this.#logs.map((log, writer) => ({ writer, ranges: toRanges(log.seqsBetween(window)) })),
+      acked: this.#writerLogs.map((log, writer) => ({ writer, ranges: toRanges(log.seqsBetween(window)) })),
     };
   }
 
@@ -53,10 +53,10 @@ export class WriterPool {
 
   /** The acknowledgement times of all writers, ascending. */
   #ackTimes(): Float64Array {
-    const each = this.#logs.map((log) => log.times);
-    const all = new Float64Array(each.reduce((sum, times) => sum + times.length, 0));
+    const timesByWriter = this.#writerLogs.map((log) => log.times);
+    const all = new Float64Array(timesByWriter.reduce((sum, times) => sum + times.length, 0));
     let at = 0;
-    for (const times of each) {
+    for (const times of timesByWriter) {
       all.set(times, at);
       at += times.length;
     }
@@ -65,7 +65,7 @@ export class WriterPool {
 
   #notify(): void {
     for (const wait of this.#waits) {
-      if (wait.total > this.#total) continue;
+      if (wait.total > this.#ackedCount) continue;
       this.#waits.delete(wait);
       wait.reached();
     }
@@ -81,7 +81,7 @@ export class WriterPool {
       if (outcome.kind === 'acked') {
         log.add(seq, monotonicMs());
         seq += 1;
-        this.#total += 1;
+        this.#ackedCount += 1;
         this.#notify();
         if (settings.restMs > 0) await delay(settings.restMs);
       } else {

@@ -140,8 +140,8 @@ const bars = '▁▂▃▄▅▆▇█';
 
 /** One bar per value, scaled to the largest. 0 is a blank, so that it stands out. */
 export function sparkline(values: readonly number[]): string {
-  const most = Math.max(1, ...values);
+  const maxValue = Math.max(1, ...values);
   return values
-    .map((value) => (value === 0 ? ' ' : (bars[Math.ceil((value / most) * bars.length) - 1] ?? ' ')))
+    .map((value) => (value === 0 ? ' ' : (bars[Math.ceil((value / maxValue) * bars.length) - 1] ?? ' ')))
     .join('');
 }

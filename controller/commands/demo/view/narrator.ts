@@ -28,7 +28,7 @@ export class Narrator {
   readonly #states: StepState[];
   readonly #events: DemoEvent[] = [];
   readonly #results: StepResult[] = [];
-  readonly #records = new Map<string, { size: number; grewAt: number }>();
+  readonly #logSizes = new Map<string, { size: number; grewAt: number }>();
   readonly #timer: NodeJS.Timeout | undefined;
   #meter: WriteMeter | undefined;
   #caption = 'Starting …';
@@ -40,11 +40,11 @@ export class Narrator {
     if (options.screen !== undefined) this.#timer = setInterval(() => this.#draw(), redrawMs);
   }
 
-  meterIs(meter: WriteMeter): void {
+  setMeter(meter: WriteMeter): void {
     this.#meter = meter;
   }
 
-  statusIs(status: Status): void {
+  setStatus(status: Status): void {
     for (const text of describeChanges(this.#status, status)) this.#event('understudy', text);
     this.#status = status;
   }
@@ -117,7 +117,7 @@ export class Narrator {
 
   #nodes(): NodeScene[] {
     const { stage } = this.#options;
-    const grown = this.#grownRecords(stage.records);
+    const grown = this.#growingLogs(stage.records);
     return nodeNames.map((name) => ({
       name,
       port: stage.address[name].port,
@@ -125,13 +125,13 @@ export class Narrator {
     }));
   }
 
-  #grownRecords(folder: string): string[] {
+  #growingLogs(folder: string): string[] {
     const now = performance.now();
     return readdirSync(folder).filter((name) => {
       const { size } = statSync(join(folder, name));
-      const before = this.#records.get(name);
+      const before = this.#logSizes.get(name);
       const grewAt = size === before?.size ? before.grewAt : now;
-      this.#records.set(name, { size, grewAt });
+      this.#logSizes.set(name, { size, grewAt });
       return now - grewAt < workingMs;
     });
   }
@@ -155,10 +155,10 @@ function transitionEvents(before: Status, after: Status): string[] {
   const [last, known] = [after.lastTransition, before.lastTransition];
   if (last === undefined) return [];
   if (last.epoch !== known?.epoch) return [`${last.kind} to ${last.to} complete`];
-  const counted = last.lostBytes !== known.lostBytes ? [`lost bytes counted: ${last.lostBytes ?? 0}`] : [];
-  const kept =
+  const lossLines = last.lostBytes !== known.lostBytes ? [`lost bytes counted: ${last.lostBytes ?? 0}`] : [];
+  const snapshotLines =
     last.preserved !== known.preserved ? [`snapshot preserved on ${last.preserved?.split(':')[0]}`] : [];
-  return [...counted, ...kept];
+  return [...lossLines, ...snapshotLines];
 }
 
 function roleEvents(before: Status, after: Status): string[] {

@@ -14,7 +14,7 @@ import { unitsOn } from '../../../../reconcilers/facts/observation.ts';
 import { isHeld } from '../../../../reconcilers/facts/programs/held-units.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../../../reconcilers/findings/current.ts';
-import { inOrder, reported } from '../../../../reconcilers/findings/reported.ts';
+import { sortedFindings, toReportedFinding } from '../../../../reconcilers/findings/reported.ts';
 import { type Finding, Reason } from '../../../../reconcilers/reasons.ts';
 import { inStore } from '../../../adapters/backup/in-store.ts';
 import { NodeScript } from '../../../adapters/hosts/ssh/node-script.ts';
@@ -61,14 +61,15 @@ export async function examineGroup(
   };
   const prober = new Prober(source, all);
   const view = await prober.probeBeforeChange();
-  const rejection = whyUnreliable({ ...view, recorded: context.latestStatus?.() ?? status });
-  if (rejection !== undefined) return fromRecord(context.latestStatus?.() ?? status, rejection);
+  const probeProblem = whyUnreliable({ ...view, recorded: context.latestStatus?.() ?? status });
+  if (probeProblem !== undefined)
+    return recordedExamination(context.latestStatus?.() ?? status, probeProblem);
   const group = derive({ ...view.situation, status: view.decision.status });
   const primary = view.decision.verdict.current;
   const script = (await NodeScript.read()).version;
-  const askable = all.map((node) => withoutUnreachableRedis(node, group));
+  const queryableNodes = all.map((node) => withoutUnreachableRedis(node, group));
   const [nodes, fences] = await Promise.all([
-    Promise.all(askable.map((node) => examineNode(node, group, { primary, script, all }))),
+    Promise.all(queryableNodes.map((node) => examineNode(node, group, { primary, script, all }))),
     askFences(all, group, async () => derive((await prober.probe()).situation)),
   ]);
   const examinedGroup: ExaminedGroup = {
@@ -76,7 +77,7 @@ export async function examineGroup(
     nodes: nodes.map((node) => ({ ...node, fence: fences.get(node.facts.name) })),
     isOwnView: context.runBy === 'controller' || !isControllerRunning,
     // During a rotation, the controller itself may try a password that a node does not accept yet.
-    refusedLogins: status.passwordRotation === undefined ? await refusedLogins(askable) : [],
+    refusedLogins: status.passwordRotation === undefined ? await refusedLogins(queryableNodes) : [],
     openSecrets: await worldReadableSecrets(document),
   };
   const [secretFindings, storeFindings] = await Promise.all([
@@ -95,15 +96,15 @@ function withoutUnreachableRedis(node: GroupNode, group: GroupFacts): GroupNode 
 }
 
 function unconnectedExamination({ status }: Context, { message }: UnderstudyError): Examination {
-  const unconnected = reported({}, { reason: Reason.Unconnected, severity: 'critical', message });
-  return examination(inOrder([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
+  const unconnected = toReportedFinding({}, { reason: Reason.Unconnected, severity: 'critical', message });
+  return examination(sortedFindings([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
 
 /** Lists only the recorded findings: checks on a probe that missed a working node would treat that node as lost. */
-function fromRecord(status: Status, rejection: string): Examination {
-  const message = `${rejection} Only the controller's findings are listed.`;
-  const skipped = reported({}, { reason: 'not-examined', message });
-  return examination(inOrder(recordedFindings(status, Date.now(), agreedWall)), [skipped]);
+function recordedExamination(status: Status, probeProblem: string): Examination {
+  const message = `${probeProblem} Only the controller's findings are listed.`;
+  const skipped = toReportedFinding({}, { reason: 'not-examined', message });
+  return examination(sortedFindings(recordedFindings(status, Date.now(), agreedWall)), [skipped]);
 }
 
 /** Lists the backup store, which tries its address, host key and credentials before a backup needs them. */

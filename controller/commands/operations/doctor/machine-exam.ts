@@ -23,12 +23,12 @@ export function machineExam(
   const [installed, candidate] = (fields.get('package') ?? '').split(' ');
   const [loaded, active] = (fields.get('handover') ?? '').split(' ');
   const optional = <T>(name: string, value: T | undefined) => (value === undefined ? {} : { [name]: value });
-  const at = fields.get('now');
+  const hostTime = fields.get('now');
   const memory = fields.get('memory');
   const hostScript = fields.get('script');
   return {
     cutOffFrom: cutOffFrom(lines, peers),
-    ...optional('clockAheadSeconds', at === undefined ? undefined : Number(at) - nowSeconds),
+    ...optional('clockAheadSeconds', hostTime === undefined ? undefined : Number(hostTime) - nowSeconds),
     ...optional('overcommitMemory', fields.get('overcommit')),
     ...optional('hugePages', fields.get('huge-pages')),
     ...optional('memoryBytes', memory === undefined ? undefined : Number(memory) * 1024),

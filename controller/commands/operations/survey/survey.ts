@@ -7,7 +7,7 @@ import type {
   SurveyedRedis,
   SurveyedUnit,
 } from '../../../../reconcilers/adopt/surveyed-host.ts';
-import type { Link } from '../../../../reconcilers/adopt/timings.ts';
+import type { MeasuredLink } from '../../../../reconcilers/adopt/timings.ts';
 import { leftoversIn } from '../../../adapters/hosts/ssh/config-report.ts';
 import { NodeScript, type ScriptCall } from '../../../adapters/hosts/ssh/node-script.ts';
 import { connectedPrograms } from '../../../adapters/hosts/ssh/script-reply.ts';
@@ -108,16 +108,16 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
   const [script, node] = await Promise.all([surveyScript(), NodeScript.read()]);
   // One salt for all hosts, so that their password hashes can be compared without revealing a password.
   const call = redisCall(inspection, newSalt());
-  const first = await Promise.all(
+  const baseHosts = await Promise.all(
     inspection.places.map(async (place) =>
       withSshAddress(hostOf(place, await ask(inspection, place, script, call)), place),
     ),
   );
-  const names = first.map(({ name }) => name);
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined)
-    throw new UnderstudyError('BadUsage', `${twice} is named twice: each node needs a name of its own.`);
-  const ports = [...new Set(first.flatMap(({ redis }) => redis?.port ?? []))].map(String);
+  const names = baseHosts.map(({ name }) => name);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined)
+    throw new UnderstudyError('BadUsage', `${duplicate} is named twice: each node needs a name of its own.`);
+  const ports = [...new Set(baseHosts.flatMap(({ redis }) => redis?.port ?? []))].map(String);
   const extendHosts = (
     hosts: readonly SurveyedHost[],
     more: (place: string, host: SurveyedHost) => Promise<Partial<SurveyedHost>>,
@@ -125,9 +125,9 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
     Promise.all(
       hosts.map(async (host, at) => ({ ...host, ...(await more(inspection.places[at] ?? '', host)) })),
     );
-  const withPrograms = await extendHosts(first, async (place, host) => {
+  const withPrograms = await extendHosts(baseHosts, async (place, host) => {
     const peers = new Map(
-      first.flatMap((other) =>
+      baseHosts.flatMap((other) =>
         other === host || other.redis === undefined
           ? []
           : [[`${other.address}:${other.redis.port}`, other.name]],
@@ -140,7 +140,7 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
     ]);
     return {
       cutOffFrom: cutOffFrom(exam.lines, peers),
-      programs: connectedPrograms(programs.lines).filter(({ own }) => !isSentinelLink(own, host, first)),
+      programs: connectedPrograms(programs.lines).filter(({ own }) => !isSentinelLink(own, host, baseHosts)),
     };
   });
   const services = programsOf(withPrograms);
@@ -159,14 +159,14 @@ export async function survey(inspection: SurveyOptions): Promise<readonly Survey
 export async function linksBetween(
   inspection: SurveyOptions,
   hosts: readonly SurveyedHost[],
-): Promise<readonly Link[]> {
+): Promise<readonly MeasuredLink[]> {
   const script = await surveyScript();
   const peerOf = ({ address, redis }: SurveyedHost): string => `${address}:${redis?.port}`;
   const byHost = hosts.map(async (host, at) => {
     const others = hosts.filter((other) => other !== host);
     const call = { verb: 'round_trips', args: others.map(peerOf) };
     const output = await ask(inspection, inspection.places[at] ?? '', script, call);
-    return others.map((other): Link => {
+    return others.map((other): MeasuredLink => {
       const times = output.all(`round-trip ${peerOf(other)}`).map((micros) => Number(micros) / 1_000);
       return { from: host.name, to: other.name, ms: times.length === 0 ? undefined : Math.min(...times) };
     });
@@ -175,7 +175,7 @@ export async function linksBetween(
 }
 
 /** Measures the round-trip time from this machine to each host's Redis. */
-export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly Link[]> {
+export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly MeasuredLink[]> {
   return Promise.all(
     hosts.map(async ({ name, address, redis }) => ({
       from: 'this machine',
@@ -190,8 +190,8 @@ const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(h
 /** Sets the SSH address for the controller, which ignores ssh_config: the host's own, unless a port is forwarded to it. */
 async function withSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
   const config = await sshConfigOf(place);
-  const isOwn = config.proxy !== undefined || config.addresses.includes(host.address);
-  return { ...host, ssh: { host: isOwn ? host.address : config.host, port: config.port } };
+  const usesOwnAddress = config.proxy !== undefined || config.addresses.includes(host.address);
+  return { ...host, ssh: { host: usesOwnAddress ? host.address : config.host, port: config.port } };
 }
 
 function hostOf(place: string, output: ScriptOutput): SurveyedHost {

@@ -17,7 +17,7 @@ import { untilTrue } from '../follow-status.ts';
 /** How long (ms) a controller has to accept a task. Only this timeout reveals an earlier release, which ignores tasks. */
 const acceptMs = 10_000;
 /** How often (s) a waiting command checks that the controller still runs. */
-const aliveSeconds = 5;
+const livenessCheckSeconds = 5;
 
 type Control = Pick<TaskContext, 'say' | 'signal'>;
 
@@ -59,26 +59,26 @@ async function awaitTask(
   { say, signal }: Control,
 ): Promise<TaskStatus | undefined> {
   const deadline = performance.now() + limitMs + 2 * acceptMs;
-  const seen: { entry?: TaskStatus | undefined; lastSign: number } = { lastSign: performance.now() };
+  const tracked: { entry?: TaskStatus | undefined; lastSign: number } = { lastSign: performance.now() };
   const hasEnded = ({ tasks = [] }: Status): boolean => {
     signal.throwIfAborted();
     const entry = tasks.find((one) => one.id === id);
     if (entry?.progress !== undefined) say(entry.progress);
     // While other tasks run, this one may be queued behind them.
-    if (tasks.some(({ endTime }) => endTime === undefined)) seen.lastSign = performance.now();
-    seen.entry = entry ?? seen.entry;
+    if (tasks.some(({ endTime }) => endTime === undefined)) tracked.lastSign = performance.now();
+    tracked.entry = entry ?? tracked.entry;
     return entry?.endTime !== undefined;
   };
-  while (!(await untilTrue(access, aliveSeconds, hasEnded))) {
+  while (!(await untilTrue(access, livenessCheckSeconds, hasEnded))) {
     const now = performance.now();
-    if (now - seen.lastSign < acceptMs && now < deadline && (await access.isControllerRunning())) continue;
-    if (seen.entry === undefined) return undefined;
+    if (now - tracked.lastSign < acceptMs && now < deadline && (await access.isControllerRunning())) continue;
+    if (tracked.entry === undefined) return undefined;
     throw new UnderstudyError(
       'TaskFailed',
       'The controller accepted the request, but stopped or timed out before it reported a result. Check its log, then run the command again.',
     );
   }
-  return seen.entry;
+  return tracked.entry;
 }
 
 /** Removes the task's annotation. A failure is harmless, because the request expires. */

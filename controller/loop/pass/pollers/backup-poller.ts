@@ -44,9 +44,9 @@ export class BackupPoller {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
   readonly #calendar: Calendar;
-  #last: BackupReport | undefined;
-  #since: string | undefined;
-  readonly #scheduled: Job<void>;
+  #lastReport: BackupReport | undefined;
+  #runningSince: string | undefined;
+  readonly #scheduledJob: Job<void>;
   #nodes: Source['nodes'] | undefined;
   readonly #queue = new PQueue({ concurrency: 1 });
   readonly #loads: SerialQueue;
@@ -55,7 +55,7 @@ export class BackupPoller {
   constructor(lifetime: Lifetime, secrets: Pick<SecretsPort, 'read'> | undefined, loads: SerialQueue) {
     this.#loads = loads;
     this.#clock = lifetime.clock;
-    this.#scheduled = new Job(lifetime);
+    this.#scheduledJob = new Job(lifetime);
     this.#secrets = secrets;
     this.#calendar = new Calendar(lifetime.clock);
   }
@@ -69,42 +69,44 @@ export class BackupPoller {
     this.#nodes = nodes;
     const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};
-    if (schedule === undefined || timeZone === undefined) return this.#last ? { backup: this.#last } : {};
+    if (schedule === undefined || timeZone === undefined)
+      return this.#lastReport ? { backup: this.#lastReport } : {};
     const due = this.#calendar.lastDue({ schedule, timeZone }, wall);
-    const last = this.#last?.time ?? backups?.last?.time ?? backups?.since;
+    const lastRunTime = this.#lastReport?.time ?? backups?.last?.time ?? backups?.since;
     const clocks = { now: this.#clock.now(), wall };
     // A backup that is dated in the future is of unknown age, so another one is made.
     const isDue =
       due !== undefined &&
-      last !== undefined &&
-      (due.at > (recordedRun(clocks, last, due) ?? 0) || isBackupRetryOpen(status, last, clocks));
+      lastRunTime !== undefined &&
+      (due.at > (recordedRun(clocks, lastRunTime, due) ?? 0) ||
+        isBackupRetryOpen(status, lastRunTime, clocks));
     // A drill that may be due at the same minute goes first: it would close the connection that transfers the backup.
-    const mayDrill =
+    const waitsForDrill =
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
     // While a restore makes the nodes refuse writes, they may have old data, which must not become the latest backup.
     const hasData = currentPrimary !== undefined && !isClosedByRestore(status);
-    const mayRun = hasData && !mayDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
+    const mayRun = hasData && !waitsForDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
     if (secrets !== undefined && this.#queue.pending === 0) {
       const failure =
         this.#hasCheckedStore || backups?.last?.problem === undefined ? undefined : backups.last;
       if (isDue && mayRun)
-        this.#scheduled.every(0, (signal) => {
+        this.#scheduledJob.every(0, (signal) => {
           // Set before the backup starts, so that this pass already refuses requests that conflict with it.
           const time = stamp(wall, clocks.now);
-          this.#since = time;
+          this.#runningSince = time;
           return this.#queue.add(() => this.#run({ group, nodes, secrets, signal }, status, time));
         });
       else if (failure !== undefined)
-        this.#scheduled.once((signal) =>
+        this.#scheduledJob.once((signal) =>
           this.#queue.add(() => this.#adoptNewerBackup(failure, { group, secrets, signal })),
         );
       this.#hasCheckedStore = true;
     }
     return {
       ...(due === undefined ? {} : { backupDue: due }),
-      ...(this.#since === undefined ? {} : { backupSince: this.#since }),
-      ...(this.#last === undefined ? {} : { backup: this.#last }),
+      ...(this.#runningSince === undefined ? {} : { backupSince: this.#runningSince }),
+      ...(this.#lastReport === undefined ? {} : { backup: this.#lastReport }),
     };
   }
 
@@ -114,20 +116,20 @@ export class BackupPoller {
       const time = isoTime(wallNow(this.#clock));
       const result = await work();
       if (result.backup !== undefined && isGood(result.backup))
-        this.#last = reportOf({ ...result.backup, time });
+        this.#lastReport = reportOf({ ...result.backup, time });
       return result;
     });
   }
 
   /** Looks in the store for a good backup since the failure: the operator may have made one while no controller ran. */
   async #adoptNewerBackup(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
-    const found = await knownBackups(source).catch(() => undefined);
-    const newest = found?.backups.find(
+    const listing = await knownBackups(source).catch(() => undefined);
+    const newest = listing?.backups.find(
       (one) =>
         isGood(one) && one.before === undefined && Date.parse(one.time) <= wallNow(this.#clock) + 1_000,
     );
     if (newest !== undefined && Date.parse(newest.time) > Date.parse(failure.time))
-      this.#last = reportOf(newest);
+      this.#lastReport = reportOf(newest);
   }
 
   async #run({ group, nodes, secrets, signal }: Source, status: Status, time: string): Promise<void> {
@@ -143,15 +145,15 @@ export class BackupPoller {
       stored = { id };
     };
     try {
-      const made = await inStore({ group, secrets, signal }, (store) =>
+      const backup = await inStore({ group, secrets, signal }, (store) =>
         takeBackup({ ...options, store, onStored, loads: this.#loads }),
       );
-      this.#last = reportOf({ ...made, time });
+      this.#lastReport = reportOf({ ...backup, time });
     } catch (cause) {
       const problem = cause instanceof Error ? cause.message : 'It failed.';
       // A reconnect may have closed the connection before the copy began. The backup then stays due.
-      if (nodes === this.#nodes || stored.id !== undefined) this.#last = { time, ...stored, problem };
+      if (nodes === this.#nodes || stored.id !== undefined) this.#lastReport = { time, ...stored, problem };
     }
-    this.#since = undefined;
+    this.#runningSince = undefined;
   }
 }

@@ -90,15 +90,15 @@ function changesOf(node: string, seen: Observation): number | undefined {
 
 /** True if a node's comparison must be cancelled, and its result discarded. */
 function isOutdated(
-  known: Comparison | undefined,
+  comparison: Comparison | undefined,
   pair: Pair | undefined,
   { seen, nodes }: Omit<PairContext, 'ledger'>,
 ): boolean {
   // Do not keep a failure: a node may have been unreachable, or the connections have been replaced since.
-  if (known === undefined || pair === undefined)
-    return pair === undefined && known?.result.state !== 'different';
-  const { result, changes } = known;
-  if (result.state !== 'different') return result.state !== 'equal' && known.nodes !== nodes;
+  if (comparison === undefined || pair === undefined)
+    return pair === undefined && comparison?.result.state !== 'different';
+  const { result, changes } = comparison;
+  if (result.state !== 'different') return result.state !== 'equal' && comparison.nodes !== nodes;
   // For two primaries, "the primary is unchanged" holds only until its next write.
   return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
@@ -117,12 +117,12 @@ export function pairOf(
   if (redis.state !== 'answers') return undefined;
   if (redis.role === 'primary') return promotedPair(name, redis, { seen, nodes, ledger });
   if (redis.link !== 'down') return undefined;
-  const followed = seen.nodes.find((other) => {
+  const upstream = seen.nodes.find((other) => {
     const endpoint = nodes.get(other.name)?.endpoint;
     return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
   });
   // A previous primary's pod starts as a replica of itself.
-  const source = followed?.name === name ? onlyPrimary(seen) : followed;
+  const source = upstream?.name === name ? onlyPrimary(seen) : upstream;
   if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
   // A new, empty replica has nothing to compare. One that was emptied by its primary has.
   if (redis.keys === 0 && redis.linkDownSeconds === undefined) return undefined;

@@ -13,8 +13,8 @@ import { Job, type Lifetime } from './jobs.ts';
 export class DrillPoller {
   readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
-  #open: string | undefined;
-  #probe: DrillProbe | undefined;
+  #drillStartTime: string | undefined;
+  #report: DrillProbe | undefined;
 
   constructor(lifetime: Lifetime) {
     this.#lifetime = lifetime;
@@ -29,22 +29,22 @@ export class DrillPoller {
   ): Pick<Observation, 'drillDue' | 'drillProbe'> {
     this.#startClient(drills?.open, nodes);
     const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill, wall);
-    const isOfLastDrill = this.#probe?.startTime === drills?.last?.startTime;
+    const isOfLastDrill = this.#report?.startTime === drills?.last?.startTime;
     return {
       ...(due === undefined ? {} : { drillDue: due }),
-      ...(this.#probe !== undefined && isOfLastDrill ? { drillProbe: this.#probe } : {}),
+      ...(this.#report !== undefined && isOfLastDrill ? { drillProbe: this.#report } : {}),
     };
   }
 
-  #startClient(open: Drill | undefined, nodes: ReadonlyMap<string, GroupNode>): void {
-    if (open?.startTime === this.#open) return;
-    this.#open = open?.startTime;
-    if (open === undefined) return;
+  #startClient(drill: Drill | undefined, nodes: ReadonlyMap<string, GroupNode>): void {
+    if (drill?.startTime === this.#drillStartTime) return;
+    this.#drillStartTime = drill?.startTime;
+    if (drill === undefined) return;
     new Job<void>(this.#lifetime).once(async (signal) => {
       const clients = [...nodes.values()].flatMap(({ client }) => client?.() ?? []);
-      const isOver = (): boolean => signal.aborted || this.#open !== open.startTime;
-      const written = await writeUntil(isOver, open, clients, this.#lifetime.clock);
-      if (!signal.aborted) this.#probe = await probeOf(open, written, clients);
+      const shouldStop = (): boolean => signal.aborted || this.#drillStartTime !== drill.startTime;
+      const writeLog = await writeUntil(shouldStop, drill, clients, this.#lifetime.clock);
+      if (!signal.aborted) this.#report = await reportOf(drill, writeLog, clients);
       for (const client of clients) client.close();
     });
   }
@@ -60,19 +60,19 @@ type WriteLog = { readonly acked: readonly string[]; readonly gapMs: number } | 
 
 /** Writes keys to whichever node accepts them, until `shouldStop`. Returns the acknowledged keys and the longest gap. */
 async function writeUntil(
-  isOver: () => boolean,
+  shouldStop: () => boolean,
   { startTime }: Drill,
   clients: readonly ClientPort[],
   clock: Clock,
 ): Promise<WriteLog> {
   if (clients.length === 0) return { problem: 'There is no way to write to these nodes.' };
   const acked: string[] = [];
-  let at = 0;
+  let clientIndex = 0;
   let gapMs = 0;
   let lastAck: number | undefined;
-  for (let count = 0; !isOver(); count += 1) {
+  for (let count = 0; !shouldStop(); count += 1) {
     const key = `understudy:drill:${startTime}:${count}`;
-    const answer = await clients[at]?.write(key);
+    const answer = await clients[clientIndex]?.write(key);
     const now = clock.now();
     if (answer === 'done') {
       gapMs = Math.max(gapMs, now - (lastAck ?? now));
@@ -80,7 +80,7 @@ async function writeUntil(
       acked.push(key);
     } else {
       // Try the next node, as a client that knows all nodes would.
-      at = (at + 1) % clients.length;
+      clientIndex = (clientIndex + 1) % clients.length;
       if (typeof answer === 'object' && permissionError.test(answer.refusal))
         return { problem: `Its user may not write keys: ${answer.refusal}` };
     }
@@ -90,22 +90,22 @@ async function writeUntil(
 }
 
 /** Builds the test client's report. It is valid only if the client started in the drill's first step, `Watch`. */
-async function probeOf(
+async function reportOf(
   { startTime, step }: Drill,
-  written: WriteLog,
+  writeLog: WriteLog,
   clients: readonly ClientPort[],
 ): Promise<DrillProbe> {
-  if ('problem' in written) return { startTime, clientProblem: written.problem };
+  if ('problem' in writeLog) return { startTime, clientProblem: writeLog.problem };
   if (step !== 'Watch')
     return {
       startTime,
       clientProblem: 'The controller was restarted during the drill, so its client did not see all of it.',
     };
-  const lost = await countLostWrites(startTime, written.acked, clients);
+  const lost = await countLostWrites(startTime, writeLog.acked, clients);
   return {
     startTime,
-    writes: written.acked.length,
-    clientGapSeconds: Math.round(written.gapMs) / 1000,
+    writes: writeLog.acked.length,
+    clientGapSeconds: Math.round(writeLog.gapMs) / 1000,
     ...(lost === undefined ? {} : { lostWrites: lost }),
   };
 }
@@ -119,13 +119,13 @@ async function countLostWrites(
   for (const client of clients) {
     // The primary is the node that accepts a write.
     if ((await client.write(`understudy:drill:${startTime}:end`)) !== 'done') continue;
-    let found = 0;
+    let foundKeys = 0;
     for (let from = 0; from < acked.length; from += batchSize) {
-      const some = await client.count(acked.slice(from, from + batchSize));
-      if (some === undefined) return undefined;
-      found += some;
+      const batchCount = await client.count(acked.slice(from, from + batchSize));
+      if (batchCount === undefined) return undefined;
+      foundKeys += batchCount;
     }
-    return acked.length - found;
+    return acked.length - foundKeys;
   }
   return undefined;
 }

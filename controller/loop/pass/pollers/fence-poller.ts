@@ -31,7 +31,7 @@ export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
   /** All nodes' `machineState`, and since when (ms). A container that was moved comes back with the wrong fence. */
-  #nodes = { picture: '', since: 0 };
+  #reachability = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {
     this.#clock = lifetime.clock;
@@ -40,13 +40,13 @@ export class FencePoller {
 
   /** Returns the answers that arrived before this probe began, and starts the checks that are due. */
   take(nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Pick<Observation, 'fences'> {
-    const fenced = [...nodes.values()].filter(({ fence }) => fence !== undefined);
-    if (fenced.length === 0) return {};
+    const nodesWithFence = [...nodes.values()].filter(({ fence }) => fence !== undefined);
+    if (nodesWithFence.length === 0) return {};
     const now = this.#clock.now();
     const picture = seen.nodes.map(machineState).join();
-    if (picture !== this.#nodes.picture) this.#nodes = { picture, since: now };
+    if (picture !== this.#reachability.picture) this.#reachability = { picture, since: now };
     const fences: Record<string, FenceAnswer> = {};
-    for (const { name, fence } of fenced) {
+    for (const { name, fence } of nodesWithFence) {
       const monitor = this.#monitors.of(name);
       const poll = monitor.result;
       if (poll?.answer !== undefined && poll.answer.answeredAt <= (seen.begunAt ?? now)) {
@@ -60,7 +60,7 @@ export class FencePoller {
   }
 
   #periodMs({ tookMs, changedAt }: FencePoll, askedAt: number): number {
-    const unchangedMs = askedAt - Math.max(changedAt, this.#nodes.since);
+    const unchangedMs = askedAt - Math.max(changedAt, this.#reachability.since);
     // Poll a slow fence agent less often: it would add load, and probes time out on an overloaded machine.
     return Math.min(maxPollMs, Math.max(minPollMs, unchangedMs, 3 * tookMs));
   }

@@ -1,16 +1,16 @@
 import type { Observation, RedisView, ServerView } from '../../../../reconcilers/facts/observation.ts';
 import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
 
-type AppendingServer = ServerView & AofSizes;
+type ServerWithAof = ServerView & AofSizes;
 
 interface InSyncProbe extends Omit<SinceInSync, 'appendedBytes'> {
   /** The same moment as `time`, on the monotonic clock. */
   readonly tick: number;
   readonly primaryName: string;
-  readonly replica: AppendingServer;
+  readonly replica: ServerWithAof;
 }
 
-const isAppending = (redis: RedisView | undefined): redis is AppendingServer =>
+const hasStableAof = (redis: RedisView | undefined): redis is ServerWithAof =>
   redis?.state === 'answers' &&
   redis.aofBaseBytes !== undefined &&
   !redis.isAofRewriting &&
@@ -27,9 +27,9 @@ export class InSyncProbes {
     const [time, tick] = [this.#previousProbeAt, this.#previousTick];
     [this.#previousProbeAt, this.#previousTick] = [Date.now(), performance.now()];
     for (const { name, redis: replica } of nodes) {
-      if (!isAppending(replica) || replica.role !== 'replica' || replica.link !== 'up') continue;
+      if (!hasStableAof(replica) || replica.role !== 'replica' || replica.link !== 'up') continue;
       for (const { name: primaryName, redis: primary } of nodes) {
-        if (!isAppending(primary) || primary.role !== 'primary') continue;
+        if (!hasStableAof(primary) || primary.role !== 'primary') continue;
         if (primary.replicationId === replica.replicationId && primary.offset === replica.offset)
           this.#probes.set(name, { time, tick, replica, primary, primaryName });
       }
@@ -41,8 +41,8 @@ export class InSyncProbes {
     const probe = this.#probes.get(pair.replica);
     const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;
     const replica = viewOf(pair.replica);
-    if (probe?.primaryName !== pair.primary || !isAppending(viewOf(pair.primary))) return undefined;
-    if (!isAppending(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
+    if (probe?.primaryName !== pair.primary || !hasStableAof(viewOf(pair.primary))) return undefined;
+    if (!hasStableAof(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
       return undefined;
     // If the wall clock has been set back, files that were written since bear earlier times.
     const time = Math.min(probe.time, Date.now() - (performance.now() - probe.tick));

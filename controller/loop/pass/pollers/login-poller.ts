@@ -20,8 +20,8 @@ export const loginPauseMs = (probes: number, probeMs: number): number => probes 
 /** A login is reported once it has failed this often in a row. */
 export const confirmingFailures = 2;
 
-type Part = keyof FailedLogins;
-type Fault = NonNullable<FailedLogins[Part]>;
+type Target = keyof FailedLogins;
+type Fault = NonNullable<FailedLogins[Target]>;
 
 /** The state of the test logins with one set of credentials. Groups with the same SSH login (`id`) share it. */
 interface Attempts {
@@ -58,7 +58,7 @@ export class LoginPoller {
     this.#createdAt = options.clock.now();
   }
 
-  noteLost({ newLogins }: GroupNode, part: Part): void {
+  noteLost({ newLogins }: GroupNode, part: Target): void {
     const login = newLogins?.[part];
     if (login !== undefined) this.#lostAt.set(login, this.#options.clock.now());
   }
@@ -71,7 +71,7 @@ export class LoginPoller {
   ): Pick<Observation, 'failedLogins'> {
     let failedLogins: Record<string, FailedLogins> | undefined;
     for (const node of seen.nodes)
-      for (const part of parts) {
+      for (const part of targets) {
         const [login, view] = [nodes.get(node.name)?.newLogins?.[part], node[part]];
         if (login === undefined || view.state !== 'answers') continue;
         const attempts = this.#attemptsOf(login, seen);
@@ -112,9 +112,9 @@ export class LoginPoller {
 
   #shareAttempts(login: NewLogin<Fault>): Attempts {
     const { id } = login;
-    const known =
+    const allAttempts =
       id === undefined ? [] : [...this.#options.all()].flatMap((poller) => [...poller.#attempts.values()]);
-    const attempts = known.find((one) => one.id === id) ?? {
+    const attempts = allAttempts.find((one) => one.id === id) ?? {
       id,
       triedAt: this.#createdAt,
       failures: 0,
@@ -135,7 +135,7 @@ export class LoginPoller {
   }
 }
 
-const parts: readonly Part[] = ['redis', 'host'];
+const targets: readonly Target[] = ['redis', 'host'];
 const never = Number.NEGATIVE_INFINITY;
 
 function pauseAfterSuccess(certificate: Validity | undefined, now: number, phase: number): number {

@@ -2,7 +2,7 @@ import type { FailoverGroup, FailoverGroupSpec, UnitSpec } from '../../../../crd
 import type { Status } from '../../../../crd/status.ts';
 import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
-import { sourceOf } from '../../../../reconcilers/facts/programs/heartbeat.ts';
+import { sourceHash } from '../../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
 import { isCrashLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -86,7 +86,7 @@ export class HeartbeatPoller {
         (heartbeat.staleAfterSeconds * 1000) / pollsPerTimeout,
       );
       // Keyed by source: after an edit of the spec, a reading of the old source must not count for the new one.
-      const poll = this.#polls.of(name, sourceOf(heartbeat));
+      const poll = this.#polls.of(name, sourceHash(heartbeat));
       if (primary !== undefined)
         poll.every(periodMs, () => this.#ask(poll.result?.first, group, unit, primary));
       return poll.result?.view ?? [];
@@ -121,7 +121,7 @@ class RehearsalPoller {
   readonly #clock: Clock;
   readonly #dueAt = new Map<string, number>();
   readonly #jobs: Jobs<RehearsalView>;
-  #processes = '';
+  #lastPids = '';
 
   constructor(lifetime: Lifetime) {
     this.#clock = lifetime.clock;
@@ -130,15 +130,15 @@ class RehearsalPoller {
 
   /** Returns the results that have arrived since the last pass, and starts the polls that are due. */
   take(spec: FailoverGroupSpec, nodes: Iterable<GroupNode>): Readonly<Record<string, RehearsalView>> {
-    const asked = checksAndFilesOf(spec);
-    if (asked.checks.length + asked.files.length === 0) return {};
+    const query = checksAndFilesOf(spec);
+    if (query.checks.length + query.files.length === 0) return {};
     const now = this.#clock.now();
     const answers: Record<string, RehearsalView> = {};
     for (const node of nodes) {
       const job = this.#jobs.of(node.name);
       const answer = job.collect();
       if (answer !== undefined) answers[node.name] = answer;
-      if (now >= (this.#dueAt.get(node.name) ?? 0)) job.every(0, () => this.#ask(node, asked));
+      if (now >= (this.#dueAt.get(node.name) ?? 0)) job.every(0, () => this.#ask(node, query));
     }
     return answers;
   }
@@ -150,18 +150,18 @@ class RehearsalPoller {
 
   /** Makes all polls due if a warm program has a new PID on any node, which may mean a deployment. Ignores crash loops. */
   noteStarts({ units }: FailoverGroupSpec, { nodes }: Memory): void {
-    const processes = units
+    const pids = units
       .filter(hasTrackedCode)
       .flatMap(({ name }) => Object.values(nodes).map(({ unitRuns }) => unitRuns?.[name]))
       .map((run) => (isCrashLoop(run) ? undefined : run?.mainPid))
       .join();
-    if (processes !== this.#processes) this.#dueAt.clear();
-    this.#processes = processes;
+    if (pids !== this.#lastPids) this.#dueAt.clear();
+    this.#lastPids = pids;
   }
 
-  async #ask({ name, host }: GroupNode, asked: RehearsalQuestion): Promise<RehearsalView | undefined> {
+  async #ask({ name, host }: GroupNode, query: RehearsalQuestion): Promise<RehearsalView | undefined> {
     this.#dueAt.set(name, this.#clock.now() + slowPollMs);
-    const reply = await host?.rehearsal?.(asked).catch(() => undefined);
+    const reply = await host?.rehearsal?.(query).catch(() => undefined);
     if (reply === undefined || reply.kind === 'unknown') return undefined;
     if (reply.kind === 'refused') return { problem: reply.message };
     if (reply.value.checks.some(({ state }) => state === 'running' || state === 'failed')) this.begun(name);

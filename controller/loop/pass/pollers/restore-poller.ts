@@ -27,9 +27,9 @@ export const storedBackups =
 export class RestorePoller {
   readonly #work: RestoreWork;
   readonly #lifetime: Lifetime;
-  #step: Job<RestoreJob> | undefined;
+  #stepJob: Job<RestoreJob> | undefined;
   /** Runs nothing itself. Its signal aborts the work that spans several steps when the restore ends. */
-  #restore: Job<void> | undefined;
+  #restoreJob: Job<void> | undefined;
   #nodes: ReadonlyMap<string, GroupNode> = new Map();
 
   constructor(lifetime: Lifetime, work: RestoreWork) {
@@ -44,17 +44,17 @@ export class RestorePoller {
   ): Pick<Observation, 'restoreJob'> {
     const restore = status.restores?.open;
     this.#nodes = nodes;
-    if ((restore && jobKey(restore)) !== this.#step?.subject) this.#step?.cancel();
-    if (restore?.request !== this.#restore?.subject) {
-      this.#restore?.cancel(restoreEnded);
-      this.#restore = undefined;
+    if ((restore && jobKey(restore)) !== this.#stepJob?.subject) this.#stepJob?.cancel();
+    if (restore?.request !== this.#restoreJob?.subject) {
+      this.#restoreJob?.cancel(restoreEnded);
+      this.#restoreJob = undefined;
     }
     if (restore === undefined) return {};
-    if (this.#step?.signal.aborted === false)
-      return this.#step.result ? { restoreJob: this.#step.result } : {};
-    this.#restore ??= new Job(this.#lifetime, restore.request);
-    this.#step = new Job(this.#lifetime, jobKey(restore));
-    const [step, lifetime] = [this.#step, this.#restore.signal];
+    if (this.#stepJob?.signal.aborted === false)
+      return this.#stepJob.result ? { restoreJob: this.#stepJob.result } : {};
+    this.#restoreJob ??= new Job(this.#lifetime, restore.request);
+    this.#stepJob = new Job(this.#lifetime, jobKey(restore));
+    const [step, lifetime] = [this.#stepJob, this.#restoreJob.signal];
     const report = (result: Omit<RestoreJob, 'key'>): void => {
       if (step.signal.aborted) return;
       step.result = { ...step.result, ...result, key: step.subject };
@@ -62,10 +62,10 @@ export class RestorePoller {
       if (result.failure !== undefined && nodes !== this.#nodes) step.cancel();
       this.#lifetime.wake();
     };
-    const live = [...nodes.values()].map((node) => liveNode(() => this.#nodes.get(node.name) ?? node));
+    const liveNodes = [...nodes.values()].map((node) => liveNode(() => this.#nodes.get(node.name) ?? node));
     step.once(async (signal) => {
       try {
-        await this.#work({ group, status, restore, nodes: live, signal, lifetime, report });
+        await this.#work({ group, status, restore, nodes: liveNodes, signal, lifetime, report });
       } catch (cause) {
         const inStore = restore.step === 'Prepare';
         const isRefused = inStore && cause instanceof UnderstudyError && cause.code === 'BadUsage';

@@ -18,7 +18,7 @@ import { errorText } from '../../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
-const [firstBackoffMs, longestBackoffMs] = [1_000, 3_600_000];
+const [firstBackoffMs, maxBackoffMs] = [1_000, 3_600_000];
 
 interface Attempts {
   readonly node: string;
@@ -50,18 +50,18 @@ export interface PolledGroup {
  */
 export class SnapshotPoller {
   readonly #lifetime: Lifetime;
-  readonly #onNews: (news: SnapshotEvent) => void;
+  readonly #onEvent: (event: SnapshotEvent) => void;
   #attempts: Attempts[] = [];
   #running: { readonly of: Attempts; readonly job: Job<void> } | undefined;
 
-  constructor(lifetime: Lifetime, onNews: (news: SnapshotEvent) => void) {
+  constructor(lifetime: Lifetime, onEvent: (event: SnapshotEvent) => void) {
     this.#lifetime = lifetime;
-    this.#onNews = onNews;
+    this.#onEvent = onEvent;
   }
 
   take(group: PolledGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
     const { preserved = [], currentPrimary = '' } = group.status;
-    this.#attempts = this.#attempts.filter((known) => preserved.some((one) => isSameSnapshot(one, known)));
+    this.#attempts = this.#attempts.filter((entry) => preserved.some((one) => isSameSnapshot(one, entry)));
     if (this.#running !== undefined) this.#abortIfOutdated(group, seen);
     else if (preserved.length > 0) this.#startNext(group, seen);
     if (group.nodes.get(currentPrimary)?.compareSnapshot === undefined) return {};
@@ -77,7 +77,7 @@ export class SnapshotPoller {
 
   /** Resets backoffs and results after a reconnect: new connections may succeed where the previous ones failed. */
   forgetAttempts(): void {
-    this.#attempts = this.#attempts.filter((known) => known === this.#running?.of);
+    this.#attempts = this.#attempts.filter((entry) => entry === this.#running?.of);
   }
 
   #mayCompare({ spec, status, wall }: PolledGroup): boolean {
@@ -97,7 +97,7 @@ export class SnapshotPoller {
     const primary = primaryIn(group.status, seen);
     const isSamePrimary =
       primary === undefined || this.#basisOf(group, primary) === this.#running?.job.subject;
-    const isListed = this.#attempts.some((known) => known === this.#running?.of);
+    const isListed = this.#attempts.some((entry) => entry === this.#running?.of);
     if (!this.#mayCompare(group) || !isSamePrimary || !isListed) this.#running?.job.cancel();
   }
 
@@ -116,9 +116,9 @@ export class SnapshotPoller {
       const nodes = [...group.nodes.values()];
       if (of.proof?.basis !== basis)
         this.#run(of, basis, async (signal) => {
-          const found = await compareSnapshot({ snapshot, nodes, primaryRunId: view.runId, signal });
+          const comparison = await compareSnapshot({ snapshot, nodes, primaryRunId: view.runId, signal });
           signal.throwIfAborted();
-          of.proof = { content: { ...found, time: isoTime(wallNow(this.#lifetime.clock)) }, basis };
+          of.proof = { content: { ...comparison, time: isoTime(wallNow(this.#lifetime.clock)) }, basis };
           return undefined;
         });
       // Delete the snapshot only once status shows the result of this very comparison.
@@ -132,27 +132,27 @@ export class SnapshotPoller {
   }
 
   #attemptsOf({ node, path }: PreservedSnapshot): Attempts {
-    const known = this.#attempts.find((one) => isSameSnapshot(one, { node, path }));
-    if (known !== undefined) return known;
-    const fresh = { node, path, failures: 0, dueAt: 0 };
-    this.#attempts.push(fresh);
-    return fresh;
+    const entry = this.#attempts.find((one) => isSameSnapshot(one, { node, path }));
+    if (entry !== undefined) return entry;
+    const newEntry = { node, path, failures: 0, dueAt: 0 };
+    this.#attempts.push(newEntry);
+    return newEntry;
   }
 
   #run(of: Attempts, basis: string, work: (signal: AbortSignal) => Promise<SnapshotEvent | undefined>): void {
     const job = new Job<void>(this.#lifetime, basis);
     this.#running = { of, job };
     job.once(async (signal) => {
-      const news = await work(signal).catch((cause: unknown) => {
+      const event = await work(signal).catch((cause: unknown) => {
         // The primary may lose data before the next try, so a failed deletion needs a new comparison.
         of.proof = undefined;
         of.failures += 1;
-        of.dueAt = this.#lifetime.clock.now() + backoffMs(of.failures, firstBackoffMs, longestBackoffMs);
+        of.dueAt = this.#lifetime.clock.now() + backoffMs(of.failures, firstBackoffMs, maxBackoffMs);
         return { id: keptId(of), problem: errorText(cause) };
       });
       this.#running = undefined;
-      if (signal.aborted && news?.problem !== undefined) return;
-      if (news !== undefined) this.#onNews(news);
+      if (signal.aborted && event?.problem !== undefined) return;
+      if (event !== undefined) this.#onEvent(event);
       this.#lifetime.wake();
     });
   }
@@ -183,9 +183,10 @@ function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryV
  * snapshot is gone. A snapshot of the primary itself waits for any replica, so that the data stays on two nodes.
  */
 function isAvailable(snapshot: PreservedSnapshot, primary: PrimaryView, { nodes }: Observation): boolean {
-  const own = nodes.find(({ name }) => name === snapshot.node);
-  if (own === undefined || (snapshot.onController !== true && own.host.state !== 'answers')) return false;
-  return (own.redis === primary ? nodes : [own]).some(
+  const snapshotNode = nodes.find(({ name }) => name === snapshot.node);
+  if (snapshotNode === undefined || (snapshot.onController !== true && snapshotNode.host.state !== 'answers'))
+    return false;
+  return (snapshotNode.redis === primary ? nodes : [snapshotNode]).some(
     ({ redis }) =>
       redis.state === 'answers' &&
       redis.role === 'replica' &&

@@ -25,7 +25,7 @@ async function askSentinel(repeats: number = allowances['sentinel-query-cut'].ti
   return askSentinel(repeats - 1);
 }
 
-/** A fixed address cannot follow a requested move, so the group's direct clients ask the Sentinel port while `isAway`. */
+/** A fixed address cannot follow a requested move, so the group's direct clients ask the Sentinel port while `isOutbound`. */
 export const routesOf = (stage: TwinStage, isAway: () => boolean): Route[] => [
   ...stage.sides.map(
     ({ name: side, primary }): Route => ({

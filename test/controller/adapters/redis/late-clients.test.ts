@@ -18,7 +18,7 @@ test('late publishers go at each probe, subscribers twice, and both checks end a
   const publishers = { ...nobody, publishers: true };
   const both = { subscribers: true, publishers: true };
   assert.deepEqual(
-    [1_000, 2_000, 3_000, 10_500, 11_500].map((now) => late.take(published, now)),
+    [1_000, 2_000, 3_000, 10_500, 11_500].map((now) => late.chooseTargets(published, now)),
     [publishers, both, publishers, both, nobody],
   );
   const lines = [client(1, 'M', 'publish'), client(2, 'N', 'spublish'), client(3, 'P', 'ssubscribe')];
@@ -26,33 +26,36 @@ test('late publishers go at each probe, subscribers twice, and both checks end a
 });
 
 test('the clients are not listed unless something was published', () => {
-  assert.deepEqual(demoted(published).take(published, 2_000), { subscribers: true, publishers: false });
+  assert.deepEqual(demoted(published).chooseTargets(published, 2_000), {
+    subscribers: true,
+    publishers: false,
+  });
 });
 
 test('readers stay, and a long list is repeated only for a sweep', () => {
   const late = demoted();
   const readers = Array.from({ length: 5_000 }, (_, id) => client(id, 'N', 'get'));
   assert.deepEqual(late.killPublishers(readers, 100), []);
-  assert.deepEqual(late.take(published, 1_100), nobody);
-  assert.deepEqual(late.take(published, 2_100), { subscribers: true, publishers: true });
+  assert.deepEqual(late.chooseTargets(published, 1_100), nobody);
+  assert.deepEqual(late.chooseTargets(published, 2_100), { subscribers: true, publishers: true });
 });
 
 test('a writer that keeps coming back causes seven disconnects, ever further apart', () => {
   const late = demoted();
   const seconds = Array.from({ length: late.until / 1000 }, (_, second) => second).filter(
-    (second) => late.take(info(`errorstat_READONLY:count=${second + 1}`), second * 1000) === 'all',
+    (second) => late.chooseTargets(info(`errorstat_READONLY:count=${second + 1}`), second * 1000) === 'all',
   );
   assert.deepEqual(seconds, [0, 1, 3, 7, 15, 31, 63]);
 });
 
 test('writes that were refused before the last disconnect, or before this controller, cause none', () => {
   const refused = info('errorstat_READONLY:count=7');
-  assert.deepEqual(demoted(refused).take(refused, 500), nobody);
-  assert.deepEqual(new LateClients(0, 'inherited').take(refused, 2_000), nobody);
+  assert.deepEqual(demoted(refused).chooseTargets(refused, 500), nobody);
+  assert.deepEqual(new LateClients(0, 'inherited').chooseTargets(refused, 2_000), nobody);
 });
 
 test('a failed script counts as a refused write on Redis 6.2 alone', () => {
   const failed = info('cmdstat_evalsha:calls=3,usec=9,rejected_calls=0,failed_calls=1');
-  assert.equal(demoted().take(failed, 500, 'Redis 6.2.14'), 'all');
-  assert.deepEqual(demoted().take(failed, 500, 'Redis 7.0.15'), nobody);
+  assert.equal(demoted().chooseTargets(failed, 500, 'Redis 6.2.14'), 'all');
+  assert.deepEqual(demoted().chooseTargets(failed, 500, 'Redis 7.0.15'), nobody);
 });

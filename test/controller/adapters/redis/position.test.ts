@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { positionIn, positionQuestions } from '../../../../controller/adapters/redis/position.ts';
+import { positionCommands, positionIn } from '../../../../controller/adapters/redis/position.ts';
 import { parseInfo, viewOfInfo } from '../../../../controller/adapters/redis/probe/info.ts';
 
 /** Redis 8 after a restart from its AOF, as a replica that has not connected yet. */
@@ -23,7 +23,7 @@ const answersTo = (names: readonly string[]) => names.map((name) => ({ value: in
 test('an action reads the same offset as a probe from a replica that has data but no link', () => {
   const all = parseInfo(Object.keys(sections).map(info).join(''));
   const probed = viewOfInfo(all, { config: {}, otherAgent: false, priority: 100 });
-  const read = positionIn(answersTo(positionQuestions.map(([, name]) => String(name))));
+  const read = positionIn(answersTo(positionCommands.map(([, name]) => String(name))));
   assert.ok(probed.state === 'answers' && read.kind === 'done');
   assert.deepEqual([probed.offset, read.value.offset], [7003, 7003]);
 });

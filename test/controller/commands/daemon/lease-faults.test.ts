@@ -26,7 +26,7 @@ test('the log says once why the lease cannot be written in a database that can b
   const lines: unknown[] = [];
   const log = { write: (...line: unknown[]) => void lines.push(line) } as unknown as Log;
   const poller = new DatabaseMonitor({ host: '/', run: async () => [] } as unknown as Database, log);
-  poller.note(undefined);
+  poller.notePoll(undefined);
   const fault = new DatabaseFault('permission denied for table understudy_state');
   poller.noteElection({ kind: 'fault', fault });
   poller.noteElection({ kind: 'fault', fault });

@@ -22,7 +22,7 @@ import { GitFollower } from '../../../../controller/commands/git/follower.ts';
 import { checkGitOptions, type GitOptions } from '../../../../controller/commands/git/git-options.ts';
 import { Repository } from '../../../../controller/commands/git/repository.ts';
 import { Masker } from '../../../../controller/ports/secret.ts';
-import { reported } from '../../../../reconcilers/findings/reported.ts';
+import { toReportedFinding } from '../../../../reconcilers/findings/reported.ts';
 import { runCommand } from '../../../support/controller/controller-process.ts';
 import { groupText, nodesAt, Origin } from './origin.ts';
 
@@ -202,7 +202,10 @@ test('the third failed fetch is a finding, which only a good fetch resolves', as
     await sync();
     assert.deepEqual(reasons(), expected);
   }
-  const recorded = { ...stored(), status: { findings: report().findings.map((one) => reported({}, one)) } };
+  const recorded = {
+    ...stored(),
+    status: { findings: report().findings.map((one) => toReportedFinding({}, one)) },
+  };
   const restarted = start();
   await sync({}, restarted);
   assert.deepEqual(restarted.report(recorded).findings, report().findings);

@@ -90,7 +90,7 @@ test('a silent node whose answer misses the short wait asks for another pass, an
   const { node, answer } = slowNode('a');
   let returns = 0;
   const observer = new Observer(atOnce);
-  observer.onReturn = () => {
+  observer.onLateAnswer = () => {
     returns += 1;
   };
   for (const state of ['silent', 'silent', 'loading', 'loading'] as const) {

@@ -31,7 +31,7 @@ const ownPort = (): number => (redis.address() as AddressInfo).port;
 const spec = simSpec(['a', 'b']);
 const key = 'market/quantshift';
 /** Far longer than any test: nobody gives up. */
-const patience = { briefMs: 600_000, longestMs: 600_000 };
+const patience = { briefMs: 600_000, maxMs: 600_000 };
 
 const ruledBy = (primary: string): Status => ({
   epoch: 4,

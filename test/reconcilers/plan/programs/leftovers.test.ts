@@ -4,7 +4,7 @@ import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { runAfter } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { endUnits } from '../../../../reconcilers/plan/programs/unit-stop.ts';
-import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
+import { steadyStatePlan } from '../../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { groupOf, machine, now } from '../../group-of.ts';
 
@@ -16,7 +16,7 @@ const node = (unit: UnitView) => ({ host: machine('stopped', { units: [unit] }) 
 const groupWith = (primary: UnitView, standby: UnitView, spec: { standby?: 'Warm' } = {}) =>
   groupOf({ spec: { units: [{ name, ...spec }] }, nodes: { ct100: node(primary), ct101: node(standby) } });
 const commands = (group: ReturnType<typeof groupOf>): string[] =>
-  arrangeAround(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
+  steadyStatePlan(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
     'units' in action ? [`${action.kind} ${action.node}`] : [],
   );
 

@@ -5,7 +5,7 @@ import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { programsOf } from '../../../../reconcilers/facts/programs/rolling-out.ts';
 import { unguardedUnits } from '../../../../reconcilers/findings/unguarded-units.ts';
-import { startBeside, stopElsewhere } from '../../../../reconcilers/plan/programs/unit-placement.ts';
+import { startUnitsOn, stopElsewhere } from '../../../../reconcilers/plan/programs/unit-placement.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { groupOf, machine } from '../../group-of.ts';
 
@@ -21,7 +21,7 @@ const withTimer = (primary: Partial<UnitView>, standby: Partial<UnitView> = {}) 
 
 test('a timer that was stopped on the primary is started again while its job still runs', () => {
   const group = withTimer(jobAlone);
-  const { actions } = startBeside(group, nodeOf(group, 'ct100'), []);
+  const { actions } = startUnitsOn(group, nodeOf(group, 'ct100'), []);
   assert.partialDeepStrictEqual(actions, [{ kind: 'startUnits', units: [name] }]);
 });
 
@@ -29,12 +29,12 @@ test('a job that runs on the standby is stopped, and the timer waits for that', 
   const group = withTimer({}, jobAlone);
   const primary = nodeOf(group, 'ct100');
   assert.deepEqual(stopElsewhere(group, primary), [{ kind: 'stopUnits', node: 'ct101', units: [name] }]);
-  assert.deepEqual(startBeside(group, primary, []).actions, []);
+  assert.deepEqual(startUnitsOn(group, primary, []).actions, []);
 });
 
 test('a timer starts nowhere while the script of one node is too old to see it', () => {
   const group = withTimer({}, { state: 'running', notSetUp: true, needsNewerScript: true });
-  const { actions, blocked } = startBeside(group, nodeOf(group, 'ct100'), []);
+  const { actions, blocked } = startUnitsOn(group, nodeOf(group, 'ct100'), []);
   assert.deepEqual(actions, []);
   assert.match(blocked?.message ?? '', /script on ct101 is too old for timers.*node install --node ct101/);
 });

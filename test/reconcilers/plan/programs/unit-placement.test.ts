@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import {
-  startBeside,
+  startUnitsOn,
   stopDuplicates,
   stopElsewhere,
   unitsFinding,
 } from '../../../../reconcilers/plan/programs/unit-placement.ts';
-import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
+import { steadyStatePlan } from '../../../../reconcilers/plan/steady-state.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { units } from '../../../support/world/sim-group.ts';
 import type { GroupOptions } from '../../group-of.ts';
@@ -128,10 +128,10 @@ const textOf = (expected: string): string =>
     ? `not started (${expected})`
     : `started (${expected})`;
 
-function startOf(options: GroupOptions): ReturnType<typeof startBeside> {
+function startOf(options: GroupOptions): ReturnType<typeof startUnitsOn> {
   const group = afterFailover(options);
   const primary = nodeOf(group, 'ct101');
-  return startBeside(group, primary, stopElsewhere(group, primary));
+  return startUnitsOn(group, primary, stopElsewhere(group, primary));
 }
 
 for (const [what, options, expected] of starts)
@@ -232,7 +232,7 @@ test('a program that an operator holds is ended beside the primary without a wai
     const node = state === 'stopping' ? stoppingFor(stoppedFor) : { host: machine(state) };
     const nodes = { ct100: { ...node, redis: primaryView() } };
     const group = groupOf({ nodes, overrides: { holds } });
-    return arrangeAround(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
+    return steadyStatePlan(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
       'units' in action ? [[action.kind, ...action.units]] : [],
     );
   };

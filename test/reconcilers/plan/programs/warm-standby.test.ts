@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
 import { runAfter } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { warmStandbys } from '../../../../reconcilers/plan/programs/warm-standby.ts';
-import { arrangeAround } from '../../../../reconcilers/plan/steady-state.ts';
+import { steadyStatePlan } from '../../../../reconcilers/plan/steady-state.ts';
 import { whyNotWarm } from '../../../../reconcilers/report/warm-findings.ts';
 import { plainUnit } from '../../../support/node/plain-unit.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
@@ -148,7 +148,7 @@ test('a waiting program is restarted before the previous password is revoked', (
       ct101: { redis: replicaOf('ct100', login), host: machine('stopped', { units: [waiting] }) },
     },
   });
-  const steps = arrangeAround(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
+  const steps = steadyStatePlan(group, nodeOf(group, 'ct100')).actions.flatMap((action) =>
     action.kind === 'beginStop' || action.kind === 'rotatePassword' ? `${action.kind} ${action.node}` : [],
   );
   assert.deepEqual(steps, ['beginStop ct101', 'rotatePassword ct100', 'rotatePassword ct101']);

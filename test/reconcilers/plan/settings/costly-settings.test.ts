@@ -5,7 +5,7 @@ import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { RedisData } from '../../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../../reconcilers/facts/situation.ts';
-import { editCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
+import { pendingEditCosts } from '../../../../reconcilers/plan/settings/costly-settings.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../../support/world/sim-steps.ts';
 
@@ -58,7 +58,7 @@ async function after(name: string, ...passes: readonly Pass[]) {
     const withheld = (status.findings ?? []).flatMap(({ reason, subject }) =>
       reason === 'SettingWithheld' ? (subject?.split('/')[0] ?? []) : [],
     );
-    const costs = editCosts(derive(situation)).map(({ message }) => message);
+    const costs = pendingEditCosts(derive(situation)).map(({ message }) => message);
     last = { applied: applied.join(), withheld: withheld.join(), costs, status };
   }
   return last;

@@ -7,7 +7,7 @@ import { derive } from '../../../../reconcilers/facts/derive.ts';
 import { emptyMemory, nodeMemory } from '../../../../reconcilers/facts/memory.ts';
 import { noteOutcome } from '../../../../reconcilers/note-outcome.ts';
 import { isAlarming } from '../../../../reconcilers/notices/alerts.ts';
-import { refuseConfig, refusedSetting } from '../../../../reconcilers/plan/settings/redis-config.ts';
+import { noteRefusedConfig, refusedSetting } from '../../../../reconcilers/plan/settings/redis-config.ts';
 import { reconcile } from '../../../../reconcilers/reconcile.ts';
 import { settledGroup } from '../../../support/world/sim-steps.ts';
 import { withRedis } from '../../with-redis.ts';
@@ -167,7 +167,9 @@ for (const [place, host, advice] of [
         message: 'ERR no',
         startOnly: startOnly ?? [],
       } as const;
-      const memory = startOnly ? nodeMemory(refuseConfig(emptyMemory, action, refusal, 0), 'a') : node.memory;
+      const memory = startOnly
+        ? nodeMemory(noteRefusedConfig(emptyMemory, action, refusal, 0), 'a')
+        : node.memory;
       const nodes = [{ ...node, spec, memory, host: { state: 'none' } as const }];
       const redis = { ...group.spec.redis, config: settings };
       return refusedSetting({ ...group, nodes, spec: { ...group.spec, redis } })?.message ?? '';

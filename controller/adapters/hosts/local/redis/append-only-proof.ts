@@ -17,7 +17,7 @@ const maxBytes = 16_000_000;
 const chunkBytes = 1_000_000;
 /** Enough for a MULTI and a SELECT. */
 const headBytes = 64;
-const select = '*2\r\n$6\r\nSELECT\r\n';
+const selectPrefix = '*2\r\n$6\r\nSELECT\r\n';
 const leadingSelect = /^(?:\*1\r\n\$5\r\nMULTI\r\n)?(\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)/;
 
 /** True if, since both were last in sync, the primary's previous process appended what the replica did. False in doubt. */
@@ -29,11 +29,11 @@ export async function haveSameAppends(
   const { time, appendedBytes: bytes } = since;
   if (bytes < 0 || bytes > maxBytes) return false;
   try {
-    const replicaAof = await locate(replica, since.replica, time);
-    const primaryAof = await locate(primary, since.primary, time);
-    const writes = await read(replicaAof.file, replicaAof.position, bytes + 1);
-    const loaded = await read(primaryAof.file, primaryAof.position, bytes + 1);
-    if (writes.length !== bytes || !loaded.startsWith(writes)) return false;
+    const replicaAof = await locateAofEnd(replica, since.replica, time);
+    const primaryAof = await locateAofEnd(primary, since.primary, time);
+    const replicaWrites = await readRange(replicaAof.file, replicaAof.position, bytes + 1);
+    const primaryWrites = await readRange(primaryAof.file, primaryAof.position, bytes + 1);
+    if (replicaWrites.length !== bytes || !primaryWrites.startsWith(replicaWrites)) return false;
     return await isProcessStart(primaryAof.file, primaryAof.position + bytes);
   } catch {
     return false;
@@ -41,7 +41,7 @@ export async function haveSameAppends(
 }
 
 /** Finds the file and offset where the AOF ended at `sizes`. Rejects if it was rewritten since `time`, or on Redis 6. */
-async function locate(
+async function locateAofEnd(
   server: Server,
   sizes: AofSizes,
   time: number,
@@ -63,15 +63,15 @@ async function locate(
  * before it come from the previous process, and do not replace a lost tail.
  */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
-  const [, selection] = leadingSelect.exec(await read(file, position, headBytes)) ?? [];
+  const [, selection] = leadingSelect.exec(await readRange(file, position, headBytes)) ?? [];
   if (selection === undefined) return false;
   for (let end = position; end > 0; end -= chunkBytes) {
     const start = Math.max(0, end - chunkBytes - headBytes);
-    const at = (await read(file, start, end - start)).lastIndexOf(select);
-    if (at >= 0) return (await read(file, start + at, selection.length)) === selection;
+    const at = (await readRange(file, start, end - start)).lastIndexOf(selectPrefix);
+    if (at >= 0) return (await readRange(file, start + at, selection.length)) === selection;
   }
   return position === 0;
 }
 
-const read = async (file: string, start: number, bytes: number): Promise<string> =>
+const readRange = async (file: string, start: number, bytes: number): Promise<string> =>
   (await buffer(createReadStream(file, { start, end: start + bytes - 1 }))).toString('latin1');

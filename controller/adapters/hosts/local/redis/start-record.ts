@@ -44,9 +44,9 @@ export function assignmentOf(unit: HookedUnit): Assignment {
  */
 export class LocalStartRecord {
   readonly #address: RedisAddress | undefined;
-  #stored: string | undefined;
+  #storedJson: string | undefined;
   #writing: Promise<void> = Promise.resolve();
-  #announcement: string | undefined;
+  #pidFile: string | undefined;
   #isClosed = false;
 
   constructor(address: RedisAddress | undefined) {
@@ -56,12 +56,12 @@ export class LocalStartRecord {
   /** Writes the record if it has changed, and only then calls `unit`. Never rejects: the next call retries. */
   store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
     const text = JSON.stringify([record, epoch]);
-    if (text === this.#stored) return this.#writing;
-    this.#stored = text;
+    if (text === this.#storedJson) return this.#writing;
+    this.#storedJson = text;
     this.#writing = this.#writing
       .then(() => this.#write(unit(), record, epoch))
       .catch(() => {
-        this.#stored = undefined;
+        this.#storedJson = undefined;
       });
     return this.#writing;
   }
@@ -69,7 +69,7 @@ export class LocalStartRecord {
   /** Assigns the standby role, until the next record is stored. */
   async assignStandby(unit: HookedUnit, epoch: number): Promise<void> {
     await this.#writing;
-    this.#stored = undefined;
+    this.#storedJson = undefined;
     this.announceController(unit);
     await writeDurably(hookPath(unit, 'standby'), String(epoch));
   }
@@ -83,21 +83,21 @@ export class LocalStartRecord {
     writeFileSync(hookPath(unit, 'client-options'), `-h ${host}\n-p ${port}\n${user}`);
     if (tls === undefined) rmSync(hookPath(unit, 'ca'), { force: true });
     else writeFileSync(hookPath(unit, 'ca'), tls.ca ?? '');
-    this.#announcement = hookPath(unit, 'controller');
-    writeFileSync(this.#announcement, `${process.pid} ${processStat(process.pid)?.startTicks}\n`);
+    this.#pidFile = hookPath(unit, 'controller');
+    writeFileSync(this.#pidFile, `${process.pid} ${processStat(process.pid)?.startTicks}\n`);
   }
 
   close(): void {
     this.#isClosed = true;
-    attempt(() => this.#announcement && rmSync(this.#announcement));
+    attempt(() => this.#pidFile && rmSync(this.#pidFile));
   }
 
   async #write(unit: HookedUnit | undefined, record: StartRecord, epoch: number): Promise<void> {
     if (unit === undefined) return;
     const { recordFile, command, workingDirectory: cwd } = unit;
     // `closedAtStart` is the hook's own temporary `min-replicas-to-write`. Keep the stored value instead.
-    const isClosed = fenceNamed(record.minReplicas) === 'closedAtStart';
-    const { minReplicas = 0 } = isClosed ? storedRecord(unit) : record;
+    const isStartFence = fenceNamed(record.minReplicas) === 'closedAtStart';
+    const { minReplicas = 0 } = isStartFence ? storedRecord(unit) : record;
     this.announceController(unit);
     rmSync(hookPath(unit, 'standby'), { force: true });
     await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));

@@ -27,7 +27,7 @@ type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 type SshSecrets = Pick<SecretsPort, 'read' | 'pathOf' | 'loginBackoffs'>;
 
 /** Factories for a node's SSH host, its SSH power fence, and a test of whether a fresh login to it works. */
-export interface SshReach {
+export interface SshAdapters {
   host(node: NodeSpec): SshHost | undefined;
   fence(node: NodeSpec): SshFence | undefined;
   newLogin(node: NodeSpec): NewLogins['host'];
@@ -75,7 +75,7 @@ export async function reachBySsh(
   redisLogin: RedisLogin,
   secrets: SshSecrets,
   names?: HostNames,
-): Promise<SshReach> {
+): Promise<SshAdapters> {
   const { metadata, spec } = group;
   const login = (target: SshTarget): SshLogin => ({
     ...sshLogins(group, secrets)(target),
@@ -84,9 +84,9 @@ export async function reachBySsh(
   // Resolve the fence hosts now to cache their addresses: the failure that needs a fence may take DNS down too.
   for (const { fence } of spec.nodes)
     if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
-  const first = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];
-  if (first !== undefined) {
-    const { read, places } = login(first);
+  const firstTarget = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];
+  if (firstTarget !== undefined) {
+    const { read, places } = login(firstTarget);
     publicKeyOf((await read()).privateKey, places.privateKey);
   }
   const script = await NodeScript.read();

@@ -90,28 +90,28 @@ export function keyType(key: Buffer): string {
 function parseLine(line: string): KnownLine | undefined {
   const words = line.trim().split(/[ \t]+/);
   if (words[0] === '' || words[0]?.startsWith('#')) return undefined;
-  const marked = words[0]?.startsWith('@') ? words.shift() : undefined;
+  const markerWord = words[0]?.startsWith('@') ? words.shift() : undefined;
   const [patterns, type, encoded] = words;
   if (patterns === undefined || type === undefined || encoded === undefined) return undefined;
   const parsed = ssh2.utils.parseKey(`${type} ${encoded}`);
   if (parsed instanceof Error) return undefined;
   const key: KnownKey = { type: parsed.type, bytes: parsed.getPublicSSH() };
-  if (marked === undefined) return { ...key, patterns, marker: undefined };
-  if (marked === '@revoked') return { ...key, patterns, marker: 'revoked' };
+  if (markerWord === undefined) return { ...key, patterns, marker: undefined };
+  if (markerWord === '@revoked') return { ...key, patterns, marker: 'revoked' };
   // An unknown marker changes the line's meaning, so it must not be read as a plain key.
-  return marked === '@cert-authority' ? { ...key, patterns, marker: 'certAuthority' } : undefined;
+  return markerWord === '@cert-authority' ? { ...key, patterns, marker: 'certAuthority' } : undefined;
 }
 
 function matches(patterns: string, name: string): boolean {
   if (patterns.startsWith('|')) return matchesHash(patterns, name);
-  let found = false;
+  let isMatch = false;
   for (const pattern of patterns.toLowerCase().split(',')) {
     const isNegated = pattern.startsWith('!');
     if (!matchesGlob(isNegated ? pattern.slice(1) : pattern, name)) continue;
     if (isNegated) return false;
-    found = true;
+    isMatch = true;
   }
-  return found;
+  return isMatch;
 }
 
 function matchesGlob(pattern: string, name: string): boolean {

@@ -10,13 +10,13 @@ const firstRetryMs = 15_000;
 /** The pause between urgent retries (for a power-off), in which fail2ban's count falls below four again. */
 const urgentRetryMs = 120_000;
 /** How long (ms) a refused login reuses the result of a handshake. OpenSSH 9.8 and later add 1 s of penalty for each. */
-const handshakeMs = 5_000;
+const handshakeCacheMs = 5_000;
 /** How long (ms) a login waits to learn whether the same key is being refused on another connection. */
-const sharingMs = { routine: 3_000, urgent: 500 };
+const concurrentWaitMs = { routine: 3_000, urgent: 500 };
 /** A login that was not retried for this long (ms) is no longer in use. */
 const forgetMs = 3_600_000;
 
-export type Urgency = keyof typeof sharingMs;
+export type Urgency = keyof typeof concurrentWaitMs;
 export type AuthResult = 'accepted' | 'refused' | 'unknown';
 
 interface Refusal<Failure> {
@@ -32,9 +32,9 @@ interface Refusal<Failure> {
 export class LoginBackoff<Failure> {
   readonly #now: () => number;
   readonly #refusals = new Map<string, Refusal<Failure>>();
-  readonly #underway = new Map<string, Promise<void>>();
+  readonly #pendingLogins = new Map<string, Promise<void>>();
   /** A leaky bucket: each refusal moves this time `refusalCostMs` further ahead, and retries wait while it is far off. */
-  #freeAt = Number.NEGATIVE_INFINITY;
+  #drainedAt = Number.NEGATIVE_INFINITY;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
@@ -43,11 +43,11 @@ export class LoginBackoff<Failure> {
   /** Returns the result of a recent connection, to use instead of a new one that could not authenticate either. */
   recentFailure(id: string, urgency: Urgency): Promise<Failure | undefined> | undefined {
     const latest = this.#refusals.get(id)?.latest;
-    if (latest === undefined || this.#now() - latest.at >= handshakeMs) return undefined;
-    return urgency === 'urgent' && this.#isDue(id, urgency) ? undefined : latest.failure;
+    if (latest === undefined || this.#now() - latest.at >= handshakeCacheMs) return undefined;
+    return urgency === 'urgent' && this.#mayTry(id, urgency) ? undefined : latest.failure;
   }
 
-  share(id: string, failure: Promise<Failure | undefined>): void {
+  cacheFailure(id: string, failure: Promise<Failure | undefined>): void {
     const refusal = this.#refusals.get(id);
     if (refusal !== undefined) refusal.latest = { at: this.#now(), failure };
   }
@@ -59,27 +59,27 @@ export class LoginBackoff<Failure> {
     result: Promise<AuthResult>,
     failure?: Promise<Failure | undefined>,
   ): Promise<boolean> {
-    const other = this.#underway.get(id);
-    if (other !== undefined) await new Deadline(sharingMs[urgency]).race(other, undefined);
-    if (!this.#isDue(id, urgency)) return false;
+    const other = this.#pendingLogins.get(id);
+    if (other !== undefined) await new Deadline(concurrentWaitMs[urgency]).race(other, undefined);
+    if (!this.#mayTry(id, urgency)) return false;
     // Count a retry as refused up front, so that no other starts concurrently. The cost is refunded if it is not.
     const isRetry = this.#refusals.has(id);
     if (isRetry) this.#noteRefusal(id, urgency === 'urgent');
     const recorded = result.then((outcome) => {
       if (outcome === 'refused' && !isRetry) this.#noteRefusal(id);
-      if (outcome === 'refused' && failure !== undefined) this.share(id, failure);
-      if (outcome !== 'refused' && isRetry) this.#freeAt -= refusalCostMs;
+      if (outcome === 'refused' && failure !== undefined) this.cacheFailure(id, failure);
+      if (outcome !== 'refused' && isRetry) this.#drainedAt -= refusalCostMs;
       if (outcome === 'accepted') this.#refusals.delete(id);
-      this.#underway.delete(id);
+      this.#pendingLogins.delete(id);
     });
-    this.#underway.set(id, recorded);
+    this.#pendingLogins.set(id, recorded);
     return true;
   }
 
-  #isDue(id: string, urgency: Urgency): boolean {
+  #mayTry(id: string, urgency: Urgency): boolean {
     const refusal = this.#refusals.get(id);
     if (refusal === undefined) return true;
-    const owedMs = this.#freeAt - this.#now();
+    const owedMs = this.#drainedAt - this.#now();
     const waitedMs = this.#now() - refusal.at;
     if (urgency === 'urgent')
       return owedMs <= 2 * refusalCostMs && (!refusal.wasUrgent || waitedMs >= urgentRetryMs);
@@ -91,6 +91,6 @@ export class LoginBackoff<Failure> {
     const now = this.#now();
     for (const [other, { at }] of this.#refusals) if (now - at > forgetMs) this.#refusals.delete(other);
     this.#refusals.set(id, { ...this.#refusals.get(id), at: now, wasUrgent });
-    this.#freeAt = Math.max(this.#freeAt, now) + refusalCostMs;
+    this.#drainedAt = Math.max(this.#drainedAt, now) + refusalCostMs;
   }
 }

@@ -31,15 +31,15 @@ export async function openSession(
     const { backoff, urgency = 'routine' } = login;
     const id = loginId(login, credentials);
     const recent = backoff?.recentFailure(id, urgency);
-    const known = recent && (await recent);
-    if (known !== undefined) return known;
+    const cachedFailure = recent && (await recent);
+    if (cachedFailure !== undefined) return cachedFailure;
     const admit: Admit = async (result) => backoff?.admit(id, urgency, result, failure) ?? true;
     const opening = logIn(login, credentials, admit, { ...limits, roundTrip });
     const failure = opening.then(
       (opened) => (opened instanceof SshSession ? undefined : opened),
       () => undefined,
     );
-    backoff?.share(id, failure);
+    backoff?.cacheFailure(id, failure);
     return await opening;
   } catch (cause) {
     if (cause instanceof UnderstudyError) return unusable(cause.message);
@@ -64,10 +64,10 @@ async function logIn(
 ): Promise<SshSession | Unreached> {
   const { host, port, user, places, agent } = login;
   const privateKey = usableKey(login, credentials);
-  const known = new KnownHosts(credentials.knownHosts);
-  const keys = known.keysOf(host, port);
+  const knownHosts = new KnownHosts(credentials.knownHosts);
+  const keys = knownHosts.keysOf(host, port);
   const serverHostKey = hostKeyAlgorithms(keys.accepted);
-  if (serverHostKey.length === 0) return unusable(unknownHost(login, keys.hasAuthority));
+  if (serverHostKey.length === 0) return unusable(unknownHostText(login, keys.hasAuthority));
   let refusal: string | undefined;
   const deadline = new Deadline(limits.loginMs).ignoreStalls();
   const methods = [
@@ -107,8 +107,8 @@ async function logIn(
     algorithms: { serverHostKey },
     // Must be synchronous: ssh2 treats a returned promise as acceptance.
     hostVerifier: (key: Buffer): boolean => {
-      const verdict = known.judge(host, port, key);
-      if (verdict !== 'accepted') refusal = differentKey(login, key, verdict);
+      const verdict = knownHosts.judge(host, port, key);
+      if (verdict !== 'accepted') refusal = wrongKeyText(login, key, verdict);
       return verdict === 'accepted';
     },
   });
@@ -123,7 +123,7 @@ async function logIn(
     const isReady = await deadline.race(untilSessionReady(ssh), false);
     if (!isReady || socket.destroyed) throw new Error('the login was accepted, but no session followed');
     postponeKeepalives(ssh, socket);
-    joinWrites(socket);
+    batchWrites(socket);
     return new SshSession(ssh, socket, limits.roundTrip);
   } catch (cause) {
     socket.destroy();
@@ -138,7 +138,7 @@ function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
 }
 
 /** Batches the writes of one tick. ssh2 writes a message in three parts, each of which would be a packet and wake sshd. */
-function joinWrites(socket: Socket): void {
+function batchWrites(socket: Socket): void {
   socket.write = new Proxy(socket.write, {
     apply(write, _this, parts): boolean {
       if (socket.writableCorked === 0) {
@@ -204,9 +204,9 @@ function loginFailure(login: SshLogin, cause: unknown, keyPlace: string): Unreac
   if (isRefusal({ level })) {
     const keys = login.agent === undefined ? '' : ', nor one of your ssh-agent';
     const detail = `${name} does not take the key of ${keyPlace}${keys}. Add its public key to ~${login.user}/.ssh/authorized_keys there, with a forced command if the manual gives one, and check that sshd allows that user (AllowUsers).`;
-    const pause = login.backoff ? ' The controller retries about every 6 minutes, to avoid a ban.' : '';
-    const now = pause && login.keyFile ? ' To retry now, run touch on that key file.' : '';
-    return { state: 'unusable', detail: detail + pause + now, refusesKey: true };
+    const backoffHint = login.backoff ? ' The controller retries about every 6 minutes, to avoid a ban.' : '';
+    const retryHint = backoffHint && login.keyFile ? ' To retry now, run touch on that key file.' : '';
+    return { state: 'unusable', detail: detail + backoffHint + retryHint, refusesKey: true };
   }
   const setting = algorithmSettings.find(([pattern]) => pattern.test(message));
   if (setting !== undefined)
@@ -220,7 +220,7 @@ function loginFailure(login: SshLogin, cause: unknown, keyPlace: string): Unreac
   return { state: 'silent', detail: `${name} cannot be reached: ${remoteText(message)}` };
 }
 
-function unknownHost(login: SshLogin, hasAuthority: boolean): string {
+function unknownHostText(login: SshLogin, hasAuthority: boolean): string {
   const name = knownHostsName(login.host, login.port);
   const authority = hasAuthority ? ' (its @cert-authority line is not supported)' : '';
   const advice =
@@ -230,7 +230,7 @@ function unknownHost(login: SshLogin, hasAuthority: boolean): string {
   return `The host key of ${name} is not in ${login.places.knownHosts}${authority}. ${advice}`;
 }
 
-function differentKey(login: SshLogin, key: Buffer, verdict: 'revoked' | 'different'): string {
+function wrongKeyText(login: SshLogin, key: Buffer, verdict: 'revoked' | 'different'): string {
   const name = knownHostsName(login.host, login.port);
   const shown = `${name} shows the ${remoteText(keyType(key))} key ${fingerprint(key)}`;
   if (verdict === 'revoked') return `${shown}, which is @revoked in ${login.places.knownHosts}.`;

@@ -39,7 +39,7 @@ const maxChannels = 4;
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1), which OpenSSH returns when MaxSessions is reached. */
 const openFailed = 2;
 const retryMs = 20;
-const mostOutputBytes = 1_048_576;
+const maxOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
 /** A connection is dead after this many half keepalive periods without a byte. A stall of this process counts as one. */
 const maxQuietChecks = 6;
@@ -53,14 +53,14 @@ export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
   readonly #channels = new PQueue({ concurrency: maxChannels });
-  readonly #held: HeldProgram;
+  readonly #heldProgram: HeldProgram;
   readonly #roundTrip: RoundTrip;
   #hasTimedOut = false;
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
   /** True while the held program (a long-running `understudy-node serve`) is handling a call. */
-  isAsked = false;
+  isHeldBusy = false;
   /** How long a slow host needs to start a command. Added to the timeout of each command that the host has accepted. */
   startMs = 0;
 
@@ -68,7 +68,7 @@ export class SshSession {
     this.#roundTrip = roundTrip;
     this.#ssh = ssh;
     this.#socket = socket;
-    this.#held = new HeldProgram(ssh);
+    this.#heldProgram = new HeldProgram(ssh);
     this.ended = new Promise((resolve) => {
       const end = () => {
         this.isOpen = false;
@@ -81,7 +81,7 @@ export class SshSession {
   }
 
   /** The shortest sensible timeout on this link. A shorter one could expire needlessly, and close the connection. */
-  get leastLimitMs(): number {
+  get minLimitMs(): number {
     return this.#roundTrip.allowanceMs(2 * openTrips);
   }
 
@@ -105,20 +105,20 @@ export class SshSession {
    * Sends a query to the held program, which `command` starts if needed. Call it only while `isHeldBusy` is false. Returns
    * undefined if the program is unavailable on this connection. Never rejects.
    */
-  ask(question: string, command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#useHeld(limitMs, (deadline) => this.#held.ask(question, command, deadline));
+  ask(query: string, command: string, limitMs: number): Promise<Ran | undefined> {
+    return this.#useHeld(limitMs, (deadline) => this.#heldProgram.ask(query, command, deadline));
   }
 
   /** Sends a command to the held program. Returns undefined, and sends nothing, if the program is not running. */
   runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#useHeld(limitMs, (deadline) => this.#held.runCommand(command, deadline));
+    return this.#useHeld(limitMs, (deadline) => this.#heldProgram.runCommand(command, deadline));
   }
 
   async #useHeld(
     limitMs: number,
     send: (deadline: Deadline) => Promise<Answer | 'late' | 'starting' | 'cut' | undefined>,
   ): Promise<Ran | undefined> {
-    this.isAsked = true;
+    this.isHeldBusy = true;
     try {
       return await this.#enqueue<Ran | undefined>(limitMs, async (deadline) => {
         const bytesBefore = this.#socket.bytesRead;
@@ -131,7 +131,7 @@ export class SshSession {
         return lost('there was no answer in time');
       });
     } finally {
-      this.isAsked = false;
+      this.isHeldBusy = false;
     }
   }
 
@@ -167,9 +167,9 @@ export class SshSession {
       return released.promise;
     });
     try {
-      const got = await deadline.race(firstSettled([granted.promise, this.ended]), 'late' as const);
-      if (got === 'free') return await work(deadline);
-      return lost(got === 'late' ? 'its connection was busy all the time' : 'the connection was lost');
+      const slot = await deadline.race(firstSettled([granted.promise, this.ended]), 'late' as const);
+      if (slot === 'free') return await work(deadline);
+      return lost(slot === 'late' ? 'its connection was busy all the time' : 'the connection was lost');
     } finally {
       released.resolve();
     }
@@ -199,7 +199,7 @@ export class SshSession {
         // OpenSSH counts a session until its process has exited, so one that timed out may be in the way.
         if (this.#hasTimedOut && this.#channels.pending <= 1) this.close();
         if (!this.isOpen) return lost('the connection was lost');
-        this.#held.makeRoom();
+        this.#heldProgram.makeRoom();
         await delay(Math.min(retryMs, deadline.left));
         if (deadline.left > 0) continue;
         return lost('the host opens no further session on the connection');
@@ -231,7 +231,7 @@ export class SshSession {
     let bytes = 0;
     const count = (chunk: Buffer): void => {
       bytes += chunk.length;
-      if (bytes > mostOutputBytes) for (const channel of channels) channel.destroy();
+      if (bytes > maxOutputBytes) for (const channel of channels) channel.destroy();
     };
     try {
       const result = await this.#ssh.execCommand(command, {
@@ -248,7 +248,7 @@ export class SshSession {
         },
       });
       // The exit status may already have been in transit when the channel was destroyed.
-      return bytes > mostOutputBytes ? lost(`it said more than ${mostOutputBytes} bytes`) : result;
+      return bytes > maxOutputBytes ? lost(`it said more than ${maxOutputBytes} bytes`) : result;
     } catch (cause) {
       if ((cause as { reason?: number }).reason === openFailed) return 'busy';
       return lost(cause instanceof Error ? remoteText(cause.message) : 'the connection was lost');
@@ -268,7 +268,7 @@ export class SshSession {
    */
   #noteTimeout(bytesBefore: number): void {
     this.#hasTimedOut = true;
-    const isOnlySlow = this.#held.isInUse && this.#socket.bytesRead > bytesBefore;
+    const isOnlySlow = this.#heldProgram.isInUse && this.#socket.bytesRead > bytesBefore;
     if (!isOnlySlow && this.#channels.pending <= 1) this.close();
   }
 }

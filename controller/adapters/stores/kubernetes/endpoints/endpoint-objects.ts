@@ -62,9 +62,9 @@ export function ownedObjects(published: Published, apiVersion: string): readonly
 const headless = { clusterIP: 'None', publishNotReadyAddresses: true } as const;
 
 /** Clients of a ClusterIP always use port 6379. The node's real port is in the slice, under the same port name. */
-function service({ owner }: Published, name: string, more: object = {}): OwnedObject {
+function service({ owner }: Published, name: string, extraSpec: object = {}): OwnedObject {
   const ports = [{ name: 'redis', port: redisPort, protocol: 'TCP', targetPort: redisPort }];
-  const spec = { ...more, ports };
+  const spec = { ...extraSpec, ports };
   const body = { apiVersion: 'v1', kind: 'Service', metadata: metadata(owner, name, {}), spec };
   return { kind: 'Service', name, body };
 }
@@ -77,12 +77,12 @@ const familyOf = ({ ip }: Address): Family => (isIPv4(ip) ? 'IPv4' : 'IPv6');
 function primarySlices(published: Published, apiVersion: string): OwnedObject[] {
   const { names, primary } = published;
   return families.flatMap((family) => {
-    const own = primary.filter((address) => familyOf(address) === family);
+    const inFamily = primary.filter((address) => familyOf(address) === family);
     // Without a primary the slice stays, but empty: clients are refused, not sent to an old address.
-    const empty = primary.length === 0 && family === 'IPv4';
-    if (own.length === 0 && !empty) return [];
+    const keepsEmptySlice = primary.length === 0 && family === 'IPv4';
+    if (inFamily.length === 0 && !keepsEmptySlice) return [];
     const name = `${names.primary}-${family.toLowerCase()}`;
-    return [slice(published, { apiVersion, name, service: names.primary, family, addresses: own })];
+    return [slice(published, { apiVersion, name, service: names.primary, family, addresses: inFamily })];
   });
 }
 
@@ -98,11 +98,11 @@ function slicesByPort(
   { service: of, addresses: all }: ServiceBackends,
 ): OwnedObject[] {
   return families.flatMap((family) => {
-    const own = all.filter((address) => familyOf(address) === family);
-    const ports = [...new Set(own.map(({ port }) => port))].sort((a, b) => a - b);
+    const inFamily = all.filter((address) => familyOf(address) === family);
+    const ports = [...new Set(inFamily.map(({ port }) => port))].sort((a, b) => a - b);
     return ports.map((port) => {
       const name = `${of}-${family.toLowerCase()}-${port}`;
-      const addresses = own.filter((address) => address.port === port);
+      const addresses = inFamily.filter((address) => address.port === port);
       return slice(published, { apiVersion, name, service: of, family, addresses });
     });
   });
@@ -188,7 +188,7 @@ export interface ServiceNames {
 }
 
 /** A Service's name is a DNS label (RFC 1035) of at most 63 characters; no suffix is longer than this one. */
-const longestStem = 63 - '-replicas'.length;
+const maxStemLength = 63 - '-replicas'.length;
 const hashLength = 8;
 
 /**
@@ -196,7 +196,7 @@ const hashLength = 8;
  * digit or has dots is shortened, and a hash of the full name is added. So no two groups of a namespace share a Service.
  */
 export function serviceNames(group: string): ServiceNames {
-  const fits = group.length <= longestStem && /^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(group);
+  const fits = group.length <= maxStemLength && /^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(group);
   const stem = fits ? group : shortenedStem(group);
   const [primary, replicas, nodes] = [`${stem}-primary`, `${stem}-replicas`, `${stem}-nodes`];
   return { primary, replicas, nodes, shortened: !fits };
@@ -205,5 +205,5 @@ export function serviceNames(group: string): ServiceNames {
 function shortenedStem(group: string): string {
   const hash = createHash('sha256').update(group).digest('hex').slice(0, hashLength);
   const sanitised = group.replace(/[^a-z0-9-]/g, '-').replace(/^(?![a-z])/, 'fg-');
-  return `${sanitised.slice(0, longestStem - hashLength - 1).replace(/-+$/, '')}-${hash}`;
+  return `${sanitised.slice(0, maxStemLength - hashLength - 1).replace(/-+$/, '')}-${hash}`;
 }

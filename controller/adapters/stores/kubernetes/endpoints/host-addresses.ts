@@ -19,7 +19,7 @@ interface Resolution {
  */
 export class HostAddresses {
   readonly #lookUp: LookUp;
-  readonly #known = new Map<string, Resolution>();
+  readonly #cache = new Map<string, Resolution>();
   readonly #inFlight = new Map<string, Promise<void>>();
 
   constructor(lookUp: LookUp = systemLookUp) {
@@ -28,36 +28,36 @@ export class HostAddresses {
 
   /** undefined: not resolved yet. Empty: the name cannot be resolved. An IP address is returned as it is. */
   of(host: string): readonly string[] | undefined {
-    return isIP(host) === 0 ? this.#known.get(host)?.ips : [host];
+    return isIP(host) === 0 ? this.#cache.get(host)?.ips : [host];
   }
 
   hasFailed(host: string): boolean {
-    return this.#known.get(host)?.failed === true;
+    return this.#cache.get(host)?.failed === true;
   }
 
   /** Resolves the hosts that were never resolved. */
   async learn(hosts: readonly string[]): Promise<void> {
-    const unknown = hosts.filter((host) => this.of(host) === undefined);
-    await Promise.all(unknown.map((host) => this.#query(host)));
+    const newHosts = hosts.filter((host) => this.of(host) === undefined);
+    await Promise.all(newHosts.map((host) => this.#query(host)));
   }
 
   /** Resolves all these hosts again, and forgets every other. */
   async refresh(hosts: ReadonlySet<string>): Promise<void> {
-    for (const host of [...this.#known.keys()]) if (!hosts.has(host)) this.#known.delete(host);
+    for (const host of [...this.#cache.keys()]) if (!hosts.has(host)) this.#cache.delete(host);
     await Promise.all([...hosts].filter((host) => isIP(host) === 0).map((host) => this.#query(host)));
   }
 
   #query(host: string): Promise<void> {
-    const asked = this.#inFlight.get(host) ?? this.#resolve(host);
-    this.#inFlight.set(host, asked);
-    return asked;
+    const query = this.#inFlight.get(host) ?? this.#resolve(host);
+    this.#inFlight.set(host, query);
+    return query;
   }
 
   async #resolve(host: string): Promise<void> {
     try {
-      this.#known.set(host, { ips: await this.#lookUp(host), failed: false });
+      this.#cache.set(host, { ips: await this.#lookUp(host), failed: false });
     } catch {
-      this.#known.set(host, { ips: this.#known.get(host)?.ips ?? [], failed: true });
+      this.#cache.set(host, { ips: this.#cache.get(host)?.ips ?? [], failed: true });
     } finally {
       this.#inFlight.delete(host);
     }

@@ -7,8 +7,8 @@ import { type Finding, Reason } from '../../../../../reconcilers/reasons.ts';
 import { offeredReplicas, type Routes } from '../../../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
 import type { KubeEvent, ObjectRef } from '../events/event-object.ts';
-import { type KeptEvent, KeptObject } from '../kept-object.ts';
 import type { KubeAccess } from '../kube-access.ts';
+import { type ObjectEvent, ObjectReconciler } from '../object-reconciler.ts';
 import {
   type Address,
   isPublishable,
@@ -33,7 +33,7 @@ export interface PublisherContext {
   readonly mirror: OwnedMirror;
   readonly hosts: HostAddresses;
   readonly queue: PQueue;
-  readonly emit: (key: string, news: KubeEvent) => void;
+  readonly emit: (key: string, event: KubeEvent) => void;
   readonly onWrite: (write: Write) => void;
 }
 
@@ -49,13 +49,13 @@ export class PublishedGroup {
   readonly #context: PublisherContext;
   readonly #leadership: Leadership;
   /** A reconciler for each object that must exist or must be deleted, by ID. */
-  readonly #kept = new Map<string, KeptObject>();
+  readonly #kept = new Map<string, ObjectReconciler>();
   /** By id, once an object was checked: what is wrong with it, if anything. */
   readonly #faults = new Map<string, Finding | undefined>();
   /** The message of the last reported event, by subject. */
   readonly #reported = new Map<string, string>();
   /** By node: the address at which a probe last reached its host name. */
-  readonly #reached = new Map<string, { readonly host: string; readonly ip: string }>();
+  readonly #probedIps = new Map<string, { readonly host: string; readonly ip: string }>();
 
   constructor(
     identity: ObjectRef,
@@ -91,14 +91,14 @@ export class PublishedGroup {
     for (const { name, redis } of nodes) {
       if (redis.state !== 'answers' || redis.ip === undefined) continue;
       const host = this.endpoints.spec.nodes.find((node) => node.name === name)?.redis.host ?? '';
-      isChanged ||= this.#reached.get(name)?.ip !== redis.ip;
-      this.#reached.set(name, { host, ip: redis.ip });
+      isChanged ||= this.#probedIps.get(name)?.ip !== redis.ip;
+      this.#probedIps.set(name, { host, ip: redis.ip });
     }
     return isChanged;
   }
 
   /** Passes on a watch event for an object (undefined: deleted). Returns whether this group tracks that object. */
-  saw(id: string, live: Parameters<KeptObject['saw']>[0]): boolean {
+  saw(id: string, live: Parameters<ObjectReconciler['saw']>[0]): boolean {
     this.#kept.get(id)?.saw(live);
     return this.#kept.has(id);
   }
@@ -114,7 +114,7 @@ export class PublishedGroup {
   }
 
   stop(): void {
-    for (const keeper of this.#kept.values()) keeper.stop();
+    for (const reconciler of this.#kept.values()) reconciler.stop();
   }
 
   #published(): Published {
@@ -137,25 +137,25 @@ export class PublishedGroup {
     const node = this.endpoints.spec.nodes.find((one) => one.name === name);
     if (node === undefined) return [];
     const { host, port } = node.redis;
-    const [reached, resolved = []] = [this.#reached.get(name), hosts.of(host)];
+    const [reached, resolved = []] = [this.#probedIps.get(name), hosts.of(host)];
     const ips = reached?.host === host ? withOtherFamily(reached.ip, resolved) : resolved;
     const usable = ips.filter(isPublishable);
     this.#emit(`host ${host}`, hostEvent(host, { failed: hosts.hasFailed(host), ips, usable }));
     return usable.map((ip) => ({ ip, port }));
   }
 
-  #keeper(id: string): KeptObject {
+  #keeper(id: string): ObjectReconciler {
     const known = this.#kept.get(id);
     if (known !== undefined) return known;
     const { access, queue, mirror } = this.#context;
-    const emit = (event: KeptEvent): void => this.#onKeeperEvent(id, event);
+    const emit = (event: ObjectEvent): void => this.#onObjectEvent(id, event);
     const options = { access, queue, leadership: this.#leadership, path: mirror.pathOf(id), emit };
-    const keeper = new KeptObject(options, mirror.get(id));
-    this.#kept.set(id, keeper);
-    return keeper;
+    const reconciler = new ObjectReconciler(options, mirror.get(id));
+    this.#kept.set(id, reconciler);
+    return reconciler;
   }
 
-  #onKeeperEvent(id: string, event: KeptEvent): void {
+  #onObjectEvent(id: string, event: ObjectEvent): void {
     if (event.kind !== 'written') {
       const [known, fault] = [this.#faults.get(id), objectFault(id, event)];
       this.#faults.set(id, withoutFigures(known) === withoutFigures(fault) ? known : fault);
@@ -169,11 +169,11 @@ export class PublishedGroup {
   }
 
   /** Emits an event, unless it repeats the last one for this subject. */
-  #emit(subject: string, news: KubeEvent | undefined): void {
-    if (news === undefined) this.#reported.delete(subject);
-    else if (this.#reported.get(subject) !== news.message) {
-      this.#reported.set(subject, news.message);
-      this.#context.emit(this.#key, news);
+  #emit(subject: string, event: KubeEvent | undefined): void {
+    if (event === undefined) this.#reported.delete(subject);
+    else if (this.#reported.get(subject) !== event.message) {
+      this.#reported.set(subject, event.message);
+      this.#context.emit(this.#key, event);
     }
   }
 
@@ -206,7 +206,7 @@ const withoutFigures = (fault: Finding | undefined) =>
   fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
 
 /** Returns a finding if the object could not be brought to its desired state. */
-function objectFault(id: string, event: Exclude<KeptEvent, { kind: 'written' }>): Finding | undefined {
+function objectFault(id: string, event: Exclude<ObjectEvent, { kind: 'written' }>): Finding | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {
     const message = `There is a ${id} that does not belong to this group: it is left unchanged, so clients do not find this group through it. Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;

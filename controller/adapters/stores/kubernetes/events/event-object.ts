@@ -26,8 +26,8 @@ export interface EventOptions {
 }
 
 /** What core/v1 allows in `message` (k8s.io/kubernetes/pkg/apis/core/validation/events.go: NoteLengthLimit). */
-const longestMessage = 1_024;
-const longestName = 253;
+const maxMessageBytes = 1_024;
+const maxNameLength = 253;
 
 /** Builds a core/v1 Event as client-go does. The server keeps only whole seconds of its timestamps (metav1.Time). */
 export function eventObject(event: EventOptions, by: { component: string; instance: string }): object {
@@ -51,17 +51,17 @@ export function eventObject(event: EventOptions, by: { component: string; instan
 
 /** Names an Event `GROUP.HEX`, as client-go does, so that a group's Events sort by time. */
 export function eventName(group: string, stamp: bigint): string {
-  const end = `.${stamp.toString(16)}`;
-  if (group.length + end.length <= longestName) return group + end;
+  const suffix = `.${stamp.toString(16)}`;
+  if (group.length + suffix.length <= maxNameLength) return group + suffix;
   const hash = createHash('sha256').update(group).digest('hex').slice(0, 8);
-  const cut = group.slice(0, longestName - end.length - hash.length - 1).replace(/[^a-z0-9]+$/, '');
-  return `${cut}-${hash}${end}`;
+  const prefix = group.slice(0, maxNameLength - suffix.length - hash.length - 1).replace(/[^a-z0-9]+$/, '');
+  return `${prefix}-${hash}${suffix}`;
 }
 
 /** At most 1,024 bytes, not cut within a character. */
 function shortened(message: string): string {
-  if (Buffer.byteLength(message) <= longestMessage) return message;
-  const end = '…';
-  const bytes = Buffer.from(message).subarray(0, longestMessage - Buffer.byteLength(end));
-  return bytes.toString('utf8').replace(/\uFFFD+$/, '') + end;
+  if (Buffer.byteLength(message) <= maxMessageBytes) return message;
+  const suffix = '…';
+  const bytes = Buffer.from(message).subarray(0, maxMessageBytes - Buffer.byteLength(suffix));
+  return bytes.toString('utf8').replace(/\uFFFD+$/, '') + suffix;
 }

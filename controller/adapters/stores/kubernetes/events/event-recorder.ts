@@ -43,7 +43,7 @@ export class EventRecorder {
   /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
   readonly #buckets = new TokenBuckets(75, 10_000);
   #lastStamp = 0n;
-  readonly #ending = new AbortController();
+  readonly #stopping = new AbortController();
 
   constructor(access: Pick<KubeAccess, 'call'>, options: RecorderOptions) {
     this.#access = access;
@@ -70,12 +70,12 @@ export class EventRecorder {
   async flush(milliseconds: number): Promise<void> {
     await new Deadline(milliseconds).race(this.#queue.onIdle(), undefined);
     this.#queue.clear();
-    this.#ending.abort();
+    this.#stopping.abort();
   }
 
   #mayQueue(ref: ObjectRef, now: number): boolean {
     return (
-      !this.#ending.signal.aborted &&
+      !this.#stopping.signal.aborted &&
       this.#queue.size < maxQueued &&
       this.#buckets.take(`${ref.namespace}/${ref.name}`, now)
     );
@@ -115,7 +115,7 @@ export class EventRecorder {
         return await this.#write(series);
       } catch (cause) {
         const pause = retryMs[attempt];
-        if (!(cause instanceof ApiFault) || pause === undefined || this.#ending.signal.aborted) return;
+        if (!(cause instanceof ApiFault) || pause === undefined || this.#stopping.signal.aborted) return;
         if (cause.code === 'NotFound' && series.created) {
           // Events live for an hour; the server has forgotten this one.
           series.created = false;
@@ -127,7 +127,7 @@ export class EventRecorder {
           continue;
         }
         if (cause.code !== 'Unknown' && cause.code !== 'Unavailable') return;
-        await delay(pause, undefined, { signal: this.#ending.signal }).catch(() => undefined);
+        await delay(pause, undefined, { signal: this.#stopping.signal }).catch(() => undefined);
       }
     }
   }
@@ -165,20 +165,20 @@ class TokenBuckets {
   }
 
   take(key: string, now: number): boolean {
-    const { tokens } = this.#filled(key, now);
+    const { tokens } = this.#refilledBucket(key, now);
     if (tokens < 1) return false;
     this.#buckets.set(key, { tokens: tokens - 1, at: now });
     if (this.#buckets.size > maxBuckets) this.#forgetFull(now);
     return true;
   }
 
-  #filled(key: string, now: number): Bucket {
+  #refilledBucket(key: string, now: number): Bucket {
     const { tokens, at } = this.#buckets.get(key) ?? { tokens: this.#burst, at: now };
     return { tokens: Math.min(this.#burst, tokens + Math.max(0, now - at) / this.#everyMs), at: now };
   }
 
   #forgetFull(now: number): void {
     for (const key of [...this.#buckets.keys()])
-      if (this.#filled(key, now).tokens >= this.#burst) this.#buckets.delete(key);
+      if (this.#refilledBucket(key, now).tokens >= this.#burst) this.#buckets.delete(key);
   }
 }

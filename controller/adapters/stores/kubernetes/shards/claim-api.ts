@@ -33,25 +33,25 @@ export class ClaimApi {
 
   /** The keys of all groups that name this shard as their holder, whatever their labels. */
   async claimed(): Promise<string[]> {
-    const own = (await this.#list(this.#namespace, {})).filter(
+    const claimedGroups = (await this.#list(this.#namespace, {})).filter(
       (one) => claimOn(one).holder === this.#shard.id,
     );
-    return own.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    return claimedGroups.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
   }
 
   /**
    * Releases a group that no longer matches the selector. The write is conditional on a resourceVersion that did not match,
    * so it cannot undo a later claim, however late it arrives. If no shard then takes the group, its status says so.
    */
-  async release(key: string, term: Leadership): Promise<void> {
+  async release(key: string, leadership: Leadership): Promise<void> {
     const [namespace, name] = key.split('/');
-    const named = { fieldSelector: `metadata.name=${name}` };
+    const byName = { fieldSelector: `metadata.name=${name}` };
     const path = `${groupsPath(namespace)}/${name}`;
     const isReleased = await retryOnConflict(releaseAttempts, async () => {
-      const [claim] = (await this.#list(namespace, named)).map(claimOn);
+      const [claim] = (await this.#list(namespace, byName)).map(claimOn);
       if (claim?.holder !== this.#shard.id) return false;
-      const matching = await this.#list(namespace, { ...named, labelSelector: this.#shard.selector });
-      if (matching.length > 0 || term.leftMs() < writeMs) return false;
+      const matching = await this.#list(namespace, { ...byName, labelSelector: this.#shard.selector });
+      if (matching.length > 0 || leadership.leftMs() < writeMs) return false;
       const body = { metadata: { resourceVersion: claim.version, annotations: heldBy(released) } };
       await this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge });
       return true;

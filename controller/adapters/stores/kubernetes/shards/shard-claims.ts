@@ -85,7 +85,7 @@ export class ShardClaims {
   /** Undefined unless the shard may act on the group. */
   holdOn(key: string): Hold | undefined {
     const hold = this.#holds.get(key);
-    return hold?.isOver === false ? hold : undefined;
+    return hold?.isExpired === false ? hold : undefined;
   }
 
   /** Releases the claim if its hold is over. Call it once the group's last pass has ended and its connections are closed. */
@@ -93,7 +93,7 @@ export class ShardClaims {
     const { api, term } = this.#options;
     const hold = this.#holds.get(key);
     if (hold === undefined) return;
-    if (!hold.isOver) {
+    if (!hold.isExpired) {
       this.#onChange(key);
       return;
     }
@@ -141,7 +141,7 @@ export class ShardClaims {
       const claim = claims?.get(this.#uids.get(hold) ?? '');
       if (claim !== undefined && isUncontested(claim, shard.id)) hold.renew(since);
       else if (claims !== undefined && claim === undefined) hold.end();
-      if (hold.isOver) this.#onChange(key);
+      if (hold.isExpired) this.#onChange(key);
     }
   }
 
@@ -153,7 +153,7 @@ export class ShardClaims {
     const hold = this.#holds.get(key);
     this.#reviewing.add(key);
     try {
-      if (hold !== undefined) await this.#defend(key, claim, hold);
+      if (hold !== undefined) await this.#answerChallenge(key, claim, hold);
       else if (this.#isFree(key, claim)) await this.#acquire(key, claim);
       else await this.#contend(key, claim);
     } finally {
@@ -169,9 +169,9 @@ export class ShardClaims {
     return Object.keys((store.get(key) ?? store.rejected(key))?.status ?? {}).length === 0;
   }
 
-  async #defend(key: string, claim: Claim, hold: Hold): Promise<void> {
+  async #answerChallenge(key: string, claim: Claim, hold: Hold): Promise<void> {
     const { store, shard } = this.#options;
-    if (hold.isOver || isUncontested(claim, shard.id)) return;
+    if (hold.isExpired || isUncontested(claim, shard.id)) return;
     const since = new Stopwatch();
     if ((await store.annotate(key, heldBy(shard.id), claim.version)).kind === 'done') hold.renew(since);
   }
@@ -188,12 +188,12 @@ export class ShardClaims {
     const { store, shard, log } = this.#options;
     const contest = this.#contests.get(key) ?? new Contest();
     this.#contests.set(key, contest);
-    const move = contest.next(claim, performance.now());
-    if (move === 'take') await this.#acquire(key, claim);
-    if (move === 'report') await this.#reportHandover(key, claim);
-    if (move === 'challenge')
+    const step = contest.next(claim, performance.now());
+    if (step === 'take') await this.#acquire(key, claim);
+    if (step === 'report') await this.#reportHandover(key, claim);
+    if (step === 'challenge')
       await store.annotate(key, challengedWith(`${shard.id} ${randomUUID()}`), claim.version);
-    if (move === 'overlap')
+    if (step === 'overlap')
       log.write('warn', 'selectors overlap', {
         group: key,
         detail: `The shard with the Lease ${claim.holder} also selects this group, and keeps it. Make the selectors disjoint.`,
@@ -225,7 +225,7 @@ class Hold implements Leadership {
   readonly #term: Leadership;
   readonly #isClaimed: () => boolean;
   #since: Elapsed;
-  #isOver = false;
+  #isExpired = false;
 
   /** `since` starts before the request that confirmed the claim. `isClaimed` asks the cache, and can only end a hold. */
   constructor(term: Leadership, since: Elapsed, isClaimed: () => boolean) {
@@ -234,20 +234,20 @@ class Hold implements Leadership {
     this.#isClaimed = isClaimed;
   }
 
-  get isOver(): boolean {
-    this.#isOver ||= this.#since.elapsedMs >= holdMs || !this.#isClaimed();
-    return this.#isOver;
+  get isExpired(): boolean {
+    this.#isExpired ||= this.#since.elapsedMs >= holdMs || !this.#isClaimed();
+    return this.#isExpired;
   }
 
   leftMs(): number {
-    return this.isOver ? 0 : Math.min(this.#term.leftMs(), holdMs - this.#since.elapsedMs);
+    return this.isExpired ? 0 : Math.min(this.#term.leftMs(), holdMs - this.#since.elapsedMs);
   }
 
   renew(since: Elapsed): void {
-    if (!this.isOver && since.elapsedMs < this.#since.elapsedMs) this.#since = since;
+    if (!this.isExpired && since.elapsedMs < this.#since.elapsedMs) this.#since = since;
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#isExpired = true;
   }
 }

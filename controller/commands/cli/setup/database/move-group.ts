@@ -110,12 +110,12 @@ export const retireService = (): Change => ({
 });
 
 /** Deletes the connection string, and the cached rows, which the controller would write into the next database. */
-const forgetDatabase = `rm -rf ${serviceDatabaseFile} /var/lib/understudy-controller/.state/store-url-* /var/lib/understudy-state/.state/store-url-*`;
+const forgetDatabaseScript = `rm -rf ${serviceDatabaseFile} /var/lib/understudy-controller/.state/store-url-* /var/lib/understudy-state/.state/store-url-*`;
 
 export const forgetDatabaseHere = (own: Machine): Change => ({
   on: thisMachine,
   summary: `Delete ${serviceDatabaseFile}`,
-  apply: () => own.run(forgetDatabase),
+  apply: () => own.run(forgetDatabaseScript),
 });
 
 export const retireController = (node: Machine, credentials: readonly string[]): Change => ({
@@ -124,7 +124,7 @@ export const retireController = (node: Machine, credentials: readonly string[]):
   details: [serviceDatabaseFile, ...credentials],
   apply: () =>
     node.run(`[ "$(systemctl show -P UnitFileState ${shellWord(service)})" != enabled ] || systemctl disable ${shellWord(service)}
-        ${forgetDatabase} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
+        ${forgetDatabaseScript} ${credentials.map(shellWord).join(' ')} /run/understudy-secrets /run/private/understudy-controller`),
 });
 
 interface LeavingGroup extends ServiceGroup {
@@ -154,14 +154,14 @@ export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): 
     summary: `Start ${service}`,
     apply: () => node.run(`systemctl start ${shellWord(service)}`),
   });
-  const after = hasOthers
+  const cleanup = hasOthers
     ? [remove, ...nodes.map(restart)]
     : [
         ...nodes.filter((node) => node !== own).map((node) => retireController(node, credentials)),
         remove,
         forgetDatabaseHere(own),
       ];
-  return [...nodes.map(stopChange), save, ...after];
+  return [...nodes.map(stopChange), save, ...cleanup];
 }
 
 /** Saves spec, status and requests to files. The next controller finishes a change of primary that has begun meanwhile. */

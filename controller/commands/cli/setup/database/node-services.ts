@@ -11,7 +11,7 @@ import { optionsFile, service } from '../service.ts';
 import { type Machine, readFiles, writeFiles } from './machines.ts';
 
 const startSeconds = 60;
-const noticeMs = 15_000;
+const peerRecoveryMs = 15_000;
 
 const inspectScript = `systemctl show -p LoadState,ActiveState,UnitFileState ${service}
   started=$(systemctl show -P ExecMainStartTimestamp ${service})
@@ -59,10 +59,10 @@ export async function nodeServiceChanges(
       steps: [...(current === url ? [] : [save]), ...(isUpToDate ? [] : [start])],
     };
   });
-  const found = await Promise.all(changes);
+  const nodePlans = await Promise.all(changes);
   // Controllers with different databases would both lead.
-  const stops = found.some(({ isRepointed }) => isRepointed) ? nodes.map(stopChange) : [];
-  return [...stops, ...found.flatMap(({ steps }) => steps)];
+  const stops = nodePlans.some(({ isRepointed }) => isRepointed) ? nodes.map(stopChange) : [];
+  return [...stops, ...nodePlans.flatMap(({ steps }) => steps)];
 }
 
 export const stopChange = (node: Machine): Change => ({
@@ -76,7 +76,7 @@ export const stopChange = (node: Machine): Change => ({
 export function awaitControllers(database: string, group: string, nodes: readonly string[]): Promise<void> {
   return withTable(database, async (table) => {
     const deadline = performance.now() + startSeconds * 1_000;
-    for (let presentAt: number | undefined; ; ) {
+    for (let allPresentAt: number | undefined; ; ) {
       const rows = await table.list();
       const members = membersIn(
         rows.filter(({ ageMs }) => ageMs < 5_000),
@@ -85,11 +85,12 @@ export function awaitControllers(database: string, group: string, nodes: readonl
       const missing = nodes.filter((name) => !members.some(({ node, hasLeft }) => node === name && !hasLeft));
       const findings = readGroupRows(rowOf(rows, group, 'spec'), rowOf(rows, group, 'status'))?.status
         .findings;
-      if (missing.length === 0) presentAt ??= performance.now();
+      if (missing.length === 0) allPresentAt ??= performance.now();
       // The leader needs a few seconds to notice that its peer is repaired.
       const isImpaired = findings?.some(({ reason }) => reason.startsWith('PeerController')) === true;
-      if (presentAt !== undefined && (!isImpaired || performance.now() - presentAt > noticeMs)) return;
-      if (presentAt === undefined && performance.now() > deadline)
+      if (allPresentAt !== undefined && (!isImpaired || performance.now() - allPresentAt > peerRecoveryMs))
+        return;
+      if (allPresentAt === undefined && performance.now() > deadline)
         throw new UnderstudyError(
           'Interrupted',
           `The controller on ${missing.join(', ')} has not reached the database after ${startSeconds} s. The connection string must work from every node. Check there: journalctl -u understudy -n 20`,

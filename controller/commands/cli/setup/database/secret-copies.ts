@@ -53,7 +53,7 @@ export const fetchChanges = ({ own }: Machines, files: ReadonlyMap<string, strin
         },
       ];
 
-interface Sharing {
+interface ShareOptions {
   readonly group: FailoverGroup;
   readonly choice: GroupChoice;
   /** True if earlier steps of this setup change this machine's secret files. */
@@ -61,17 +61,17 @@ interface Sharing {
 }
 
 /** Plans to copy this machine's secret files to the other nodes. With a database, each node runs a controller. */
-export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): Promise<Change[]> {
+export async function shareChanges({ own, nodes }: Machines, sharing: ShareOptions): Promise<Change[]> {
   const files = await sharedFiles(sharing.group);
-  const differing = async (node: Machine): Promise<Map<string, string>> => {
+  const differingFiles = async (node: Machine): Promise<Map<string, string>> => {
     const [here, there] = await Promise.all([readFiles(own, files), readFiles(node, files)]);
     return new Map([...here].filter(([file, content]) => there.get(file) !== content));
   };
   const changes = nodes.map(async (node): Promise<Change[]> => {
     if (node === own) return [];
-    const details = sharing.isChanging ? files : [...(await differing(node)).keys()];
+    const details = sharing.isChanging ? files : [...(await differingFiles(node)).keys()];
     const apply = async (): Promise<void> => {
-      const copies = await differing(node);
+      const copies = await differingFiles(node);
       await checkOwnSecrets(sharing, copies, own.name);
       await writeFiles(node, copies);
     };
@@ -84,7 +84,7 @@ export async function shareChanges({ own, nodes }: Machines, sharing: Sharing): 
 
 /** Throws UnderstudyError if this machine's secrets may be outdated: they must not replace another controller's. */
 function checkOwnSecrets(
-  { group, choice }: Sharing,
+  { group, choice }: ShareOptions,
   copies: ReadonlyMap<string, string>,
   own: string,
 ): Promise<void> {

@@ -19,17 +19,17 @@ import { type ServiceGroup, serviceDatabase, serviceGroups } from '../service-gr
 import { givenGitFlags, requestedSource, withHostKey } from './requested-source.ts';
 import {
   checkPackages,
-  isMirrored,
+  isInSecretsFolder,
   readSource,
   type ServiceSource,
   sourceChanges,
   sourceRemoval,
 } from './service-source.ts';
-import { commitEffects, type Subject, withCommittedDraft } from './take-over.ts';
-import { createDeployKey, type Fetched, trialFetch } from './trial-fetch.ts';
+import { commitEffects, type SetupTarget, withCommittedDraft } from './take-over.ts';
+import { createDeployKey, type FetchedCommit, trialFetch } from './trial-fetch.ts';
 
 /** The steps of a setup that make the service follow a Git repository (--git), or stop following it. */
-export interface GitPlan extends Subject {
+export interface GitPlan extends SetupTarget {
   /** Writes the Git options and credentials, before the services start. */
   readonly configure: readonly Change[];
   /** Removes them from machines that no longer run the group's controller. */
@@ -43,27 +43,27 @@ export interface GitPlan extends Subject {
 const syncSeconds = 120;
 
 /** Plans the Git steps, or returns an outcome to stop the setup. Fetches only with a Git flag, as the server may be down. */
-export async function gitPlan(session: Session, subject: Subject): Promise<GitPlan | CommandOutcome> {
+export async function gitPlan(session: Session, subject: SetupTarget): Promise<GitPlan | CommandOutcome> {
   const [{ flags }, { found, logins }] = [session, subject];
   const { own, nodes } = await machinesOf(found.group, logins);
   const inDatabase = flags.fileMode !== true && serviceDatabase(flags) !== undefined;
-  const next = inDatabase ? nodes : [own];
-  const holders = found.database === undefined ? [own] : nodes;
-  const previous = found.draft === undefined ? holders : next;
+  const nextMachines = inDatabase ? nodes : [own];
+  const controllerMachines = found.database === undefined ? [own] : nodes;
+  const oldMachines = found.draft === undefined ? controllerMachines : nextMachines;
   const current = await readSource([
-    ...new Set([...previous.filter((one) => one === own), ...previous, ...next]),
+    ...new Set([...oldMachines.filter((one) => one === own), ...oldMachines, ...nextMachines]),
   ]);
   const requested = await requestedSource(current, flags);
-  await Promise.all(next.map((machine) => checkPackages(machine, requested)));
-  const tried = await trySource(session, requested);
-  if ('code' in tried) return tried;
-  const { source, fetched } = tried;
+  await Promise.all(nextMachines.map((machine) => checkPackages(machine, requested)));
+  const trial = await trySource(session, requested);
+  if ('code' in trial) return trial;
+  const { source, fetched } = trial;
   if (inDatabase) for (const { group, origin } of fetched?.groups ?? []) checkPortable(group, origin.file);
   const isMissing = fetched?.groups.every(({ group }) => group.metadata.name !== found.group.metadata.name);
   return {
     ...(fetched === undefined ? subject : withCommittedDraft(subject, fetched)),
-    configure: (await Promise.all(next.map((machine) => sourceChanges(machine, source)))).flat(),
-    retire: await sourceRemoval(previous.filter((machine) => !next.includes(machine))),
+    configure: (await Promise.all(nextMachines.map((machine) => sourceChanges(machine, source)))).flat(),
+    retire: await sourceRemoval(oldMachines.filter((machine) => !nextMachines.includes(machine))),
     effects: fetched === undefined ? [] : await commitEffects(session, found, fetched),
     advice: isMissing ? commitAdvice(found, inDatabase, source.options.gitPath) : undefined,
   };
@@ -72,19 +72,19 @@ export async function gitPlan(session: Session, subject: Subject): Promise<GitPl
 async function trySource(
   session: Session,
   requested: ServiceSource,
-): Promise<{ source: ServiceSource; fetched?: Fetched } | CommandOutcome> {
-  const checked = givenGitFlags(session.flags).length > 0 && checkGitOptions(requested.options);
-  if (!checked) return { source: requested };
-  const [keyFile, files] = [checked.gitSshKeyFrom, new Map(requested.files)];
-  if (isMirrored(keyFile) && !files.get(keyFile)) {
+): Promise<{ source: ServiceSource; fetched?: FetchedCommit } | CommandOutcome> {
+  const gitSource = givenGitFlags(session.flags).length > 0 && checkGitOptions(requested.options);
+  if (!gitSource) return { source: requested };
+  const [keyFile, files] = [gitSource.gitSshKeyFrom, new Map(requested.files)];
+  if (isInSecretsFolder(keyFile) && !files.get(keyFile)) {
     // An earlier run has left the key here, even if this machine runs no controller.
     files.set(keyFile, await textOf(keyFile));
     if (files.get(keyFile) === '') return createDeployKey(session, keyFile);
   }
   const source = await withHostKey(session, { ...requested, files });
-  session.terminal.err(`Fetching ${checked.place.url}.\n`);
+  session.terminal.err(`Fetching ${gitSource.place.url}.\n`);
   const inForce = (await serviceGroups(session.flags)).flatMap(({ group }) => gitOriginOf(group) ?? []);
-  return { source, fetched: await trialFetch(session.temporaryFolder, checked, source.files, inForce) };
+  return { source, fetched: await trialFetch(session.temporaryFolder, gitSource, source.files, inForce) };
 }
 
 function commitAdvice({ file, group: { metadata } }: ServiceGroup, inDatabase: boolean, path = ''): string {

@@ -14,9 +14,9 @@ import {
 import type { SetupFlags } from '../changes.ts';
 import { textOf } from '../local-files.ts';
 import {
+  defaultPathOf,
   fileKeys,
-  installedFile,
-  isMirrored,
+  isInSecretsFolder,
   noSource,
   optionKeys,
   type ServiceSource,
@@ -48,9 +48,9 @@ export async function requestedSource(current: ServiceSource, flags: SetupFlags)
   if (given.length === 0) return current;
   const git = flags.git ?? current.options.git ?? false;
   if (git === false) {
-    const needless = given.find((key) => key !== 'git');
-    if (needless === undefined) return noSource;
-    throw new UnderstudyError('BadUsage', `${flagOf(needless)} needs a repository. Name it with --git URL.`);
+    const strayFlag = given.find((key) => key !== 'git');
+    if (strayFlag === undefined) return noSource;
+    throw new UnderstudyError('BadUsage', `${flagOf(strayFlag)} needs a repository. Name it with --git URL.`);
   }
   const changed = Object.fromEntries(given.map((key) => [key, flags[key] === '' ? undefined : flags[key]]));
   const options = { ...keptOptions(current.options, git), ...changed, git };
@@ -62,12 +62,12 @@ export async function requestedSource(current: ServiceSource, flags: SetupFlags)
     const text = await textOf(file);
     if (text.trim() === '')
       throw new UnderstudyError('BadUsage', `${flagOf(key)}: ${file} is missing or empty.`);
-    options[key] = isMirrored(file) ? file : installedFile(key);
+    options[key] = isInSecretsFolder(file) ? file : defaultPathOf(key);
     files.set(options[key], text);
   }
   // The service has no home, and so no keys of its own.
   if (transportOf(git) === 'ssh')
-    for (const key of ['gitSshKeyFrom', 'gitKnownHostsFrom'] as const) options[key] ??= installedFile(key);
+    for (const key of ['gitSshKeyFrom', 'gitKnownHostsFrom'] as const) options[key] ??= defaultPathOf(key);
   return { options, files };
 }
 
@@ -75,19 +75,20 @@ export async function requestedSource(current: ServiceSource, flags: SetupFlags)
 export async function withHostKey(session: Session, source: ServiceSource): Promise<ServiceSource> {
   const { git, gitKnownHostsFrom: file } = source.options;
   const server = serverOf(git);
-  if (server === null || file !== installedFile('gitKnownHostsFrom') || session.flags.gitKnownHostsFrom)
+  if (server === null || file !== defaultPathOf('gitKnownHostsFrom') || session.flags.gitKnownHostsFrom)
     return source;
   const [host, port] = [server.hostname.replace(/^\[|\]$/g, ''), Number(server.port || 22)];
   const text = source.files.get(file) ?? '';
   if (/^@cert-authority/m.test(text) || new KnownHosts(text).keysOf(host, port).accepted.length > 0)
     return source;
-  const found = await hostKeysOf(await sshConfigOf(host, [`-oHostName=${host}`, `-oPort=${port}`]), file);
-  session.terminal.out(`${['Host key of the Git server:', ...fingerprintLines(found)].join('\n  ')}\n`);
+  const hostKeys = await hostKeysOf(await sshConfigOf(host, [`-oHostName=${host}`, `-oPort=${port}`]), file);
+  session.terminal.out(`${['Host key of the Git server:', ...fingerprintLines(hostKeys)].join('\n  ')}\n`);
   await confirmNewKeys(
     session,
-    [found],
+    [hostKeys],
     "Compare this host key with the one that the Git server's operator publishes:",
   );
-  const added = `${text.trimEnd()}\n${knownHostsLines(knownHostsName(host, port), found.keys)}`.trimStart();
+  const added =
+    `${text.trimEnd()}\n${knownHostsLines(knownHostsName(host, port), hostKeys.keys)}`.trimStart();
   return { ...source, files: new Map(source.files).set(file, added) };
 }

@@ -27,10 +27,10 @@ export interface ServiceSource {
 
 export const noSource: ServiceSource = { options: {}, files: new Map() };
 
-export const installedFile = (key: (typeof fileKeys)[number]): string =>
+export const defaultPathOf = (key: (typeof fileKeys)[number]): string =>
   `${secretsFolder}/${flagOf(key).replace(/^--|-from$/g, '')}`;
 
-export const isMirrored = (file: string | undefined): file is string =>
+export const isInSecretsFolder = (file: string | undefined): file is string =>
   file?.startsWith(`${secretsFolder}/`) === true;
 
 export function optionsIn(text: string): GitOptions {
@@ -58,8 +58,8 @@ function optionLines(options: GitOptions): string[] {
 
 /** Replaces the Git options in the text of the options file, and keeps every other line. */
 export function withOptions(text: string, options: GitOptions): string {
-  const own = new RegExp(`^[ \\t]*(${optionKeys.map(variableOf).join('|')})[ \\t]*=.*\\n?`, 'gm');
-  const others = text.replace(own, '').replace(/[^\n]$/, '$&\n');
+  const gitLines = new RegExp(`^[ \\t]*(${optionKeys.map(variableOf).join('|')})[ \\t]*=.*\\n?`, 'gm');
+  const others = text.replace(gitLines, '').replace(/[^\n]$/, '$&\n');
   return others + [...optionLines(options), ''].join('\n');
 }
 
@@ -78,7 +78,7 @@ const optionsText = async (machine: Machine): Promise<string> =>
 export async function readSource(machines: readonly Machine[]): Promise<ServiceSource> {
   const all = (await Promise.all(machines.map(optionsText))).map(optionsIn);
   const options = all.find(({ git }) => git !== undefined) ?? {};
-  const names = fileKeys.map((key) => options[key] ?? installedFile(key)).filter(isMirrored);
+  const names = fileKeys.map((key) => options[key] ?? defaultPathOf(key)).filter(isInSecretsFolder);
   const found = await Promise.all(machines.map((machine) => readTexts(machine, names)));
   return { options, files: new Map(found.toReversed().flatMap((texts) => [...texts])) };
 }
@@ -102,9 +102,11 @@ export async function checkPackages(machine: Machine, { options, files }: Servic
 
 /** Plans to write the Git options and credential files on a machine. They take effect when its service restarts. */
 export async function sourceChanges(machine: Machine, { options, files }: ServiceSource): Promise<Change[]> {
-  const named = fileKeys.map((key) => options[key]).filter(isMirrored);
-  const present = await readTexts(machine, [optionsFile, ...named]);
-  const outdated = [...files].filter(([file, text]) => named.includes(file) && present.get(file) !== text);
+  const namedFiles = fileKeys.map((key) => options[key]).filter(isInSecretsFolder);
+  const currentTexts = await readTexts(machine, [optionsFile, ...namedFiles]);
+  const outdated = [...files].filter(
+    ([file, text]) => namedFiles.includes(file) && currentTexts.get(file) !== text,
+  );
   const lines = optionLines(options);
   const save: Change = {
     on: machine.name,
@@ -125,14 +127,14 @@ export async function sourceChanges(machine: Machine, { options, files }: Servic
       await machine.run(`chmod ${shellWord(mode.trim())} ${optionsFile}`);
     },
   };
-  const isConfigured = isDeepStrictEqual(optionLines(optionsIn(present.get(optionsFile) ?? '')), lines);
+  const isConfigured = isDeepStrictEqual(optionLines(optionsIn(currentTexts.get(optionsFile) ?? '')), lines);
   return [...(outdated.length === 0 ? [] : [save]), ...(isConfigured ? [] : [configure])];
 }
 
 /** Removes Git options and credentials from machines left without a group, whose service would otherwise fetch it again. */
 export async function sourceRemoval(machines: readonly Machine[]): Promise<Change[]> {
   const changes = machines.map(async (machine) => {
-    const files = [...(await readFiles(machine, fileKeys.map(installedFile))).keys()];
+    const files = [...(await readFiles(machine, fileKeys.map(defaultPathOf))).keys()];
     const remove: Change = {
       on: machine.name,
       summary: 'Delete the credentials for Git',

@@ -13,16 +13,16 @@ import type { AdminLogin, Session } from '../admin-logins.ts';
 import type { Listed } from '../changes.ts';
 import type { DraftedGroup } from '../new-group.ts';
 import { choiceOf, type ServiceGroup, serviceGroups } from '../service-group.ts';
-import type { Fetched } from './trial-fetch.ts';
+import type { FetchedCommit } from './trial-fetch.ts';
 
 /** The group that is being set up, and the logins on its nodes in the order of the spec. */
-export interface Subject {
+export interface SetupTarget {
   readonly found: DraftedGroup;
   readonly logins: readonly AdminLogin[];
 }
 
 /** Replaces the draft of a new group with the repository's version, if it has one. The group is paused like any draft. */
-export function withCommittedDraft({ found, logins }: Subject, { groups }: Fetched): Subject {
+export function withCommittedDraft({ found, logins }: SetupTarget, { groups }: FetchedCommit): SetupTarget {
   const { metadata, spec } = found.group;
   const committed =
     groups.find(({ group }) => hasSameRedis(group, found.group)) ??
@@ -34,26 +34,26 @@ export function withCommittedDraft({ found, logins }: Subject, { groups }: Fetch
       'BadUsage',
       `${origin.file} in the repository has these hosts under another name. Nothing was changed. Add --name ${group.metadata.name}.`,
     );
-  const ordered = group.spec.nodes.flatMap(
+  const orderedLogins = group.spec.nodes.flatMap(
     ({ ssh }) =>
       logins.find(
         ({ host, port }, at) => ssh?.port === port && [host, spec.nodes[at]?.ssh?.host].includes(ssh.host),
       ) ?? [],
   );
-  if (ordered.length !== group.spec.nodes.length || ordered.length !== logins.length)
+  if (orderedLogins.length !== group.spec.nodes.length || orderedLogins.length !== logins.length)
     throw new UnderstudyError(
       'BadUsage',
       `${origin.file} in the repository has a group ${metadata.name} on other hosts. Nothing was changed. Name the hosts as its ssh.host fields do, or choose another --name.`,
     );
   const draft = editedSpec(text, group.spec, { paused: true });
-  return { found: { ...found, draft, group: validGroup(draft, origin.file) }, logins: ordered };
+  return { found: { ...found, draft, group: validGroup(draft, origin.file) }, logins: orderedLogins };
 }
 
 /** Lists what the fetched commit would change in each of its groups, since the service applies all of them. */
 export async function commitEffects(
   session: Session,
   found: DraftedGroup,
-  { head, groups }: Fetched,
+  { head, groups }: FetchedCommit,
 ): Promise<Listed[]> {
   const stored = await serviceGroups(session.flags);
   checkServersFree(
@@ -64,14 +64,14 @@ export async function commitEffects(
   for (const committed of groups) {
     const { name } = committed.group.metadata;
     const live = stored.find(({ group }) => group.metadata.name === name);
-    const added = name !== found.group.metadata.name && {
+    const newGroupEffect = name !== found.group.metadata.name && {
       details: ['This group is new here. The controller may change the roles of its nodes.'],
       isDisruptive: true,
     };
     listed.push({
       on: 'every node',
       summary: `Take ${name} from ${committed.origin.file} of commit ${commitText(head)}`,
-      ...(live === undefined ? added : await consequences(session, live, committed)),
+      ...(live === undefined ? newGroupEffect : await consequences(session, live, committed)),
     });
   }
   return listed;

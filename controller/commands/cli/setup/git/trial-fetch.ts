@@ -7,12 +7,12 @@ import type { GitSource } from '../../../git/git-options.ts';
 import { Repository } from '../../../git/repository.ts';
 import { type CommandOutcome, refused } from '../../outcome.ts';
 import type { Session } from '../admin-logins.ts';
-import { applyChanges, type Change, changeDocuments, review, thisMachine } from '../changes.ts';
+import { applyChanges, type Change, changeDocuments, reviewChanges, thisMachine } from '../changes.ts';
 import { putFile, textOf } from '../local-files.ts';
 import { generateKey, publicKeyOf } from '../secret-changes.ts';
 import { fileKeys, type ServiceSource } from './service-source.ts';
 
-export interface Fetched {
+export interface FetchedCommit {
   readonly head: Commit;
   readonly groups: readonly CommittedGroup[];
 }
@@ -26,7 +26,7 @@ export async function createDeployKey(session: Session, file: string): Promise<C
     details: ['the other changes are listed once the Git server accepts it'],
     apply: async () => putFile(file, await textOf(await generateKey(session)), 0o600),
   };
-  const stop = (await review(terminal, [create], flags)) ?? (await applyChanges(terminal, [create]));
+  const stop = (await reviewChanges(terminal, [create], flags)) ?? (await applyChanges(terminal, [create]));
   if (stop !== undefined) return stop;
   const deployKey = await publicKeyOf(file);
   const message = `Give this deploy key read access to the repository, then run the same command again:\n${deployKey}`;
@@ -39,7 +39,7 @@ export async function trialFetch(
   source: GitSource,
   files: ServiceSource['files'],
   inForce: readonly Origin[],
-): Promise<Fetched> {
+): Promise<FetchedCommit> {
   const trial = { ...source };
   for (const key of fileKeys) {
     const text = files.get(source[key] ?? '');

@@ -11,7 +11,7 @@ const probeMs = 1_000;
 const lease = { seconds: 30, redisPort: 6379, peers: [], stopDeadlineSeconds: 3 };
 const settings = { seconds: 30, epoch: 3 };
 
-/** A node whose every command starts after `startMs`. With `serves`, it answers probes over a held channel. */
+/** A node whose every command starts after `minRunMs`. With `serves`, it answers probes over a held channel. */
 function slowNode(startMs: number, serves: boolean): Answer {
   const greeting = serves ? 'mode forced\nserves looks\ndone' : undefined;
   const state = { uptime: 1000, epoch: 3, lease: 'absent - -' };

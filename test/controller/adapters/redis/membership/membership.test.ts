@@ -47,8 +47,8 @@ test('an IP address stands for the other node that has had it last', () => {
   });
   const nodes = [had('a', 'one', '192.0.2.1', '192.0.2.2'), had('b', 'two', '192.0.2.2')];
   const membership = new Membership(nodesAt('one', 'two', 'three'), { nodes });
-  assert.deepEqual(membership.named('c', at('192.0.2.2')), at('two'));
-  assert.deepEqual(membership.named('b', at('192.0.2.2')), at('one'));
-  assert.equal(membership.named('b', at('192.0.2.9')), undefined);
-  assert.equal(membership.named('b', { host: '192.0.2.1', port: 7000 }), undefined);
+  assert.deepEqual(membership.endpointOfIp('c', at('192.0.2.2')), at('two'));
+  assert.deepEqual(membership.endpointOfIp('b', at('192.0.2.2')), at('one'));
+  assert.equal(membership.endpointOfIp('b', at('192.0.2.9')), undefined);
+  assert.equal(membership.endpointOfIp('b', { host: '192.0.2.1', port: 7000 }), undefined);
 });

@@ -7,15 +7,15 @@ import {
   ownedObjects,
   serviceNames,
 } from '../../../../../controller/adapters/stores/kubernetes/endpoints/endpoint-objects.ts';
-import {
-  type KeptEvent,
-  KeptObject,
-} from '../../../../../controller/adapters/stores/kubernetes/kept-object.ts';
 import type {
   ApiCall,
   KubeAccess,
   KubeObject,
 } from '../../../../../controller/adapters/stores/kubernetes/kube-access.ts';
+import {
+  type ObjectEvent,
+  ObjectReconciler,
+} from '../../../../../controller/adapters/stores/kubernetes/object-reconciler.ts';
 import { until } from '../../../../support/redis/until.ts';
 
 const uid = 'u-1';
@@ -40,16 +40,16 @@ class Shelf {
   readonly calls: string[] = [];
   object: KubeObject | undefined;
   leftMs = 15_000;
-  readonly events: KeptEvent[] = [];
+  readonly events: ObjectEvent[] = [];
   readonly queue = new PQueue({ concurrency: 1 });
   before: () => void = () => undefined;
   #version = 10;
 
-  keeper(seen: KubeObject | undefined): KeptObject {
+  keeper(seen: KubeObject | undefined): ObjectReconciler {
     const access = { call: (async (call: ApiCall) => this.#answer(call)) as KubeAccess['call'] };
-    const emit = (event: KeptEvent): void => void this.events.push(event);
+    const emit = (event: ObjectEvent): void => void this.events.push(event);
     const leadership = { leftMs: () => this.leftMs };
-    return new KeptObject({ access, leadership, queue: this.queue, path, emit }, seen);
+    return new ObjectReconciler({ access, leadership, queue: this.queue, path, emit }, seen);
   }
 
   put(object: OwnedObject | undefined): KubeObject | undefined {
@@ -209,7 +209,7 @@ test('a write behind a slow webhook gets more time, and leaves its place to othe
     return new Promise(() => undefined);
   };
   const leadership = { leftMs: () => 15_000 };
-  const slow = new KeptObject(
+  const slow = new ObjectReconciler(
     { access: { call }, leadership, queue: shelf.queue, path, emit: () => undefined },
     undefined,
   );
@@ -233,8 +233,8 @@ test('an urgent wish passes all that waits', async () => {
     }) as KubeAccess['call'],
   };
   const options = { access, leadership: { leftMs: () => 15_000 }, queue, path, emit: () => undefined };
-  const keeper = new KeptObject(options, undefined);
-  const waiting = new KeptObject(options, undefined);
+  const keeper = new ObjectReconciler(options, undefined);
+  const waiting = new ObjectReconciler(options, undefined);
   waiting.want({ uid, object: slice('10.0.0.1', 1) });
   keeper.want({ uid, object: slice('10.0.0.1', 1) }, true);
   assert.deepEqual(sent, ['POST']);

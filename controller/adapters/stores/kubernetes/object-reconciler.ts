@@ -15,7 +15,7 @@ export interface Desired {
   readonly sparesOrphan?: boolean;
 }
 
-export type KeptEvent =
+export type ObjectEvent =
   | { readonly kind: 'written'; readonly method: string }
   /** An object that is not the group's has this name. It is left alone. */
   | { readonly kind: 'taken' }
@@ -26,23 +26,23 @@ export type KeptEvent =
   /** The object is in its desired state. */
   | { readonly kind: 'well' };
 
-export interface KeeperOptions {
+export interface ReconcilerOptions {
   readonly access: Pick<KubeAccess, 'call'>;
   readonly leadership: Leadership;
   /** Limits the writes that are not urgent. */
   readonly queue: PQueue;
   readonly path: string;
-  readonly emit: (event: KeptEvent) => void;
+  readonly emit: (event: ObjectEvent) => void;
 }
 
 /** Timeout of a first attempt (ms). No request is sent with less time left on the lease. */
 const callMs = 2_000;
 /** The timeout doubles with each failure, up to this (ms): an admission webhook may take 30 s. */
-const longestCallMs = 32_000;
+const maxCallMs = 32_000;
 /** A slow write leaves its place in the queue after this long (ms), so that it delays no other namespace. */
 const slotMs = 500;
 const firstBackoffMs = 50;
-const longestBackoffMs = 5_000;
+const maxBackoffMs = 5_000;
 /** How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes. */
 const settleMs = 100;
 /** How long (ms) to wait before the next try when too little time is left on the lease. */
@@ -56,8 +56,8 @@ const maxFailures = 6;
  * Reconciles one Service or EndpointSlice: creates, patches or deletes it if it differs from the desired state. Writes are
  * conditional on the resourceVersion, never replace a higher epoch, and need time left on the leader's Lease.
  */
-export class KeptObject {
-  readonly #options: KeeperOptions;
+export class ObjectReconciler {
+  readonly #options: ReconcilerOptions;
   #live: KubeObject | undefined;
   #desired: Desired | undefined;
   #busy = false;
@@ -69,7 +69,7 @@ export class KeptObject {
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
 
-  constructor(options: KeeperOptions, live: KubeObject | undefined) {
+  constructor(options: ReconcilerOptions, live: KubeObject | undefined) {
     this.#options = options;
     this.#live = live;
   }
@@ -109,18 +109,18 @@ export class KeptObject {
     }
     clearTimeout(this.#timer);
     if (this.#desired === undefined) return;
-    if (!this.#isTaken() && this.#nextCall(this.#desired) === undefined) {
+    if (!this.#isNameTaken() && this.#nextCall(this.#desired) === undefined) {
       // A deposed leader would report every object as newer.
-      if (this.#leads()) this.#options.emit(this.#stateEvent());
+      if (this.#hasLeaseTime()) this.#options.emit(this.#stateEvent());
       return;
     }
     this.#busy = true;
-    let begun: Promise<void> | undefined;
+    let running: Promise<void> | undefined;
     const begin = (): Promise<void> => {
-      if (begun !== undefined) return begun;
+      if (running !== undefined) return running;
       this.#begin = undefined;
-      begun = this.#work().then(() => this.#finishWork());
-      return begun;
+      running = this.#work().then(() => this.#finishWork());
+      return running;
     };
     this.#begin = () => void begin();
     if (urgent) void begin();
@@ -129,39 +129,39 @@ export class KeptObject {
 
   #finishWork(): void {
     this.#busy = false;
-    const again = this.#rerun;
+    const rerun = this.#rerun;
     this.#rerun = undefined;
-    if (again !== undefined) this.#reconcile(again.urgent);
+    if (rerun !== undefined) this.#reconcile(rerun.urgent);
   }
 
   /** Writes until the object is as desired. Never rejects: a fault schedules a retry. */
   async #work(): Promise<void> {
     const { emit } = this.#options;
     try {
-      if (this.#isTaken()) await this.#read();
+      if (this.#isNameTaken()) await this.#read();
       for (let conflicts = 0; conflicts < maxConflicts; conflicts += 1) {
         const call = this.#desired === undefined ? undefined : this.#nextCall(this.#desired);
         if (call === undefined || this.#stopped) break;
         // If the Lease is not renewed, the next leader writes the object.
-        if (!this.#leads()) return this.#requeue(leaseRetryMs);
+        if (!this.#hasLeaseTime()) return this.#requeue(leaseRetryMs);
         if (!(await this.#send(call))) await this.#read();
       }
       this.#failures = 0;
       emit(this.#stateEvent());
       // Somebody else has the name, or keeps writing the object.
-      if (this.#isTaken() || (this.#desired && this.#nextCall(this.#desired)))
-        this.#requeue(longestBackoffMs);
+      if (this.#isNameTaken() || (this.#desired && this.#nextCall(this.#desired)))
+        this.#requeue(maxBackoffMs);
     } catch (cause) {
       const fault = cause instanceof ApiFault ? cause : new ApiFault('Unknown', 'unexpected', { cause });
       this.#failures += 1;
       const isLasting = fault.code === 'Unknown' && this.#failures >= maxFailures;
       if (isLasting || fault.code === 'Invalid' || fault.code === 'Forbidden')
         emit({ kind: 'refused', fault });
-      this.#requeue(backoffMs(this.#failures, firstBackoffMs, longestBackoffMs));
+      this.#requeue(backoffMs(this.#failures, firstBackoffMs, maxBackoffMs));
     }
   }
 
-  #leads(): boolean {
+  #hasLeaseTime(): boolean {
     return this.#options.leadership.leftMs() >= callMs;
   }
 
@@ -187,13 +187,13 @@ export class KeptObject {
   }
 
   /** Whether another owner's object has the name. Our mirrors may not show that object. */
-  #isTaken(): boolean {
+  #isNameTaken(): boolean {
     if (this.#desired?.object === undefined || this.#live === undefined) return false;
     return !belongsTo(this.#live, this.#desired.uid) && !isOrphan(this.#live);
   }
 
-  #stateEvent(): KeptEvent {
-    if (this.#isTaken()) return { kind: 'taken' };
+  #stateEvent(): ObjectEvent {
+    if (this.#isNameTaken()) return { kind: 'taken' };
     const object = this.#desired?.object;
     const live = this.#live;
     if (object === undefined || live === undefined) return { kind: 'well' };
@@ -206,7 +206,7 @@ export class KeptObject {
   /** Sends the write. Returns false if the object has changed or gone since it was compared. */
   async #send(call: ApiCall): Promise<boolean> {
     try {
-      const timeoutMs = backoffMs(this.#failures + 1, callMs, longestCallMs);
+      const timeoutMs = backoffMs(this.#failures + 1, callMs, maxCallMs);
       const answer = await this.#options.access.call({ ...call, timeoutMs });
       this.#live = call.method === 'DELETE' ? undefined : answer;
       this.#options.emit({ kind: 'written', method: call.method });
@@ -225,6 +225,6 @@ export class KeptObject {
 
 /** The higher epoch that the live object was written under, or nothing. An orphan's epoch is that of an earlier group. */
 function newerEpochOn({ epoch }: OwnedObject, live: KubeObject): number | undefined {
-  const written = isOrphan(live) ? undefined : epochOn(live);
-  return epoch !== undefined && written !== undefined && written > epoch ? written : undefined;
+  const liveEpoch = isOrphan(live) ? undefined : epochOn(live);
+  return epoch !== undefined && liveEpoch !== undefined && liveEpoch > epoch ? liveEpoch : undefined;
 }

@@ -11,7 +11,7 @@ const leaseUrl = /\/coordination\.k8s\.io\/v1\/namespaces\/[^/]+\/leases\//;
  * Pools the connections to the API server, which the library would open anew for every call. The Lease has its own pool: a
  * renewal that finds all connections busy would need a TLS handshake, which takes seconds in an overloaded process.
  */
-export class KeptConnections {
+export class ConnectionPools {
   #pools: { lease?: Dispatcher | undefined; shared?: Dispatcher | undefined } = {};
   #givenUp = new AbortController();
 
