@@ -18,7 +18,7 @@ export interface MachineExam {
   readonly isScriptCurrent?: boolean;
   /** The installed version of the Redis package, and the version that an upgrade would install. */
   readonly package?: { readonly installed: string; readonly candidate: string };
-  /** Nodes whose Redis it cannot connect to. */
+  /** The nodes whose Redis this machine cannot connect to. */
   readonly cutOffFrom: readonly string[];
 }
 

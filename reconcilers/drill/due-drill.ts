@@ -48,7 +48,7 @@ function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | u
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
-/** The scheduled drill that is due. A failure needs a diagnosis, so it stops the schedule until a manual drill passes. */
+/** The scheduled drill that is due. A failure needs a diagnosis, so none is due while the last drill has failed. */
 function dueBySchedule(group: GroupFacts): DrillOptions | undefined {
   const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;

@@ -60,6 +60,7 @@ const isAtLeast = (fence: FenceName, view: WithConfig): boolean =>
 export const isClosedSinceStart = (view: ServerView): boolean =>
   fenceNamed(requiredReplicas(view)) === 'closedAtStart';
 
+/** True if the controller or a start has closed it. A closing by the watchdog does not count: the watchdog may lift it. */
 export const isClosedToWrites = (view: ServerView): boolean => isAtLeast('closedByController', view);
 
 /** Whether the primary refuses writes when no replica acknowledges them. */

@@ -30,7 +30,7 @@ const unreachableProbe = (name: string): NodeObservation => ({
   host: { state: 'silent' },
 });
 
-/** Returns the node's probe. If the Redis is not this group's, its host counts as unreachable, even with valid SSH keys. */
+/** Returns the node's probe. The host of another group's Redis counts as unreachable: a clone has the same SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
   const probe = nodes.find((node) => node.name === name) ?? unreachableProbe(name);
   return 'isForeign' in probe.redis && ssh?.host === redis.host

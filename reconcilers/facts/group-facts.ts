@@ -62,7 +62,7 @@ export interface NodeFacts {
   readonly hasOutsideReplica: boolean;
   /** Its config files have just been read, and would give it another role at the next start. undefined: nothing was read. */
   readonly startsInOldRole: boolean | undefined;
-  /** On a node of an earlier release: the `tcp-keepalive` of its config files. */
+  /** The `tcp-keepalive` of its config files, to be restored where an earlier Understudy release has overridden it. */
   readonly ownKeepalive: string | undefined;
   /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
@@ -79,7 +79,6 @@ export interface NodeFacts {
   readonly off: FencingProof | undefined;
 }
 
-/** Everything that a pass knows about its group. */
 export interface GroupFacts
   extends Pick<Situation, 'spec' | 'generation' | 'overrides' | 'status' | 'memory' | 'now' | 'wall'> {
   /** When the probe began (ms). */

@@ -31,7 +31,7 @@ export function lastSeenAheadOf(status: Status, node: string, copy: History): La
   return isBehind ? seen : undefined;
 }
 
-/** Returns a demoted primary's last observation, raised to its final offset. Only it knows that, and it may soon resync. */
+/** Returns a demoted primary's last observation, with its final offset. Only that node shows it, and only until a resync. */
 export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
   return { ...lastSeen, offset: replica.offset };
@@ -135,6 +135,7 @@ function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<L
   return files.length === 0 ? {} : { replicaFiles: files };
 }
 
+/** Builds the `LastSeen` record of a server's current position. `run`: what earlier probes have shown of its process. */
 export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: Clocks): LastSeen {
   const { keys, persistentKeys = keys } = view;
   const idle = idleFrom(run, now);
@@ -149,7 +150,7 @@ export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: C
   };
 }
 
-/** How long (ms) a peak write rate counts. The latest may be too low: clients pause and servers hang before a failure. */
+/** How long (ms) a peak write rate counts. The latest rate may be too low: writes often stall before a failure. */
 const peakWindowMs = 60_000;
 
 const minSampleGapMs = 500;

@@ -147,7 +147,7 @@ export interface FenceMemory extends PowerFence {
   readonly isInDoubt?: boolean | undefined;
   /** The fence has reported the node as off at this time (ms), and no probe has confirmed or disproved that yet. */
   readonly claim?: { readonly proof: OffProof; readonly at: number } | undefined;
-  /** A claim that a probe has confirmed. */
+  /** The proof that the node is off, once a probe has confirmed `claim`. */
   readonly off?: OffProof | undefined;
   /** The result of the last periodic power check. */
   readonly answer?: 'on' | 'off' | 'none' | undefined;
@@ -278,7 +278,7 @@ export interface ProgramMemory {
   readonly loadedCode?: Readonly<Record<string, LoadedCode>> | undefined;
 }
 
-/** Written by `withRole` and `plan/settings`. A probe or a verdict may find it outdated. */
+/** The state of a node's config file. Written by `withRole` and `plan/settings`; a probe or verdict may find it outdated. */
 export interface ConfigMemory {
   /** Its role after the last probe or action (`roleName`). */
   readonly knownRole?: string | undefined;
@@ -299,9 +299,9 @@ export interface ConfigMemory {
   readonly refusedConfig?: RefusedConfig | undefined;
 }
 
-/** Written by `note-outcome.ts`. A probe only advances or clears the first five. */
+/** The results of actions on a node. Written by `note-outcome.ts`; a probe only advances or clears the first five fields. */
 export interface OutcomeMemory {
-  /** A script there cannot be killed, since it has written something. Cleared when its Redis answers again. */
+  /** A Lua script cannot be killed (SCRIPT KILL), since it has written. Cleared when its Redis answers again. */
   readonly scriptStays?: boolean | undefined;
   /** The new primary for which this previous primary was completely demoted: clients disconnected, role saved. */
   readonly demotedFor?: string | undefined;

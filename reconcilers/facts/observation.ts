@@ -416,7 +416,7 @@ export interface NodeObservation {
    * host was asked, about once a minute.
    */
   readonly startsAs?: string;
-  /** On a node of an earlier release: the `tcp-keepalive` of its config files, or `pending` until its host answers. */
+  /** The `tcp-keepalive` of its config files, if an earlier Understudy has overridden it. `pending`: not read yet. */
   readonly ownKeepalive?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;
@@ -538,6 +538,7 @@ export interface Observation {
   readonly snapshotReports?: readonly SnapshotReport[];
   /** What the controller's other parts report about this group. */
   readonly findings?: readonly Finding[];
+  /** For each short name by which clients may ask for this group: the group that owns the name. */
   readonly nameOwners?: { name: string; owner: string }[];
   /** By node, for those that are pods. Absent: unknown. */
   readonly pods?: Readonly<Record<string, PodView>>;

@@ -45,7 +45,7 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
 
 type Position = NonNullable<PodAbsence['held']>;
 
-/** The position that covers a pod's data. For a primary, any offset does: a failover has given up its last writes. */
+/** The position that covers a pod's data. For an old primary any offset suffices: the failover gave up its last writes. */
 const requiredPosition = (role: string, { replicationId, offset }: Position): Position => ({
   replicationId,
   offset: role === 'primary' ? 0 : offset,

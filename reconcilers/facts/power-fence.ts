@@ -41,7 +41,7 @@ function storedFence({ name, fence }: NodeSpec, { status, memory }: GroupRecords
   const { order, failure } = recorded ?? {};
   const known: FenceMemory =
     recorded?.id === id ? recorded : { node: name, id, state: 'Unchecked', order, failure };
-  // The outcome of a power-off command (`order`) that only status knows will never be reported.
+  // A power-off command (`order`) that is known only from status stays in doubt: its outcome will never be reported.
   return order === undefined ? known : { ...known, isInDoubt: true };
 }
 

@@ -12,6 +12,7 @@ import type { Wall } from './time/wall-clock.ts';
 
 /** An operator's requests, parsed from the group's annotations. CLI commands write most of them. */
 export interface Overrides {
+  /** Requests a switchover back to `spec.primary`. The value is the epoch at the time of the request. */
   readonly failbackEpoch?: number;
   /** From `confirm-off` (this node is off) and `accept-data-of` (keep its data). Each counts only for the epoch it names. */
   readonly confirmedFenced?: NodeAtEpoch;

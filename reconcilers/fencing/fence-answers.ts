@@ -107,7 +107,7 @@ const withPowerState: Step = (fence, node, { reports }) => {
 
 const asWorking = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
 
-/** Applies an "off". A machine may boot right after one, so the fence is wrong only if the node is alive between two. */
+/** Applies an "off" reply. A machine may boot right after one, so only a node alive between two proves the fence wrong. */
 function withOffAnswer(
   fence: FenceMemory,
   { askedAt, answeredAt }: FenceAnswer,
@@ -133,7 +133,10 @@ function lastReplyIfDown(node: NodeFacts): number | undefined {
   return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
-/** Marks the fence `Wrong`, or `Misdirected` if another node went down at its "off": that fence would later seem right. */
+/**
+ * Marks a fence that called a running node "off" as `Wrong`. If another node went down at that time, it is `Misdirected`
+ * instead: it probably watches that node, and would seem to work again once that node is back.
+ */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isFenceInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;

@@ -43,6 +43,7 @@ function recordedEpisode(
   return fault === undefined || (until ?? now) < now ? undefined : { count: reportThreshold, until };
 }
 
+/** Ends the episode (returns undefined) once the node has stayed healthy for `recoveryMs`. */
 function advanceEpisode<T extends Episode>(
   episode: T,
   isHealthy: boolean,

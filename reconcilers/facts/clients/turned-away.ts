@@ -6,7 +6,7 @@ import type { NodeMemory } from '../memory.ts';
 import type { RedisView, ServerView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
 
-/** True if Redis rejects the controller. With TLS, maxclients gives no reason, so any unusable reply from it counts. */
+/** True if Redis rejects the controller. Any unusable reply counts, because with TLS it sends no error at maxclients. */
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
 

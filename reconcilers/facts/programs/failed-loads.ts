@@ -5,7 +5,6 @@ import { isHeld } from './held-units.ts';
 import { processSince } from './unit-exit.ts';
 import { isCrashLoop, recoveryMs, type UnitRun } from './unit-run.ts';
 
-/** A warm program that fails to load this often in a row is reported. */
 const reportThreshold = 2;
 
 /** Counts each warm (preloaded) program's consecutive exits before it finished loading. `runs` includes this probe. */

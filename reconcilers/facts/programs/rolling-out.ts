@@ -23,7 +23,7 @@ export function rolloutAt(
 export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
   units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
 
-/** Returns the names of the programs on the node that fail `hasNewResult`: all of them while its host is unreachable. */
+/** Returns the names of the programs on the node that fail `isWanted`: all of them while its host is unreachable. */
 export function programsExcept(
   { spec }: Pick<GroupFacts, 'spec'>,
   { host }: NodeFacts,
@@ -34,6 +34,7 @@ export function programsExcept(
     .filter((name) => !unitsOn(host).some((unit) => unit.name === name && isWanted(unit)));
 }
 
+/** True if a warm (preloaded) program has finished loading, and waits for permission to work. */
 export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'running' && gate === 'waiting';
 
 /**

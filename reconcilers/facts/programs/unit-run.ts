@@ -145,7 +145,6 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
-/** True if the unit has exited cleanly and is waiting for its next start. */
 function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
@@ -189,7 +188,6 @@ export function runRetried(before: UnitRun | undefined, now: number): UnitRun {
   return { ...carryOver(before, 0), upSince: now };
 }
 
-/** Updates the record after the controller has asked the unit to stop. */
 export function runAfterStop(before: UnitRun | undefined, now: number): UnitRun {
   const { restingSince: _over, ...run } = before ?? runAfterStart(undefined, now);
   return { ...run, isAsked: true };

@@ -163,7 +163,7 @@ function resyncTargetId(replica: ReplicaView, source: PrimaryView | undefined): 
 
 /**
  * True if the replica has completed a full resync. The primary's `sync_full` also counts other replicas and backups, so the
- * replica must have been seen resyncing, or have a new backlog. A full backlog proves nothing: its start always moves.
+ * replica must have been seen resyncing, or have a new backlog. A full backlog proves nothing: each write moves it.
  */
 function wasResynced(
   { link, backlogStart, resyncsTo }: KnownIntegrity,

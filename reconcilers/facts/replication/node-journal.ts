@@ -44,7 +44,6 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
 
 export const showsPromotion = (host: HostView): boolean => promotedFrom(journalOf(host) ?? []) !== undefined;
 
-/** Returns the journal's entry for the start of this Redis process, if there is one. */
 export const journaledStart = (
   host: HostView,
   server: Parameters<typeof startOf>[1],

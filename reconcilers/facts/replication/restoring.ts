@@ -24,7 +24,7 @@ export function activeRestore(status: Status): Restore | undefined {
   return isCommitted(status, open) ? undefined : open;
 }
 
-/** True if the one node that holds the data (`OnlyCopy`) has that from before the restore, rather than the restored data. */
+/** True if the only node with the group's data holds the data from before the restore, not the restored data. */
 export const isOriginal = (copy: OnlyCopy | undefined): copy is OnlyCopy & { readonly upTo: UpTo } =>
   copy?.upTo !== undefined;
 

@@ -51,7 +51,7 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
 
 /**
  * True if the snapshot comes from a copy that has just finished. Any other snapshot that status lacks must not count as new:
- * a status that was since lost may have reported it as kept, and recorded its lost writes.
+ * status may have been lost after it had promised to keep that snapshot, and had recorded its lost writes.
  */
 function isJustPreserved(
   group: GroupFacts,

@@ -7,7 +7,7 @@ import { isoTime, wholeSecond } from '../iso-time.ts';
 export interface Wall {
   /** How far (ms) the wall clock is ahead of `now`. */
   readonly aheadMs: number;
-  /** The instants of recorded times that `maxAheadMs` would convert wrongly: written before a step, or dated in the future. */
+  /** The instants of recorded times that `aheadMs` would convert wrongly: written before a step, or dated in the future. */
   readonly pinned: Readonly<Record<string, Pin>>;
 }
 
