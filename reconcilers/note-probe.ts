@@ -246,6 +246,7 @@ function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begu
   return Math.max(redisHeardAt, askedAt - maxProbeGapMs);
 }
 
+/** When (ms) a probe of Redis last got no answer. Cleared once Redis is a primary, or a replica with a link. */
 function unreachableAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state === 'silent') return begunAt;
   const isLinked = data !== undefined && (data.role === 'primary' || data.link !== 'down');

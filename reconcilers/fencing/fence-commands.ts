@@ -1,4 +1,4 @@
-/** Tracks a power-off command (`order`). It is in status before it is sent, and for as long as it may take effect. */
+/** Tracks a power-off command (`order`). It is in status before it is sent, and while it may still act (`isInDoubt`). */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';

@@ -176,7 +176,7 @@ export function mayWriteAfterExpiry({ hasOutsideReplica, recorded }: NodeFacts):
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
 
-/** True if Redis may reject its watchdog, which cannot stop it either. The lease then proves nothing about writes. */
+/** True if the watchdog may fail to connect to Redis, and cannot stop it. The lease then proves nothing about writes. */
 export function cannotBeClosed(node: NodeFacts): boolean {
   // safeguard: closable
   return closingOf(node) === 'impossible';

@@ -5,7 +5,7 @@ import { type Finding, Reason } from '../reasons.ts';
 
 const warnAheadMs = 14 * 86_400_000;
 
-/** When the warning begins. Short-lived certificates are usually renewed with a third of their life left: no warning. */
+/** When the warning begins: late enough for short-lived certificates, usually renewed with a third of their life left. */
 const warnsAt = ({ from, to }: Validity): number => to - Math.min(warnAheadMs, (to - from) / 5);
 
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);

@@ -29,7 +29,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
   const hasTemporary = temporaryValues(status).some((one) => one.node === node.name);
-  // A brief probe reuses the previous `config` object, so there is nothing to compare.
+  // A probe that does not read the settings reuses the previous `config` object, so there is nothing to compare.
   if (before.config !== data.config && !hasTemporary)
     for (const name in data.config)
       if (
@@ -53,6 +53,7 @@ function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
       if ((state !== 'stopping' && state !== 'stopped') || result !== 'success') return false;
       if (isAddressUnit(name) || isHeld(group, name) || memory.unitRuns?.[name]?.isAsked === true)
         return false;
+      // A program that exited cleanly by itself, and now awaits its next start, was not stopped by hand.
       if (runAfter(memory.unitRuns?.[name], unit, group.now).restingSince !== undefined) return false;
       const wasRunning =
         wasPlaced && recorded?.units?.some((one) => one.name === name && one.state === 'running');

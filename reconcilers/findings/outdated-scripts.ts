@@ -9,7 +9,6 @@ export const outdatedScript = (group: GroupFacts, node: string): Finding => ({
   ...say`The script of Understudy on ${node} is of another version than the controller, so it may lack checks and fixes. To update it, run: ${installNode(group, node)}`,
 });
 
-/** Reports the nodes whose node script is of another version than the controller. */
 export const outdatedScripts = (group: GroupFacts): Finding[] =>
   group.nodes
     .filter(({ host }) => host.state === 'answers' && host.isOutdated === true)

@@ -1,4 +1,4 @@
-/** Reports lost pods, unresolved pod names and pods on one machine. Until `reports.pods` arrives, status is trusted. */
+/** Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, status is trusted. */
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';

@@ -54,7 +54,7 @@ export function lastGrowth(
   return before !== undefined && (data?.[counter] ?? 0) > (before[counter] ?? 0) ? now : undefined;
 }
 
-/** Whether `at` is within the last 30 s. A counter is reported that briefly, so one event notifies nobody by default. */
+/** Whether `at` is within the last 30 s. A finding this brief notifies nobody by default, unless the event recurs. */
 export const isRecent = (at: number | undefined, now: number): boolean =>
   at !== undefined && now - at < 30_000;
 

@@ -45,7 +45,7 @@ export const extraBytesOf = (relation: Relation): number =>
 
 /** Returns how many bytes of the replication stream `node` has and `reference` lacks; undefined if they share no ID. */
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
-  // A node without writes since its start is compared by the files it loaded. If their end is unknown, only 0 is usable.
+  // A node without writes since its start is compared by the files it loaded. If their end is unknown, so is any excess.
   const extraInFiles = node.loaded && bytesBeyond(ledger, node.loaded, reference);
   if (extraInFiles === 0 || (extraInFiles !== undefined && node.loaded?.offset !== endOfHistory))
     return extraInFiles;

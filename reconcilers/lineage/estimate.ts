@@ -26,7 +26,7 @@ export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): numb
 
 const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
 
-/** Compares offsets, or else adds up the losses of restarts that lead back to the probe's ID, even if both are empty. */
+/** Compares offsets, or else adds up the losses of restarts back to the probe's ID. Being empty does not relate two IDs. */
 function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));

@@ -193,10 +193,10 @@ export interface Incumbent {
   readonly isFenced: boolean;
 }
 
-/** `branch`: only the promoted standby. `both`: the recorded primary too. `pending`: their keys are being compared. */
+/** Who wrote. `branch`: only the promoted standby. `both`: the recorded primary too. `pending`: keys are being compared. */
 export type Writers = 'branch' | 'both' | 'pending';
 
-/** Returns who has accepted writes since the standby was promoted without the controller. undefined: it has none. */
+/** Returns who has accepted writes since the standby was promoted without the controller. undefined: the standby has not. */
 export function writersSince(
   past: Past,
   { data, content }: Standby,

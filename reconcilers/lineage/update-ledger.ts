@@ -151,6 +151,7 @@ function withParent(entry: LineageEntry, server: History): LineageEntry {
   return isNew ? { ...entry, parent: { replicationId, offset: Math.max(0, end - 1) } } : entry;
 }
 
+/** Records that the entry's ID, from its offset `since` on, has every write of another ID up to the given position. */
 function withIncluded(entry: LineageEntry, { replicationId, offset }: History, since: number): LineageEntry {
   const { includes = [] } = entry;
   if (includes.some((existing) => existing.replicationId === replicationId && existing.offset >= offset))

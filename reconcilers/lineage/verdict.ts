@@ -26,7 +26,7 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
-/** True if the server only seems behind: it may have caught up between its last probe and a restart that shows no loss. */
+/** True if the server seems behind, but may have caught up between its last probe and a restart that shows no loss. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);
   if (kind !== 'lacksWrites' || by !== 'files') return false;

@@ -85,7 +85,7 @@ function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step
     : { alert: { ...known, wellSince } };
 }
 
-/** Opens or resumes an alert. A gap before it is sent adds nothing to the grace period, and to its length only if brief. */
+/** Opens an alert, or resumes one whose findings are back. */
 function activeRecord(
   known: AlertRecord | undefined,
   subject: string,
@@ -96,6 +96,7 @@ function activeRecord(
   const { wellSince, ...entry } = known;
   if (known.as !== undefined)
     return { ...entry, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
+  // Time without findings does not count towards the grace period. It counts towards the alert's duration only if brief.
   const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
   const afterGap = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
   const since = gap < calmMs ? known.since : afterGap(known.since);

@@ -223,7 +223,7 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
       to: all.map(({ name }) => name),
     }),
   );
-  // One summary ends all of a sink's problems, unless it keeps an alert open for each.
+  // A sink gets the summary once. PagerDuty and Alertmanager (`keepsAlerts`) get it for each alert, to resolve them all.
   const needsDraft = (name: string, at: number): boolean =>
     people.recipients.some((one) => one.name === name && one.keepsAlerts) ||
     drafts.findIndex((draft) => isClosing(draft) && draft.to.includes(name)) === at;

@@ -23,10 +23,10 @@ interface Rule {
 /** These preserve a node's data and set its role. Without them, CONFIG REWRITE, for example, would save a wrong role. */
 const roleSteps: readonly Kind[] = ['preserve', 'repoint'];
 
-/** A drill injects its fault, and a working link is closed, only if all of these actions succeeded. */
+/** These must all succeed before a drill injects its fault, or an action interrupts a working replication link. */
 const upkeepSteps: readonly Kind[] = [...roleSteps, 'admitReplicas', 'setGuard', 'applyConfig'];
 
-/** The dependencies of each kind, besides barriers. They are few: a failing program must not keep a replica out. */
+/** The dependencies of each kind, besides barriers. They are few: a failing program must not block replication. */
 const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K }>) => Rule) } = {
   record: { onNode: [], is: ['barrier'] },
   fence: ({ method }) => ({

@@ -40,7 +40,7 @@ export type HandOverReply =
   | { readonly kind: 'refused' | 'unknown'; readonly reason: string; readonly message: string };
 
 export type HandOverEnd =
-  /** The roles are swapped. `writeGapMs`: from the pause's answer to the promotion's. */
+  /** The roles are swapped. `writeGapMs`: from the request for the pause to the confirmation of the promotion. */
   | { readonly kind: 'done'; readonly writeGapMs: number; readonly polls: number }
   /** Nothing changed: the old primary accepts writes again. */
   | { readonly kind: 'refused'; readonly reason: string; readonly message: string }
@@ -56,6 +56,7 @@ type Stage =
   | 'lookDemoted'
   | 'promote'
   | 'lookPromoted'
+  // Promotes the OLD primary, to undo its demotion.
   | 'promoteAgain'
   | 'rollBack'
   | 'drop'
@@ -89,7 +90,7 @@ export interface HandOverStep {
   readonly next: HandOverCommand | HandOverEnd;
 }
 
-/** How often a promotion with an unknown outcome is repeated here. After that, the recorded transition finishes it. */
+/** How often a promotion with an unknown outcome is tried in all. After that, the recorded transition finishes it. */
 const maxPromotions = 3;
 /** How long (ms) the promotion waits for what the old primary sent just before its demotion. */
 const drainMs = 500;

@@ -51,7 +51,7 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   return replica !== undefined || name === group.status.currentPrimary ? switchTo(true) : [];
 }
 
-/** True for the primary if another node just started as an unguarded one: an old config file could make it copy that. */
+/** True for the primary if another node just started as an unguarded primary, which an old config file may make it copy. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);

@@ -41,8 +41,8 @@ import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
 /**
- * Returns the actions of one pass: first the removal (`lift`) of the primary's `min-replicas-to-write`, then the plan for
- * the verdict on which node is primary, then the actions that are due in any state.
+ * Returns the actions of one pass: first the removal (`lift`) of the primary's write fence (`min-replicas-to-write`), then
+ * the plan for the verdict on which node is primary, then the actions that are due in any state.
  */
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
@@ -56,7 +56,7 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...finalActions];
   if (lift === undefined) return { ...plan, actions };
-  // If it can, the lift waits for the status write: only that tells the next controller that the config file has the fence.
+  // Unless urgent, the lift follows the status write, which tells the next controller that the config file is outdated.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
