@@ -48,7 +48,7 @@ const mergeFindings = (findings: readonly [Found, ...Found[]]): Found => ({
  */
 const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
 
-/** In the order of status.conditions, between Ready and Paused. */
+/** The rule for each condition, in the order of `status.conditions`. Ready comes before them, and Paused after. */
 const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
   PrimaryAvailable: {
     otherwise: ({ verdict }) => yes(Reason.PrimaryAlive, `${verdict.current} answers as the primary.`),
@@ -207,7 +207,7 @@ export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: P
   const types = ruleTypes.filter((type) => rules[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
   const states = new Map(types.map((type) => [type, stateOf(rules[type], findingsOf(found, type), pass)]));
-  // The `pause` of 0.2.0 waits until this condition is no longer True, so a paused group shows it only for a problem.
+  // Hide a True ResyncGuarded while paused: the `pause` command of version 0.2.0 waits until it is no longer True.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
   const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', pausedState(group)] as const];
   return {

@@ -279,10 +279,11 @@ const checks: readonly Checks<Failover>[] = [
   thePrimary(restartsItself),
   anyStandby(lostStandby),
   failingLogins,
-  // Last, because such a group may run without fencing permanently, and that must not hide a new obstacle.
+  // Last: a group without programs or required fencing may lack fencing for good, which must not hide a new obstacle.
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : missingFencing(place))),
 ];
 
+/** Returns everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
   let all: readonly Finding[] = [];
   for (const check of checks) {

@@ -77,7 +77,7 @@ const movesForFailure = ({ status: { transition }, now, wall }: GroupFacts, { na
   transition.from === name &&
   transition.startTime === stamp(wall, now);
 
-/** Whether the program has worked for a while; time alone proves nothing. A relapse before that triggers the next step. */
+/** Whether the program has worked for a while since its last restart or move. Until then, another hang escalates. */
 function hasRecovered(
   { spec, memory, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,

@@ -23,7 +23,7 @@ export function isWorthWriting(before: Status, after: Status, wall: Wall): boole
   );
 }
 
-/** These fields change all the time, so they are written only together with other changes. */
+/** These fields change all the time, so a change in them alone causes no write. */
 const gauges: readonly (keyof NodeStatus)[] = ['lagBytes', 'lastIoSecondsAgo', 'usedMemoryBytes', 'logFile'];
 const ignoringGauges: Tolerance = new Map(gauges.map((name) => [name, 'anything']));
 

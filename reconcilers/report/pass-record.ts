@@ -1,4 +1,4 @@
-/** Computes the fields of `status.internal` that later passes decide by. They never read findings or conditions. */
+/** Computes fields of `status.internal`, so that later passes need not take these facts from findings or conditions. */
 
 import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';

@@ -47,7 +47,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   return [...differences, ...fileDifferences(group, from)].map(asFinding);
 }
 
-/** The differences in status. An older release recorded only the condition. */
+/** Returns the differences stored in status. An older release stored only the SettingsAlike condition. */
 function recordedDifferences({ status }: GroupFacts): Difference[] {
   const listed = (status.findings ?? []).filter(({ reason }) => reason === Reason.SettingsDiffer);
   const before = conditionOf(status, 'SettingsAlike');

@@ -34,7 +34,7 @@ export function withoutExpired(situation: Situation): Situation {
   return { ...situation, overrides, status: isGone ? { ...status, expiredOverrides: expired } : status };
 }
 
-/** The node came back empty since the operator accepted its data: nobody agreed to go on with nothing (seed 400276). */
+/** True if the node came back empty after its data was accepted. Nobody agreed to that (test seed 400276). */
 function isDataGone({ memory, observation }: Situation, node: string): boolean {
   const redis = observation.nodes.find(({ name }) => name === node)?.redis;
   return memory.nodes[node]?.hadKeys === true && redis?.state === 'answers' && redis.keys === 0;
@@ -57,7 +57,7 @@ export function expiredOverrides(
   // A primary that returns with its last writes makes it needless to give them up, even if only its replicas reach it.
   const isHeardByReplicas = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
   const isPrimaryBack = (isTrue(status, 'PrimaryAvailable') || isHeardByReplicas) && transition === undefined;
-  // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (seed 330163).
+  // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (test seed 330163).
   const isNeedless = isPrimaryBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {

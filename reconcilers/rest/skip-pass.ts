@@ -1,4 +1,4 @@
-/** Saves CPU for a healthy, idle group ("at rest"): reuses the previous decision instead of running the planner. */
+/** Saves CPU for a healthy group with nothing to do ("at rest"): reuses the last decision and skips the planner. */
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { isStandbyReady } from '../facts/condition-of.ts';
 import { derive } from '../facts/derive.ts';
@@ -239,7 +239,7 @@ const refreshedMemory: Tolerance = new Map([
   ),
 ]);
 
-/** True if two situations differ only in time, `Memory` and `movingFields`. With 'gauges', those may differ too. */
+/** True if only time, `Memory` and `movingFields` differ. 'gauges' also lets memory use and client counts differ. */
 function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): boolean {
   for (const name in after) {
     if (name === 'now' || name === 'memory' || name === 'observation') continue;

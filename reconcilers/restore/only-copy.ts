@@ -37,7 +37,7 @@ const positionOf = (probe: UpTo): UpTo =>
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
-  // A pod starts as a replica of itself.
+  // The same process also counts as a replica that has never connected, because a pod starts as a replica of itself.
   if (data.runId === copy.runId && (data.role === 'primary' || hasOnlyItsDisk(data))) return true;
   if (!isOriginal(copy)) return false;
   const { upTo } = copy;

@@ -88,7 +88,7 @@ export function withRequestedRestore(group: GroupFacts): Status {
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
   const known = status.restores;
-  // Refuse a second restore in `refusal`, not in `last`: the CLI of the running restore waits for its result there.
+  // Record a second request in `refused`, not in `last`: the CLI of the running restore waits for its result in `last`.
   if (known?.open !== undefined) {
     const restores = withAnswer(group, {
       kind: 'restore',

@@ -74,7 +74,7 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
   return spec.paused ? failed('The group was paused meanwhile.') : undefined;
 }
 
-/** Wraps an early step so that any failure just ends the restore. The ordinary plan then keeps or replaces the primary. */
+/** Ends the restore if a step fails before the old data is saved. The ordinary plan then keeps or replaces the primary. */
 const abortable =
   (step: Step): Step =>
   (group, restore) => {
@@ -179,7 +179,7 @@ const saveCurrent: Step = (group, restore) => {
   return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 
-/** Goes back to the original primary. If that has lost its data, the Replicate step has the backup `before` loaded. */
+/** Goes back to the original primary. If that has lost its data, `reloadOldData` falls back on the backup `before`. */
 const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): StepResult => ({
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });

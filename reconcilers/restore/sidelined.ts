@@ -41,7 +41,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const remaining = sidelinedIn(status).flatMap((entry) => {
     const node = nodes.find(({ name }) => name === entry.node);
     if (node === undefined || node === primary || isReleased(node)) return [];
-    // An unfenced primary accepts writes that no backup has. Note its ID in `keeps`: once fenced, it will not show that.
+    // An unfenced primary accepts writes that no backup has. Note its ID in `keeps` now: a later fence would hide that.
     return node.primary === undefined || refusesAlone(node.primary)
       ? entry
       : { ...entry, keeps: node.primary.replicationId };

@@ -102,7 +102,7 @@ const standbysCanTakeOver: Check<GroupFacts> = (group) =>
 const clientsCanLogIn: Check<GroupFacts> = (group) =>
   firstAmong(standbysOf(group), (node) => lockedOutClients(group, primaryOf(group), node));
 
-/** The rollout ends with the programs back on this node. */
+/** The primary must be able to run the programs too, because the rollout ends with them back there. */
 const primaryCanRunUnits: Check<GroupFacts> = (group) => whyNotRunUnits(group, primaryOf(group));
 
 const gatesWork: Check<GroupFacts> = (group) =>

@@ -75,7 +75,7 @@ export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   };
 }
 
-/** The recorded primary, if unreachable. One that answers would silently serve old data, or messages that stay local. */
+/** Returns the recorded primary only if unreachable. One that answers would serve stale data and unreplicated Pub/Sub. */
 function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRole[]): string | undefined {
   const node = roles.find(({ name }) => name === status.currentPrimary);
   const role = (probe === undefined ? node?.recorded : node?.view)?.role ?? 'unknown';
@@ -154,7 +154,7 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
 const hasExited = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
-/** Why writes would fail. Without a reply, a linked replica or the record must show a primary, and status no fault. */
+/** Returns why writes would fail. A silent node counts as writable if it is known as primary and status shows no fault. */
 function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
   if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';
   const { role, view, isFenced } = primary;

@@ -52,7 +52,7 @@ function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const onReplicas = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
-  // Exclude nothing: this node's stream branched from the same replication ID, and a restart may have lost part of it.
+  // Exclude nothing if this node may have restarted: its own lost stream also branched from `lastSeen`.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
   const { data, recorded } = nodeOf(group, from);
   return onReplicas.filter(

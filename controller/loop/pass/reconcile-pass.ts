@@ -24,15 +24,15 @@ export interface PassDependencies extends ActionDependencies {
   readonly observer: Observer;
   /** What the background work has found, given the nodes as they were just seen. Absent: there is none. */
   readonly reports?: (seen: Observation, overrides: Overrides) => Omit<Observation, 'nodes'>;
-  /** Why the newest document is not in force. */
+  /** Why the newest version of the group's spec is not in force. */
   readonly problem?: Finding | undefined;
   /** Runs the work of a pass and renews the leases meanwhile. Absent: no work takes that long. */
   readonly keepLeases?: KeepLeases;
   /** Asked after the observation. False: another controller manages these servers, and the pass ends. */
   readonly mayAct?: (observation: Observation) => Promise<boolean>;
-  /** The function that decides; absent: the planner. The model repeats a pass many times and decides once. */
+  /** Replaces the planner, to reuse a decision. The model checker, for one, repeats a pass many times and decides once. */
   readonly decide?: (situation: Situation) => Decision;
-  /** Absent: secrets in status are masked only by their form. */
+  /** Masks known secrets in status. Absent: only text that looks like a secret is masked. */
   readonly masker?: Masker | undefined;
   readonly isElected?: boolean | undefined;
   readonly wall: Wall;
@@ -58,6 +58,7 @@ export async function reconcilePass(
   memory: Memory,
 ): Promise<PassResult> {
   const { clock, observer, nodes, emit, slow } = dependencies;
+  // Collect the slow actions that an earlier pass left running and that have finished since.
   const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
   // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
@@ -95,6 +96,7 @@ export async function reconcilePass(
   const decide = (): Decision =>
     dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
   let decided = decide();
+  // Before a switchover that can wait, read the ACL users and decide again, so that it locks out no client.
   if (beginsDeferrableMove(stored.status, decided.status)) {
     const checked = await withClientNeeds([...nodes.values()], observation);
     situation = { ...situation, observation: checked };
@@ -106,7 +108,7 @@ export async function reconcilePass(
   emit({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
-  // The record comes first, so a new group's servers get their guard and their mark at once.
+  // Pass on the status that is stored first, so a new group's servers get their resync guard and group ID at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
@@ -157,8 +159,8 @@ async function renewBeforeStart(
 }
 
 /**
- * Keeps each host's start record current, in the background. Call it only in a pass without actions, so that it never
- * competes with a change of primary. Actions store the record themselves (execute/persist.ts).
+ * Updates each host's start record (Redis's next role and settings) in the background. Call it only in a pass without
+ * actions, so that it never competes with a change of primary. Actions store the record themselves (execute/persist.ts).
  */
 export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situation: Situation): void {
   const { currentPrimary, transition, internal, epoch = 0 } = situation.status;
@@ -168,13 +170,13 @@ export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situat
     if (startRecord === undefined || redis.state !== 'answers' || redis.guard === undefined) continue;
     // Neither a second primary nor a primary that has restarted as a replica may keep that role.
     if ((redis.role === 'primary') !== (name === currentPrimary)) continue;
-    // It must restart closed, although it accepts writes now (docs/design/restore.md#the-only-copy).
+    // A primary that a restore left without a replica must restart refusing writes (docs/design/restore.md#the-only-copy).
     if (name === internal?.onlyCopy?.node) continue;
     void host?.recordStart?.(startRecord(redis), epoch);
   }
 }
 
-/** By then (s) StackExchange.Redis has read the roles again by itself. */
+/** How long (s) a promotion is announced to clients. By then StackExchange.Redis has read the roles again by itself. */
 const announcedSeconds = 60;
 
 /** Redirects clients to a new primary, in the background. It is driven by status, so the next controller continues it. */

@@ -14,7 +14,7 @@ const setting =
     return change === undefined ? { error: 'ERR syntax error' } : ok;
   };
 
-/** Libraries such as redis-py expect every one of these numbers. */
+/** Fields of CLIENT INFO that are always 0 here. Libraries such as redis-py expect every one of them. */
 const zeros = 'fd age idle db ssub qbuf qbuf-free argv-mem multi-mem rbs rbp obl oll omem tot-mem'.replace(
   /\S+/g,
   '$&=0',

@@ -7,7 +7,6 @@ import { type SentinelClient, subscriptionCount } from './connection.ts';
 import { idOf, listedReplicas, peerFields, primaryFields, primaryOf } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
-/** The data and operations behind the Sentinel commands. */
 export interface SentinelBackend {
   readonly directory: Directory;
   readonly version: string;
@@ -106,6 +105,7 @@ const info: Handler = async ({ directory, version, peers }) => {
 };
 
 /**
+ * How long a query waits for a new primary.
  * Most failovers take less than the brief wait. Each wait is shorter than a timeout that docs/clients.md gives a client: 1 s
  * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so a longer wait serves it better.
  */
@@ -216,7 +216,6 @@ const commands: Readonly<Record<string, Handler>> = {
   },
 };
 
-/** Commands that need no authentication. */
 const preAuthCommands: readonly string[] = ['AUTH', 'HELLO'];
 
 /** Answers everything but the subscription commands. */

@@ -22,7 +22,7 @@ export interface Connection extends SentinelClient {
   /** Monotonic, in ms. */
   readonly connectedAt: number;
   isAnswering: boolean;
-  /** It has subscribed as ioredis does, whose older versions do not name themselves. */
+  /** True if the client subscribed the way ioredis does. Older versions of ioredis do not send their name. */
   mayBeIoredis?: boolean;
 }
 

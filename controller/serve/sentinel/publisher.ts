@@ -44,7 +44,7 @@ export class Publisher {
   }
 
   /**
-   * Sends recent moves to a new subscriber, since Lettuce does not ask then. ioredis reconnects and subscribes again at
+   * Sends recent moves to a new subscriber, as Lettuce does not query on reconnect. ioredis reconnects and resubscribes at
    * each +switch-master, so it gets one only if its host has neither asked nor heard since the move.
    */
   async replayMoves(client: Connection): Promise<void> {

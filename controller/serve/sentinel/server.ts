@@ -59,7 +59,7 @@ export class SentinelServer {
     return closed;
   }
 
-  /** At shutdown, closes an idle connection. Libraries replace such a one, but report one that closes before a reply. */
+  /** At shutdown, closes a connection once idle. Libraries then just reconnect, but report a close before a reply. */
   #endIfClosing({ socket, connectedAt, isAnswering }: Connection): void {
     if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }

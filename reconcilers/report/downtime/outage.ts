@@ -177,7 +177,7 @@ const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault
   ...(atLeast && { atLeast }),
 });
 
-/** Begins an outage, or reopens the last one if a program without a heartbeat yet exits in its trial or soon after start. */
+/** Begins an outage. Reopens the last one if a program fails before any heartbeat, in a switchover or soon after start. */
 function newOrReopened(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);

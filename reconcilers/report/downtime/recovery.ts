@@ -9,7 +9,7 @@ import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
-/** Ends an outage whose writes and programs are back: when all expected heartbeats have come, else at the last start. */
+/** Ends an outage whose writes and programs are back: at the last awaited heartbeat, or else the last program start. */
 export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;

@@ -1,4 +1,4 @@
-/** Reconstructs write downtime that no probe saw from the primary's host report (docs/design/status.md#outages). */
+/** Uses the primary's host report to reconstruct write downtime that no probe saw (docs/design/status.md#outages). */
 import type { Internal } from '../../../crd/status/internal-status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
@@ -32,7 +32,7 @@ export function unseenStop(
     return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;
-  // A container may show the uptime of its hypervisor.
+  // Ignore a boot time from before the recorded run: a container may show the uptime of its hypervisor.
   const bootedAt = at(0) > instantOf(wall, lastRun.since) ? at(0) : undefined;
   const redisAgeSeconds = redisUnit?.startedSeconds;
   const startedAt = redisAgeSeconds === undefined ? (bootedAt ?? now) : now - redisAgeSeconds * 1000;
