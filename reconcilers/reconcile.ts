@@ -39,7 +39,7 @@ import { withoutFailedChange } from './transition/roll-back.ts';
 export interface Decision {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /** What to execute, in order. `record` writes status, and only the lift of a write fence may precede it. */
+  /** What to execute, in order. `record` writes status, and only turning off `min-replicas-to-write` may precede it. */
   readonly actions: readonly Action[];
   /** All actions are done under this epoch: a node that has seen a higher one refuses. */
   readonly epoch: number;
@@ -126,7 +126,7 @@ function buildDecision(
     hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const duePlan = withoutBackedOff(group, plan);
   const lookAgainInMs = nextProbe(group, verdict, duePlan, defersWrite);
-  // Before a lift of the write fence that risks a split brain, write status to prove that this controller still leads.
+  // If lifting the write fence (`min-replicas-to-write`) risks a split brain, first write status to prove that we lead.
   const needsStore =
     situation.isElected === true && duePlan.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
@@ -147,7 +147,7 @@ function buildDecision(
 }
 
 /**
- * True if the primary and the epoch stay the same in this pass, and no change of primary may be in status. Its write fence
+ * True if the primary and the epoch stay the same in this pass, and status certainly has no open change. Its write fence
  * can then be lifted before status is written: only a recorded change makes another controller rely on that fence.
  */
 const hasStablePrimary = ({ status: before, memory }: Situation, after: Status): boolean =>

@@ -13,7 +13,7 @@ const hasReplica = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
 
 /**
  * Tells the host of each previous primary to start Redis as a standby, so that the host never lets it accept writes. Applies
- * if that Redis is down, or has refused all writes since its start. Without `primary`, no node is exempt.
+ * if that Redis is down, or has refused all writes since its start. The node named `primary` is left alone.
  */
 export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
@@ -31,7 +31,7 @@ export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   return { actions: repairs.map(({ node }) => startRedis(node)), repairs };
 }
 
-/** Plans to start each Redis that crashed, that fencing stopped, or that has never run. Skips those an operator stopped. */
+/** Plans to start each Redis that crashed or was fenced, and a `local` one that never ran. An operator's stop stands. */
 export function redisStarts(group: GroupFacts): RepairPlan {
   const dueNodes = group.nodes.filter((node) => isOursToStart(group, node) && !hasReplica(group, node));
   const { actions, repairs } = crashedRedisStarts(group);

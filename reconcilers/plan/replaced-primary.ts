@@ -25,7 +25,7 @@ function runsButRejectsUs(node: NodeFacts): boolean {
   return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
 }
 
-/** True if Redis still rejects the controller after a restart. The controller does not try another one. */
+/** True if Redis still rejects the controller after a restart. The controller does not restart it again. */
 export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
   node.memory.restartsAs !== undefined && runsButRejectsUs(node);
 

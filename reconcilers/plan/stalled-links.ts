@@ -30,7 +30,7 @@ export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   return resumable.length === 0 ? { actions } : { actions, retryInMs: healedCheckMs };
 }
 
-/** Returns the action only if a partial resync can follow, because the old connection buffers more than the backlog does. */
+/** Returns the action only if a partial resync can follow. The old connection may buffer writes that the backlog lacks. */
 function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Reconnect | undefined {
   const { name, replica, follows, host } = node;
   const { primary } = source;

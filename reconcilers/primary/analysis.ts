@@ -10,7 +10,7 @@ type FenceNeed =
   | 'none'
   /** Stop its Redis through its host. */
   | 'stopRedis'
-  /** Its Redis is dead by two of the three witnesses (port, host, replicas), but its units may still run. */
+  /** Its Redis is loading, or its port and replicas show that it has exited. Its systemd units may still run. */
   | 'units'
   /** Nothing is proved: it may be alive and accepting writes. */
   | 'everything';
@@ -52,7 +52,7 @@ const noHost = ['silent', 'none'] as const;
 
 /**
  * Decides whether the primary is dead, from three witnesses: its Redis port, its host, and its replicas' links. The first
- * matching row wins. Two of the three must agree on a failure (docs/design/failover.md).
+ * matching row wins. If Redis gives no reply, two of the three must agree on a failure (docs/design/failover.md).
  */
 export const analysisTable: readonly Row[] = [
   {

@@ -97,6 +97,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   const offset = Math.max(stop.offset ?? 0, seen.offset);
   const saved = offset === seen.offset ? seen : { ...seen, offset, idleFrom: undefined };
   const { bytes } = verdictOn(ledgerOf(group), data, saved);
+  // A gap that consists only of replication PINGs and a GETACK holds no writes.
   const lacksWrites = !isOnlyProtocol(bytes, 1);
   const isEndKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
   if (isEndKnown && !lacksWrites) return undefined;

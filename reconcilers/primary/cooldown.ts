@@ -33,7 +33,7 @@ export function cooldownFindings(group: GroupFacts): Finding[] {
 /** Doubles the wait for an unresponsive primary in a cooldown: it may recover, and the same cause may stall the next one. */
 export function cooldownWait(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const end = cooldownEnd(group);
-  // primary.off| A primary that is powered off or has exited cannot recover, so a longer wait would only add downtime.
+  // A primary that is powered off or has exited cannot recover, so a longer wait would only add downtime.
   if (end === undefined || primary.off !== undefined) return undefined;
   const { failover } = group.spec;
   const { decidesInMs = 0 } = analyse(evidenceOf(group, primary), {

@@ -87,7 +87,7 @@ type VerdictPart = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | '
 const blockedBy = ({ retryInMs, ...blocked }: Finding): VerdictPart =>
   withFields<VerdictPart>({ blocked }, { decidesInMs: retryInMs });
 
-/** Fills in the placeholders of the analysis's message, or says why a host that is not unreachable gave no report. */
+/** Fills in the placeholders of the analysis's message, or replaces it if it would wrongly call the host unreachable. */
 function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
   const { name, host } = node;
   const isUnreachable = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
@@ -227,7 +227,7 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis):
   return finding === undefined ? { change } : blockedBy(finding);
 }
 
-/** Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested is preferred. */
+/** Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested wins a tie. */
 function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof chooseSuccessor> {
   const asked = from.replica === undefined ? requestedPrimary(group, from.name) : undefined;
   return chooseSuccessor(group, from, asked);

@@ -50,7 +50,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // True if it could not write alone while away. A block by the controller says nothing about the time before it.
+  // True if it refused writes while away. A refusal that the controller has set since proves nothing about that time.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
@@ -119,7 +119,7 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
   const mayBePrimary = source.data === undefined && !followsByOldConfig(source, demoted);
   if (mayBePrimary) return { kind: 'node', node: source.name };
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
-  // which predates that change (seed 400873).
+  // which predates that change.
   const hasPrimary = group.nodes.some(({ primary }) => primary !== undefined);
   return hasPrimary ? firstPrimary(group) : { kind: 'node', node: recorded.name };
 }
@@ -225,7 +225,7 @@ function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
 
 /**
  * Returns the only node that replicates from itself, as a restarted primary pod does. This decides where replication IDs
- * cannot, as after a start from an AOF. The resync guard holds the others back until their data is compared or preserved.
+ * cannot, as after a start from an AOF. The others may not sync (`isGuarded`) until their data is compared or preserved.
  */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);

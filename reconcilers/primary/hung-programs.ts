@@ -25,7 +25,7 @@ export interface HungProgram {
   /** The time of its last heartbeat (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** `move`: switch over. `stay`: no other node would do better. `doubt`: no heartbeat was ever seen, so it may not hang. */
+  /** `move`: switch over. `stay`: no other node would do better. `doubt`: no heartbeat was ever seen, so it may be fine. */
   readonly next: 'restart' | 'move' | 'wait' | 'report' | 'stay' | 'doubt';
 }
 

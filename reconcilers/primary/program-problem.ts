@@ -6,6 +6,7 @@ import { instantOf } from '../facts/time/wall-clock.ts';
 /** A program that hangs or fails on the primary's node. */
 export interface ProgramProblem {
   readonly name: string;
+  /** When the problem began (ms). */
   readonly since: number;
   /** True if it cannot even start and no other program works there, so a switchover would interrupt no program. */
   readonly isNothingWorking: boolean;

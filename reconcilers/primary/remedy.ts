@@ -109,7 +109,7 @@ const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
 function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
-  // A replica is safe if the resync guard holds it back. An unreachable one may still replicate from the primary.
+  // A replica is safe if it needs our permission to sync (the resync guard). An unreachable one may still replicate.
   return others.some(({ data, follows, redis, off, recorded }) => {
     if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;

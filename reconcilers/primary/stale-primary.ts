@@ -112,7 +112,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (primary === undefined) return undefined;
   const { primaryReplicationId: own = primary.replicationId } = status;
   if (own === primary.replicationId) return undefined;
-  // Wait for a comparison only under the resync guard. Without it, the replica would resync meanwhile.
+  // Wait for a comparison only if the replica needs our permission to sync (`isGuarded`), or it would resync meanwhile.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };

@@ -96,7 +96,7 @@ export function startUnitsOn(
   return { actions, blocked: { ...(loop ?? failedStart(node, delayed, starts?.refusal)), retryInMs } };
 }
 
-/** Splits off the programs that made the primary move, to start last: a host may refuse a whole start for one unit. */
+/** Puts programs whose failure caused a switchover in a last batch: a host may refuse a whole batch because of one unit. */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {
   const isSuspect = (unit: string): boolean => hungUnits.some(({ name, moved }) => name === unit && moved);
   return [units.filter((unit) => !isSuspect(unit)), units.filter(isSuspect)].filter(

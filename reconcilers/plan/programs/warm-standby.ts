@@ -80,7 +80,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   if (gate !== 'closed' || state !== 'running') return false;
   const { startupSeconds = defaultStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
-  // The process did wait at first, so count from when it left the shut gate.
+  // The process did wait at first. Count from when it went on, although nobody had opened its gate.
   if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   const since = run === undefined ? group.now : processSince(run);
   return observedMs(group, since) > startupSeconds * 1000;

@@ -79,7 +79,7 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
 
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const maxBackoffMs = 300_000;
-/** The maximum (ms) with a start hook, where saving does not block Redis and mostly fails while the host is away. */
+/** The maximum (ms) if the host saves the role instead. That blocks no client, and mostly fails while the host is away. */
 const maxHookBackoffMs = 10_000;
 
 function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {

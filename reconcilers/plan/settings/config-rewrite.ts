@@ -18,7 +18,7 @@ export const commandLine = '-';
 
 /** A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check. */
 export interface Declaration {
-  /** `enabled` or `disabled` follows each `user` of the resync guard, except from the node script of 0.2.0. */
+  /** `enabled` or `disabled` follows each `user` that we made for a replica. The node script of 0.2.0 omits them. */
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;
   /** A file, or `commandLine`. */

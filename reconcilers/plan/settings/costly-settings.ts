@@ -1,6 +1,6 @@
 /**
  * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory` below the
- * memory in use. It is applied only once, after an edit of that value in the spec, and never to correct drift on a node.
+ * memory in use. It is applied once per edit of that value in the spec. Drift is corrected only if `isCostAcceptable`.
  */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -95,6 +95,7 @@ function isCostAcceptable(
   }
 }
 
+/** Returns the costly changes that are not applied to the node, because no edit of the spec asks for them. */
 export const withheldChanges = (group: Group, node: NodeFacts): CostlyChange[] =>
   costlyChanges(group, node).filter(({ isEdited }) => !isEdited);
 

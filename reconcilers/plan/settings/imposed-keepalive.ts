@@ -23,6 +23,6 @@ export function withoutOldKeepalive(spec: FailoverGroupSpec, node: NodeFacts): R
   const { data, ownKeepalive = defaultKeepalive } = node;
   if (data?.config[keepalive] !== '3' || keepalive in spec.redis.config || !isOfEarlierRelease(data.config))
     return {};
-  // Until the host has read that file, keep `legacyValues`, so that a later pass still recognises the node.
+  // Until the host has read that file or failed to, keep `legacyValues`, so that a later pass still recognises the node.
   return ownKeepalive === 'pending' ? Object.fromEntries(legacyValues) : { [keepalive]: ownKeepalive };
 }

@@ -87,6 +87,7 @@ type Nodes = readonly NodeFacts[];
 const nodesOnOldPassword = (nodes: Nodes): NodeFacts[] =>
   nodes.filter(({ data }) => data?.password === 'former');
 
+/** True if the node accepts another password besides the current one. */
 const hasExtraPassword = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
@@ -120,7 +121,7 @@ export function passwordRotation(group: GroupFacts): Status['passwordRotation'] 
 const isOldPasswordGone = (nodes: Nodes): boolean =>
   nodes.every((node) => node.data !== undefined && !hasExtraPassword(node));
 
-/** Disconnects clients after `--finish`, so that any with the old password fails now, not at the next failover. */
+/** Disconnects clients after `rotate-password --finish`, so that any with the old password fails now, not in a failover. */
 function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
   const rotation = status.passwordRotation?.startTime;
   if (rotation === undefined || overrides.endFormerOf !== rotation) return [];

@@ -38,7 +38,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   return withTemporaryValues(status, [...temporaryValues(status), record]);
 }
 
-/** Returns the new primary's backlog size, and `holdsWrites` if it is so small that writes must wait for the old primary. */
+/** Returns the new primary's backlog size. If it is too small, `holdsWrites` pauses writes until the old one connects. */
 export function streamOptions(
   group: GroupFacts,
   to: NodeFacts,

@@ -93,7 +93,7 @@ export function appliedSettings(
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
 
-/** Plans CONFIG SET for each setting that differs. `lift` is the action, if any, that already turns the write fence off. */
+/** Plans CONFIG SET for each setting that differs. `lift`, if given, already turns off `min-replicas-to-write`. */
 export function configActions(
   group: Group,
   primary: NodeFacts,
@@ -144,7 +144,7 @@ function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number
   return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
-/** True if only the write fence changes, and may soon change back: the stalled standby that it is lifted for may recover. */
+/** True if only `min-replicas-to-write` changes, and may soon change back because a stalled standby may recover. */
 function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
   if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
   return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);

@@ -6,7 +6,7 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 
 export const syncDelay = 'repl-diskless-sync-delay';
 
-/** True if the delay can be 0 now. It only gathers further replicas, and protects those without the resync guard. */
+/** True if the delay can be 0 now. It only gathers further replicas, and protects those that need no permission to sync. */
 export const isDelayUseless = (group: GroupFacts, source: NodeFacts): boolean =>
   !Object.hasOwn(group.spec.redis.config, syncDelay) &&
   (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));
@@ -18,7 +18,7 @@ function awaitsUndoBackup({ status }: GroupFacts, source: NodeFacts): boolean {
   return restore.before === undefined && restore.failure === undefined && isGuarded(source);
 }
 
-/** True if a large full resync is due, and every other node is connected and allowed to sync by the resync guard. */
+/** True if a large full resync is due, and every other node is connected and has our permission to sync (an ACL user). */
 function hasAllReplicasWaiting({ nodes }: GroupFacts, source: NodeFacts): boolean {
   const { name, primary } = source;
   if (primary === undefined || primary.isSaving === true || !isLarge(primary.usedMemoryBytes)) return false;

@@ -37,7 +37,7 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
   return isReplaceable && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/** True if a failover could use the primary's write fence. False if its replica is about to stop: the lift comes first. */
+/** True if a failover could use the write fence. False if the replica is about to stop, so that the fence is off by then. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
   const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
