@@ -180,7 +180,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#controllers.retryAfterScan(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
-  /** Lists all controllers' connections, ours included. Waits for a scan of the clients only if `hasArrived`. */
+  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`hasArrived`). */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;
@@ -305,7 +305,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#guard.set(on);
   }
 
-  /** Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first refusal. */
+  /** Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first failure. */
   async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {
     for (const [name, value] of Object.entries(settings)) {
       const outcome = await this.#change(['config', 'SET', name, value]);

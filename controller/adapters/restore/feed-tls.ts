@@ -30,7 +30,10 @@ const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.
 const membersOf = ({ nodes, restore }: Options): GroupNode[] =>
   nodes.filter(({ name }) => restore.members.includes(name));
 
-/** Returns why TLS bars a load into any member, as a rollback may need. Throws UnderstudyError if other rights may help. */
+/**
+ * Returns why TLS prevents serving the backup, if it does. Checks every member, since a rollback may load into any.
+ * Throws UnderstudyError instead if the CLI command may succeed with its own permissions.
+ */
 export async function whyNoFeed(options: Options): Promise<RestoreFailure | undefined> {
   try {
     for (const node of membersOf(options))

@@ -19,7 +19,7 @@ const prose: ReadonlySet<string> = new Set([
   'andThen',
 ]);
 
-/** Masks secrets in the status that a pass is about to record. Drops the write if nothing else has changed. */
+/** Masks secrets in the status that a pass is about to record. Drops the write if the masked status has nothing new. */
 export function withoutSecrets(
   decision: Decision,
   { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 const secretsFolder = '/etc/understudy/';
 const credentialsFolder = '/run/credentials/understudy.service/';
 
-/** Maps a systemd credential of understudy.service that does not exist to /etc/understudy/NAME. Other paths stay. */
+/** Returns /etc/understudy/NAME for a credential of understudy.service that systemd has not provided, else `file`. */
 export function secretOrigin(file: string): string {
   const isAlias = file.startsWith(credentialsFolder) && !existsSync(file);
   return isAlias ? join(secretsFolder, file.slice(credentialsFolder.length)) : file;

@@ -2,7 +2,10 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 
-/** Returns a function that re-adds removed nodes which are still members. Keeps each last spec: status omits SSH fences. */
+/**
+ * Returns a function that adds to a group the nodes that have left its spec, but must still be managed.
+ * It remembers each group's last spec, since status does not record how to fence a removed node over SSH.
+ */
 export function groupsInForce(store: Pick<StorePort, 'keys'>): (written: StoredGroup) => StoredGroup {
   let specs = new Map<string, FailoverGroupSpec | undefined>();
   return (written) => {

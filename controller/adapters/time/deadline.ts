@@ -15,7 +15,7 @@ export class Deadline {
     this.#extraMs = extraMs;
   }
 
-  /** Stops counting stalls of this process during `race` or `onExpiry`. The deadline then cannot bound when a call acts. */
+  /** Extends the deadline by stalls of this process in `race` or `onExpiry`. It then no longer limits when a call acts. */
   ignoreStalls(): this {
     this.#ignoresStalls = true;
     return this;
@@ -29,7 +29,10 @@ export class Deadline {
     return Math.max(0, this.#expiresAt + (this.#extraMs?.() ?? 0) - now);
   }
 
-  /** Runs `call` at expiry, unless cancelled. `readsFirst`: after pending I/O, which Node runs after overdue timers. */
+  /**
+   * Runs `call` at expiry, and returns a function that cancels it. With `readsFirst`, sockets are read before the call.
+   * Node runs overdue timers before I/O, so a reply that has already arrived would otherwise count as late.
+   */
   onExpiry(call: () => void, readsFirst = true): () => void {
     let afterReading: NodeJS.Immediate | undefined;
     const arm = () => setTimeout(check, this.#ignoresStalls ? Math.min(stepMs, this.left) : this.left);

@@ -17,7 +17,7 @@ function waitersOf(promise: Promise<unknown>): Set<Waiter> {
 }
 
 /**
- * A `Promise.race` that does not leak. That one leaves a handler on each loser until it settles, so a promise that lasts as
+ * Like `Promise.race`, without its leak. A race leaves a handler on each loser until it settles, so a promise that lasts as
  * long as a connection would keep every race and its result. This leaves one handler, however often it is called.
  */
 export function firstSettled<const All extends readonly Promise<unknown>[]>(

@@ -77,7 +77,7 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
     (await import('./database/document-checks.ts')).checkPortable(group, file);
 }
 
-/** Returns the proposed group as it would be stored, with commands' surviving requests and edits. Throws UnderstudyError. */
+/** Adds to the proposed group the requests and edits of commands that would still apply. Throws UnderstudyError. */
 export async function asIfStored(
   choice: GroupChoice,
   access: GroupAccess,

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { seconds } from './program-frame.ts';
 
-/** Adds the flags that name a repository to follow. */
 export const withGitFlags = (command: Command): Command =>
   command
     .option('--git <url>', 'take the groups from this Git repository, and keep following it')

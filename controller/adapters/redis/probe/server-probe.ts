@@ -19,7 +19,7 @@ import { UserList } from './user-list.ts';
 const sentinelChannel = '__sentinel__:hello';
 /** A pod's stop hook subscribes to this channel before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
-/** A pod that no controller has set up yet subscribes to this channel on another pod. */
+/** A pod that no controller has set up yet subscribes to this channel on the Redis of another pod. */
 const unlistedChannel = '__understudy__:unlisted';
 
 /** The sections of INFO that `viewOfInfo` reads from. */

@@ -1,6 +1,6 @@
 import { type InfoFields, partOf } from './info.ts';
 
-/** How long (ms) an increase of the count is valid. The hook errs several times a second, but probes can be closer. */
+/** How long (ms) a rise of the error count is remembered, since two probes may fall between two errors of the hook. */
 const riseValidMs = 2_000;
 
 /**

@@ -83,7 +83,7 @@ export class WriteTrial {
     if (generation !== this.#generation) return;
     this.#fence = fence;
     this.#timeoutsInRow = result === 'late' ? this.#timeoutsInRow + 1 : 0;
-    // Two timeouts in a row mean CLIENT PAUSE. The server answered a new login between them, so the network is fine.
+    // Two timeouts in a row mean CLIENT PAUSE, not a network fault: the first one disconnected, and a new login worked.
     if (result === 'late') this.#block = this.#timeoutsInRow > 1 ? 'pause' : undefined;
     else this.#block = result;
   }
@@ -99,7 +99,7 @@ export class WriteTrial {
     return this.#withoutWriting(connection);
   }
 
-  /** Checks for an ACL user who may not write: PING gets MISCONF too, and a pause shows as clients that wait to write. */
+  /** The fallback if our ACL user may not write. PING gets MISCONF too, and a pause shows as clients waiting to write. */
   async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
     const timeoutMs = answerMs + this.#lasting.roundTrip.allowanceMs(1);
     const reply = await connection.run([['ping'], ...HeldWriters.questions], timeoutMs);

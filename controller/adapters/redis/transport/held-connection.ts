@@ -62,7 +62,7 @@ export class HeldConnection {
       // Change the part before the colon, or this connection would be counted as a controller.
       connectionName: this.#options.connectionName.replace(':', '-login:'),
       connectTimeoutMs: loginTestMs,
-      // A slow trial must not lengthen the timeouts of the probes.
+      // A slow test login must not lengthen the timeouts of the probes.
       roundTrip: new RoundTrip(),
     });
     if (opened.kind === 'closed') return droppedView(this.#options.secure !== undefined);

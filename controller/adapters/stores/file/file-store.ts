@@ -216,7 +216,7 @@ export class FileStore implements StorePort {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leavingKeys.add(key);
-      // Forget a removed group's leases: its status file stays, but the loop may remove its watchdogs.
+      // Remove a deleted group's leases from its status file, since the watchdogs that enforce them may be removed.
       if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
         await owner.record.forgetLeases();
       await owner.settled();

@@ -16,7 +16,7 @@ import { promisify } from 'node:util';
 import { attempt } from '../../../ports/error-code.ts';
 import { flushPath } from '../../files/durable-write.ts';
 
-/** The draft (temporary file) of `file`. It is empty or missing, but after a power loss may hold a newer or torn text. */
+/** The draft (temporary file) of `file`. Normally empty or missing; after a power loss it may hold a newer or torn text. */
 export const preparedDraftOf = (file: string): string => join(dirname(file), `.${basename(file)}.next`);
 
 const { O_RDONLY, O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;

@@ -13,7 +13,7 @@ const requestSchema = z.looseObject({
 
 export const overlaySchema = z.record(z.string(), requestSchema);
 
-/** The requests of commands such as `hold` and `drain`, as changes to the annotations in the group's file, by name. */
+/** The changes that commands such as `hold` and `drain` make to the annotations of a group's file, by annotation name. */
 export type Overlay = Readonly<z.infer<typeof overlaySchema>>;
 
 const isListAnnotation = (name: string): boolean => name === holdAnnotation || name === drainAnnotation;

@@ -28,7 +28,7 @@ const levels = [
   },
 ] as const;
 
-/** Returns a finding if the state directory's disk is (nearly) full. `lastReason` clears at twice its limit: no flapping. */
+/** Reports a (nearly) full state disk. To avoid flapping, `lastReason` stays until twice its limit is free. */
 function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
   const disk = attempt(() => statfsSync(dir));
   // Report nothing here: the next failed write says what is wrong with the directory.

@@ -89,7 +89,7 @@ export function versionOnDisk(file: string, known: string): string {
   return known === unreadableVersion ? '' : known;
 }
 
-/** Writes the record to the disk and gives its new version. */
+/** Writes the record durably, and returns its new version. */
 export async function writeStatusFile(
   file: string,
   record: StatusRecord,

@@ -174,7 +174,7 @@ export class KubernetesSecrets implements SecretsPort {
   }
 }
 
-/** The decoded value of a key, without one trailing newline: `kubectl create secret --from-file` keeps the file's. */
+/** Decodes a key's value without its outer blank lines: `kubectl create secret --from-file` keeps the final newline. */
 function valueIn(object: KubeObject | undefined, key: string): string | undefined {
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;

@@ -27,7 +27,7 @@ import type { Annotations, Claim } from './shards/claim.ts';
 const maxConcurrentWrites = 16;
 /** A write that has waited longer than this (ms) for its turn is dropped: it was decided on old facts. */
 const maxWaitMs = 5_000;
-/** How often to try again to save a spec that an old CRD drops. */
+/** How often (ms) to try again to save `status.lastValidSpec`, which an outdated CRD drops. */
 const saveSpecMs = 60_000;
 /** How long (ms) a refused write waits to learn whether it conflicted with our own `refreshCheck`. */
 const refreshWaitMs = 100;

@@ -3,7 +3,7 @@ import type { Status } from '../../../../crd/status.ts';
 interface PrunedStatus {
   readonly written: Status;
   readonly kept: string;
-  /** The first field that it dropped: `status.nodes.0.lease`. */
+  /** The first field that the API server dropped, such as `status.nodes.0.lease`. */
   readonly field: string;
   readonly at: number;
 }
@@ -46,7 +46,7 @@ export class PrunedStatuses {
   }
 }
 
-/** The path of the first part of `unpruned` that `part` lacks. */
+/** Returns the path of the first field of `whole` that `part` lacks. */
 function missingIn(whole: unknown, part: unknown, path: string): string | undefined {
   if (part === whole || whole === undefined) return undefined;
   if (part === undefined) return path;

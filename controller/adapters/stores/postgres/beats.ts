@@ -7,7 +7,7 @@ import type { Statement } from './database.ts';
 
 /** The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the clock. */
 const stepMs = 250;
-/** A sequence that is further from the clock (ms) is set, not stepped. */
+/** A sequence that is further behind the clock than this (ms) is set, not stepped. */
 const maxDriftMs = 2_500;
 
 /** How far (ms) a beating lease's revision is ahead of the clock: commands up to 0.4.0 read the lease's age from it. */

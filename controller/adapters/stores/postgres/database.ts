@@ -60,7 +60,7 @@ export class Database {
     return this.#client?.host;
   }
 
-  /** The rows of the last statement. Rejects with DatabaseFault within `timeoutMs`, which includes the wait for its turn. */
+  /** Returns the last statement's rows. Rejects with DatabaseFault within `limitMs`, including the wait in the queue. */
   run<Row>(statement: Statement, limitMs: number = this.#limitMs): Promise<readonly Row[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly Row[]>();
     const deadline = new Deadline(limitMs);

@@ -61,7 +61,7 @@ export class Roster {
   #installAt = 0;
   readonly stop: () => void;
 
-  /** `evictAfterMs`: a controller that has not reported for this long loses its row, unless it ran on a node. */
+  /** `forgetMs`: a controller that has not reported for this long loses its row, unless it ran on a node. */
   constructor(mirror: Mirror, group: string, forgetMs = 3_600_000) {
     this.#forgetMs = forgetMs;
     this.#mirror = mirror;

@@ -44,7 +44,7 @@ type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { rea
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
 
-/** Opens a group in PostgreSQL for a command, or the local controller's copy if that is down. Throws UnderstudyError. */
+/** Opens a group in PostgreSQL. If the database is down, reads the local controller's copy. Throws UnderstudyError. */
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {

@@ -55,7 +55,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
   };
 }
 
-/** True if the controller takes the group from Git. Checks status too, since the annotation stays after that has ended. */
+/** True if the controller takes the group from Git. Checks status too: the annotation stays when Git is no longer used. */
 async function followsGit(
   group: GroupAccess['group'],
   file: string,

@@ -3,7 +3,6 @@ import type { Frame, GroupFlags } from '../program-frame.ts';
 
 const json = ['--json', 'print one JSON document'] as const;
 
-/** The commands that move a spec into the database and out of it. */
 export function addApplyCommands(program: Command, { terminal, ended, choice }: Frame): void {
   const flagsOf = () => program.opts<{ file?: string; databaseFrom?: string }>();
   const databaseFrom = () => flagsOf().databaseFrom ?? (process.env.UNDERSTUDY_DATABASE_FROM || undefined);

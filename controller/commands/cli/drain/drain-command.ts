@@ -16,7 +16,6 @@ interface DrainOptions {
   readonly node: string;
   /** How long (ms) it stays drained; absent: until undrain. */
   readonly forMs?: number | undefined;
-  /** Wait until the node can be shut down. */
   readonly wait?: boolean | undefined;
   /** How long to wait (s). */
   readonly timeout: number;

@@ -28,7 +28,6 @@ import type { Terminal } from '../terminal.ts';
 
 export interface DrillOptions {
   readonly kind: DrillKind;
-  /** Do not ask before it begins. */
   readonly yes?: boolean | undefined;
   /** Maximum acceptable client downtime (s). */
   readonly targetSeconds: number;

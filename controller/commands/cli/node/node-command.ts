@@ -37,7 +37,7 @@ export interface NodeOptions extends GroupFlags {
   readonly acceptNewHostKey?: boolean | undefined;
 }
 
-/** Runs `node install` or `uninstall`: sets up or removes understudy-node, the only command of the controller's SSH key. */
+/** Runs `node install` or `uninstall`: adds or removes understudy-node, the only command the controller's key may run. */
 export async function nodeCommand(
   terminal: Terminal,
   source: Source,

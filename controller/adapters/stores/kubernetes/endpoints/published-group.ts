@@ -21,7 +21,6 @@ import {
 import type { HostAddresses } from './host-addresses.ts';
 import { idOf, type OwnedMirror } from './owned-mirror.ts';
 
-/** A completed write to a Service or EndpointSlice. */
 export interface Write {
   readonly id: string;
   readonly method: string;

@@ -49,7 +49,7 @@ const challengeAgainMs = 30_000;
 /** `overlap`: the holder has answered the challenge, so its selector matches too. */
 type ContestStep = 'challenge' | 'wait' | 'report' | 'take' | 'overlap';
 
-/** Decides the steps of taking a group from another shard: write a challenge, and take over if the holder leaves it. */
+/** Decides how to take a group from another shard: write a challenge, and take over unless the holder removes it. */
 export class Contest {
   #challenge: string | undefined;
   #seenAt = Number.NEGATIVE_INFINITY;

@@ -38,7 +38,7 @@ const renewMs = 5_000;
  */
 export class ShardClaims {
   readonly #options: ClaimsOptions;
-  /** The time-limited right to act on each claimed group. An expired one stays until `handOver`, so none begins mid-pass. */
+  /** The right to act on each claimed group. An expired hold stays until `handOver`, so no new one begins during a pass. */
   readonly #holds = new Map<string, Hold>();
   readonly #contests = new Map<string, Contest>();
   readonly #reviewing = new Set<string>();
