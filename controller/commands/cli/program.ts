@@ -99,7 +99,6 @@ function printFailureJson(terminal: Terminal, exitCode: ExitCode, reason: string
   terminal.out(`${JSON.stringify({ ok: false, exitCode, outcome: 'error', reason, message })}\n`);
 }
 
-/** Builds the Commander program with all commands and their options. */
 export function describeProgram(terminal: Terminal, ended: (code: ExitCode) => void): Command {
   const program = new Command('understudy')
     .description(

@@ -16,6 +16,7 @@ interface InheritedSocket {
   readonly socket: Socket;
 }
 
+/** The number of the system call sendmsg, by architecture. */
 const sendmsg: Partial<Record<string, string>> = { x64: '46', arm64: '211' };
 
 export class HeldPorts {
@@ -28,7 +29,7 @@ export class HeldPorts {
     this.#log = log;
   }
 
-  /** Takes the sockets that systemd has passed on, and releases those at none of the `addresses` (HOST:PORT). */
+  /** Takes the sockets that systemd has passed on, and releases those that match none of the `addresses` (HOST:PORT). */
   static async inherit(addresses: readonly string[], log: Log): Promise<HeldPorts> {
     const ports = new HeldPorts(log);
     const sockets = inheritedSockets();
@@ -67,7 +68,7 @@ export class HeldPorts {
     if (inherited !== undefined) await this.#release(inherited);
   }
 
-  /** Deletes the `unserved` marker. The unit's ExecStopPost= creates it, and releases the ports once it has grown old. */
+  /** Deletes the `unserved` marker. ExecStopPost= creates it, and closes the ports if a crash loop leaves it for 6 s. */
   async markServed(): Promise<void> {
     const folder = process.env.RUNTIME_DIRECTORY;
     if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);

@@ -156,7 +156,7 @@ export function whyNotWritable(stateDir: string): string | undefined {
 /** How long (ms) a fault counts as recent. A failing election tries again within 6 s. */
 const recentFaultMs = 8_000;
 
-/** Losses of leadership after faults this close together (ms) are one outage, although the lease is won in between. */
+/** If store faults cost the leadership twice within this time (ms), that counts as one outage. */
 const flapMs = 30_000;
 
 /** Detects store outages from the events of the leader election, which uses the store all the time. */

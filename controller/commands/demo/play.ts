@@ -21,7 +21,6 @@ export interface Play {
   readonly pauseMs: number;
 }
 
-/** A measured step of the demo, such as a switchover or a crash. */
 export interface Step {
   readonly name: string;
   readonly says: string;
@@ -100,7 +99,7 @@ export function untilBotsWorkOn(play: Pick<Play, 'stage' | 'ended'>, node: NodeN
   );
 }
 
-/** Waits until every writer is connected to the primary. */
+/** Waits until every writer has had a new write acknowledged. */
 export function untilClientsWrite(play: Pick<Play, 'traffic' | 'ended'>): Promise<void> {
   const from = monotonicMs();
   return until(play, 'all clients write', async () => {

@@ -17,7 +17,7 @@ import type { Repository } from './repository.ts';
 /** The groups in the store before a fetch, by name. */
 export type StoredGroups = ReadonlyMap<string, StoredGroup>;
 
-/** Detects a force-push: returns an applied commit that the branch has lost. A change of URL or branch does not count. */
+/** Detects a force-push: returns an applied commit that the branch has lost. */
 export async function lostCommit(
   repository: Repository,
   groups: readonly CommittedGroup[],
@@ -26,6 +26,7 @@ export async function lostCommit(
   for (const { group, origin } of groups) {
     const live = inForce.get(group.metadata.name)?.group;
     const known = live && gitOriginOf(live);
+    // A commit from another URL or branch was left on purpose.
     if (known?.url !== origin.url || known.branch !== origin.branch || known.commit === origin.commit)
       continue;
     if (!(await repository.contains(origin.commit, known.commit))) return known.commit;

@@ -29,7 +29,7 @@ const maxProblems = 3;
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
-/** Rejects a commit without a trusted signature. Unlike an invalid file, a change of the signers can resolve it. */
+/** The error for a commit without a trusted signature. A change of the signers can resolve it without a new commit. */
 export class UnsignedCommit extends UnderstudyError {}
 
 /** Reads and validates every group of a commit. Throws UnderstudyError, with GroupInvalid if the commit is at fault. */

@@ -38,7 +38,7 @@ type LastFetch = z.infer<typeof lastFetch>;
 
 /**
  * Chooses the branch to follow without --git-branch: the default branch of the first fetch, even after a rename. `file`
- * remembers it, but the stored groups (`effectiveGroup`) win, since another controller may have led. Throws UnderstudyError.
+ * remembers it, but the stored groups (`inForce`) win, since another controller may have led. Throws UnderstudyError.
  */
 export async function followedBranch(
   remote: Remote,
@@ -82,6 +82,7 @@ function guessRename({ tips, defaultBranch }: Remote, last: LastFetch): string {
       const clues = [!oldNames.has(name), id === last.commit, name === defaultBranch];
       return name !== detached && clues.filter(Boolean).length === count ? name : [];
     });
+  // A single clue is too ambiguous.
   const [only, other] = withClues(3).length > 0 ? withClues(3) : withClues(2);
   if (only !== undefined && other === undefined && last.branch !== detached) return only;
   const followed = last.branch === detached ? 'detached HEAD' : `branch ${terminalText(last.branch)}`;

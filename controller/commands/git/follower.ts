@@ -39,7 +39,7 @@ const firstCommitSeconds = 5;
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
-/** Returns the commits that the stored groups come from. Ignores outdated groups deleted from Git, unless all are. */
+/** Returns the stored groups' commits. A group deleted from Git has an outdated one, used only if all are deleted. */
 function originsOf(inForce: StoredGroups): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
   const current = all.filter(

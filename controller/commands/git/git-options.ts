@@ -16,7 +16,6 @@ export interface GitOptions {
   readonly gitSignersFrom?: string | undefined;
 }
 
-/** Validated Git options, with defaults. */
 export interface GitSource extends GitOptions {
   readonly git: string;
   readonly gitInterval: number;

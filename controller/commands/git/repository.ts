@@ -81,7 +81,7 @@ export class Repository {
     this.#signal = signal;
   }
 
-  /** Fetches the branch and returns its head. `effectiveGroup`: the commits that the stored groups come from. */
+  /** Fetches the branch and returns its head. `inForce`: the commits that the stored groups come from. */
   async fetch(inForce: readonly Origin[] = []): Promise<Head> {
     await this.#create('sha1');
     await this.#removeLeftovers();

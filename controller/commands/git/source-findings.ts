@@ -56,7 +56,6 @@ export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, ta
   }
 }
 
-/** What this process knows about the repository. */
 export interface SourceState {
   readonly verdict?: Verdict | undefined;
   /** Set if the last sync failed. `count` is the number of consecutive failures. */

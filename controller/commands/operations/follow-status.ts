@@ -98,6 +98,7 @@ function freezeCheck(access: StatusSource): () => Promise<void> {
     const isRunning = await access.isControllerRunning().catch(() => true);
     const { absent, start, isStuck } = access.controllerAdvice;
     checkedAt = performance.now();
+    // Only a store without leader election has `isUnresponsive`. There is no takeover to wait for then.
     if (isRunning || !isStuck) responsiveAt = checkedAt;
     else if (access.isUnresponsive !== undefined || checkedAt - responsiveAt > electionMs)
       throw new UnderstudyError(

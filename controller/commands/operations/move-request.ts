@@ -65,7 +65,7 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
   if (view.situation.problem?.reason === Reason.OtherController) return view.situation.problem;
   const inactive = whyInactive(view.document, view.controllerRunning);
   if (inactive !== undefined) return inactive;
-  // If the primary is failing, check only that the target answers. The rest depends on the controller's memory.
+  // If the primary is failing, check only that the target answers. Only the controller knows the primary's last state.
   if (view.decision.verdict.analysis !== undefined && view.decision.verdict.analysis.verdict !== 'alive')
     return refusalIfUnreachable(view.situation, request.to);
   return plannersRefusal(withRequest(view.situation, request), request.to);

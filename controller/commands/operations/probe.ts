@@ -64,7 +64,7 @@ const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
     .map(({ name }) => name)
     .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
 
-/** True if the running controller reaches a host, or every node, and this process does not. */
+/** True if this probe timed out on a host that the controller reaches, or seems slow while status is fully healthy. */
 const contradictsController = (view: GroupView): boolean =>
   view.controllerRunning &&
   (hostsStillLoggingIn(view).length > 0 ||

@@ -29,7 +29,7 @@ type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
 
 /** The prefix of a controller's connection names; a colon and the group's name follow. */
 export const controllerPrefix = 'understudy';
-/** A controller's `ConnectOptions.commandTimeoutMs`. */
+/** The timeout of a controller's Redis commands. */
 export const commandTimeoutMs = 500;
 
 export interface ConnectOptions {

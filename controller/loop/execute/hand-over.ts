@@ -36,6 +36,7 @@ export async function handOver(
   if (claimed.kind !== 'done') return claimed;
   await from.redis.surveyClients?.();
   const outcome = await swapRoles(reach, from, to, options);
+  // `holdsWrites`: the new primary's backlog is too small, so its writes stay paused until the old one has connected.
   if (options.holdsWrites !== true) return outcome;
   if (outcome.kind === 'done') await awaitPartialResync(reach, from, outcome.promoted);
   // If this fails, the pause expires.
@@ -151,8 +152,8 @@ async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
 }
 
 /**
- * Promotes the node. A refusal is `unknown` unless it is still a replica: Redis may have refused only CLIENT PAUSE, and a
- * rollback would then make a second primary.
+ * Promotes the node. With a pause, a refusal becomes `unknown` unless the node is still a replica. Redis may have refused
+ * only CLIENT PAUSE, and a rollback would then make a second primary.
  */
 async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promise<Outcome> {
   const outcome = await redis.promote(pauseMs);

@@ -61,7 +61,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
 }
 
-/** Activates a dormant write fence until the next pass, so that Redis does not start from a file with a dormant one. */
+/** Enforces the write fence until the next pass. `min-replicas-max-lag 0` disables it, and must not reach redis.conf. */
 async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
   // safeguard: saved-fence
   if (host === undefined) return done;

@@ -46,7 +46,7 @@ async function startSnapshot(
   return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? noStorage(node);
 }
 
-/** Pauses the node's writes, and has it refuse any that get past the pause. Returns the node's position after that. */
+/** Pauses the node's writes, and has a primary refuse any that get past the pause. Returns its replication position. */
 async function blockWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen on Redis 7.0).
   if (view.state === 'answers' && isUnlinked(view)) return redis.position();

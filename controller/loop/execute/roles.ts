@@ -215,11 +215,12 @@ export function applyConfig(
     () => redis.claim(epoch),
     ...(options.replicationLogin ? [() => redis.setReplicationLogin()] : []),
     () => setEach(node, options.settings),
+    // `mayPass`: the setting may change again in a moment, so it is saved only once it has lasted.
     ...(options.mayPass === true || options.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
 }
 
-/** Runs CONFIG SET. Redis stops at the first invalid value, so they are then sent one by one, to let the others apply. */
+/** Runs CONFIG SET. Redis stops at the first invalid value. Each setting is then sent alone, so that the others apply. */
 async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
   const isInvalid = (outcome: Outcome): outcome is Refused =>
     outcome.kind === 'refused' && outcome.reason === RedisReason.InvalidSetting;

@@ -26,7 +26,7 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
 /** How long (s) the controller gets to notice a fix, such as a check that passes now. */
 const catchUpSeconds = 10;
 
-/** Returns the group's health after the checks. Falls back to status if they ran, and only this command's probe failed. */
+/** Returns the group's health after the checks. Uses status if they ran, but this command's probe missed a node. */
 async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Promise<GroupHealth> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {

@@ -7,7 +7,7 @@ import type { GroupAccess } from '../../../ports/group-access.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Joins the two parts of the backup for --undo into one RDB, for scripts. The process that stored it does the work. */
+/** Joins the two parts of the backup for --undo, so that scripts find one RDB. The process that stored it does the work. */
 export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,

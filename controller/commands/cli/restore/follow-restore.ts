@@ -21,7 +21,7 @@ import { untilTrue } from '../../operations/follow-status.ts';
 
 /** How long to wait for the controller to take the request, or to restart. It exceeds the lifetime of a request. */
 const waitSeconds = 65;
-/** How long (ms) a store that hangs can keep a second signal from ending the command. */
+/** How long (ms) to wait for a cancellation to be stored. After that, a second signal ends the command. */
 const storeTimeoutMs = 5_000;
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
@@ -137,6 +137,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   let latestStatus: Status = {};
   const pollJob = () => {
     const job = poller.take(access.group, latestStatus, byName).restoreJob;
+    // Report `ahead`, the first part of the backup for --undo, only on request: a controller of 0.4.0 rejects it.
     return job === undefined || latestStatus.restores?.open?.wantsAhead === true
       ? job
       : { ...job, ahead: undefined };

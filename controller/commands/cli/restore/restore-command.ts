@@ -73,7 +73,7 @@ function restoreWhole(terminal: Terminal, options: RestoreOptions): Promise<Exit
   });
 }
 
-/** Runs the restore. This command supplies (reads and serves) the backup with --to, or if the controller cannot use it. */
+/** Runs the restore. With --to, or if the controller cannot read the backup, this command serves it as the `supplier`. */
 async function runRestore(
   access: GroupAccess,
   request: RestoreRequest,

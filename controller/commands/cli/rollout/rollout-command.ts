@@ -8,7 +8,7 @@ import { type CommandOutcome, done } from '../outcome.ts';
 import { submitAndFollow } from '../submit-request.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Requests a rollout and waits for its result. */
+/** Requests a rollout, which restarts the programs on one node at a time, and waits for its result. */
 export function rolloutCommand(
   terminal: Terminal,
   access: GroupAccess,

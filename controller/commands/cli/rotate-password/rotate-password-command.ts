@@ -179,7 +179,7 @@ async function reportRefused(target: GroupAccess, requestedAt: number): Promise<
   return done(text, { former: [], refused: lockedOut });
 }
 
-/** The controller needs less than this to add the password or to give up. */
+/** How long to wait for the controller to add the new password. It succeeds or gives up sooner. */
 const requestSeconds = 65;
 
 async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {

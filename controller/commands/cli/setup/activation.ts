@@ -52,6 +52,7 @@ export function activate(
       if (paused !== undefined) return paused;
       await writeRecord(group.metadata.name, { ...record, isUnfinished: false });
     }
+    // `needed`: nodes that have left the spec, but stay in the group until another node is primary.
     if (needed.length > 0) return awaitHandOver(session, access);
     const outcome =
       (await refuseIfReplicating(access, record)) ?? (await awaitFailoverReady(session, access));

@@ -148,7 +148,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
 const partsKeptOnRemoval = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
   spec.address === undefined ? [] : [`/etc/sysctl.d/60-understudy-${name}.conf`];
 
-/** Runs `node install`, or with `removal` (more arguments) `node uninstall`. Returns the installer's changes. */
+/** Runs `node install`, or `node uninstall` if `removal` gives that command's extra arguments. Returns what changed. */
 export function runInstaller(
   choice: GroupChoice,
   node: NodeState,
@@ -175,8 +175,9 @@ function changesOf(result: Installed): string[] {
   return result.lines.filter((line) => !line.startsWith('unchanged: '));
 }
 
-/** Lists the groups to uninstall: the active one first, before its lease expires. Outdated ones must not edit redis.conf. */
+/** Lists the groups to uninstall: the active one first, before its lease expires. */
 export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
+  // Uninstall the other groups without access to Redis, so that their outdated settings cannot reach redis.conf.
   const { redis: _access, ...filesOnly } = own;
   return isInstalled
     ? [own, ...otherGroups.map((group) => ({ ...filesOnly, group }))]

@@ -58,8 +58,8 @@ export function reuseSshLogins(
 }
 
 /**
- * Wraps `connect` so that a new leader's first probe waits only `firstProbeMs` for a node that was just unreachable, as
- * later probes also wait briefly. The primary may be refusing writes until the first pass.
+ * Wraps `connect` so that a new leader's first probe waits only `firstProbeMs` for a node that was just unreachable.
+ * The primary may be refusing writes until the first pass. Later probes limit that wait by themselves.
  */
 export function expectUnreachable(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
   const unreachable = new Set(

@@ -30,7 +30,7 @@ import { type ShardStore, shardStore } from './shard-store.ts';
 export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
-  /** The groups that --selector assigns to this controller. Absent: all groups, without claims. */
+  /** The groups that --selector assigns to this controller. Absent: it manages all groups. */
   readonly shard?: Shard | undefined;
   /** The namespace in which Redis passwords are saved for the next leader. Absent: they are not saved. */
   readonly ownNamespace?: string;

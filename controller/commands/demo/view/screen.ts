@@ -37,7 +37,6 @@ export class Screen {
     this.#write(`${closing}${lines.map((line) => `${line}\r\n`).join('')}`);
   }
 
-  /** Adds a named marker to the recording. */
   mark(label: string): void {
     this.#recorder?.marker(label);
   }

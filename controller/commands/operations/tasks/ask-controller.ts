@@ -21,7 +21,7 @@ const livenessCheckSeconds = 5;
 
 type Control = Pick<TaskContext, 'say' | 'signal'>;
 
-/** Has the controller run a task, such as a backup. Returns its result, or why none took it. Throws the task's error. */
+/** Asks the controller to run a task, such as a backup. Returns the result, or why it was not taken. Throws its error. */
 export async function askController(
   access: GroupAccess,
   task: Task,

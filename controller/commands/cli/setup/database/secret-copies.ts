@@ -28,7 +28,7 @@ async function sharedFiles(group: FailoverGroup): Promise<string[]> {
   return [...new Set([...(await credentialFiles(group)), ...named])];
 }
 
-/** Reads from the nodes the secret files that this machine lacks or, if it is not a node, has in another version. */
+/** Reads the nodes' secret files that this machine lacks. If it is not a node, also those that differ from its own. */
 export async function filesToFetch(
   group: FailoverGroup,
   { own, nodes }: Machines,
