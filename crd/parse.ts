@@ -40,7 +40,7 @@ function check(document: unknown): Checked {
   const mistyped = pathsOf(issues.filter(({ code }) => code === 'invalid_type'));
   const tooLong = pathsOf(issues.filter((one) => one.code === 'too_big' && one.origin === 'string'));
   const relevant = issues.filter(({ code, path }) => {
-    // Drop follow-up issues: the length of a value of the wrong type, and all others of a string that is too long.
+    // Drop follow-up issues: the length of a value of the wrong type, and any other issue of a string that is too long.
     if (mistyped.has(path.join('\0'))) return !code.startsWith('too_');
     return code === 'too_big' || !tooLong.has(path.join('\0'));
   });

@@ -7,7 +7,7 @@ export interface Clock {
   sleep(milliseconds: number): Promise<void>;
   /** How far (ms) the wall clock is ahead of `now`. It changes only when the wall clock steps. Absent: it never does. */
   wallAheadMs?(): number;
-  /** Returns the recent periods in which this process was frozen, oldest first. Not implemented: it never freezes. */
+  /** Returns the recent periods in which this process was frozen, oldest first. Without this method, it never is. */
   absences?(): readonly Absence[];
 }
 

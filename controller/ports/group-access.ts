@@ -11,7 +11,7 @@ export interface KubeChoice {
   readonly context?: string | undefined;
 }
 
-/** The options that select a group. Only controller/commands/access interprets them. */
+/** The command-line options that select a group. Only controller/commands/access interprets them. */
 export interface GroupChoice extends KubeChoice {
   /** --file: a file or a folder. */
   readonly file: string;

@@ -47,7 +47,7 @@ export interface RedisNodePort {
   follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome>;
   /**
    * REPLICAOF NO ONE. Refused when the connection is not that of the last probe: the server may have restarted since.
-   * `maxPauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
+   * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
   /** Makes clients read the role again. `promote` does so too. Only a few calls after each promotion send anything. */

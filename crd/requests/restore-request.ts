@@ -17,7 +17,7 @@ const failureSchema = z
 
 /** The result of a restore step's background work. The comments below name the step that sets each field. */
 const jobSchema = z.strictObject({
-  /** `jobKey` of that step. */
+  /** Identifies the step that this result belongs to (`jobKey`). */
   key: z.string(),
   failure: failureSchema.optional(),
   /** Prepare: the checked backup. SaveCurrent: the new one. */

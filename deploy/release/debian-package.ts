@@ -13,7 +13,7 @@ const home = 'usr/lib/understudy';
 const docs = 'usr/share/doc/understudy';
 const unusedInLibrary =
   /(^|\/)(\.[^/]+|node_modules|tests?|examples?|benchmarks?)$|\.([cm]?ts|map|md|exe|c|cc|gyp|sh|png|html)$/;
-/** See controller/adapters/stores/kubernetes/kube-library.ts. */
+/** Generated code that is left out, since it is never loaded (controller/adapters/stores/kubernetes/kube-library.ts). */
 const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types)$/;
 /** Where there is a compiler, npm builds optional addons, which fit only that machine and its Node. */
 const isAddonBuild = (folder: string): boolean => existsSync(join(folder, 'config.gypi'));

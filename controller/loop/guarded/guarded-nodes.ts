@@ -17,7 +17,7 @@ const hostCommandMs = 3_000;
 
 /**
  * Wraps a group's connections so that only the elected leader can change a node. Such a call is refused with NotLeading
- * unless the leader's lease has enough time left. Probes are always allowed, but then they renew no node's lease.
+ * unless the leader's lease has enough time left. Without that time, probes still run, but renew no node's lease.
  */
 export function guardedConnect(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));

@@ -68,7 +68,7 @@ interface ConnectedGroupsOptions extends ConnectOptions, GroupClocks {
   readonly timers: Timers;
   /** Called when a node or background job has a change to report, to request a pass. */
   readonly onNews: (key: string) => void;
-  /** Called before `onEvent` when the connection to a node's Redis was lost. */
+  /** Called before `onNews` when the connection to a node's Redis was lost. */
   readonly onLost: (key: string, node: string) => void;
   readonly onSnapshot?: (key: string, news: SnapshotEvent) => void;
 }
@@ -262,7 +262,7 @@ export class ConnectedGroups {
         this.#options.onLost(key, node.name);
         held.logins.noteLost(node, 'redis');
         held.slow.interrupt();
-        // A brief probe that finds a link down would be repeated in full.
+        // Make the next probe a full one: a brief probe that finds a link down would be repeated in full anyway.
         held.observer.forget();
         for (const { redis } of nodes) redis.expectRoleChange?.();
         this.#options.onNews(key);
@@ -315,7 +315,7 @@ export function wiringOf({ spec }: FailoverGroup): string {
     [auth?.username, auth?.passwordFrom, auth?.formerPasswordFrom],
     tls && [tls.caFrom, tls.serverName],
     [redis.unit, redis.configRewrite],
-    // What a probe reads, and what a start record holds.
+    // The settings that a probe reads, and those with which the start hook starts Redis.
     [managedSettings(spec), wantedEverywhere(spec), redis.config],
     ssh,
     names,

@@ -169,7 +169,7 @@ export class Controller {
     this.#groups.releaseAll();
   }
 
-  /** Runs a last pass for each promotion that status lacks. A host shutdown may stop us right after its handover. */
+  /** Runs a last pass for each promotion that status lacks. A shutdown may stop this process right after a handover. */
   async #recordPromotions(): Promise<void> {
     const { store } = this.#options;
     const unrecorded = store.keys().filter((key) => {
@@ -220,7 +220,8 @@ export class Controller {
         cause: new UnderstudyError('AlreadyRunning', finding.message),
         findings: stored.status.findings,
       });
-      // If the other controller overwrote our report, it shares our store. Write no more: that would refuse its requests.
+      // If the other controller has overwritten our report, it shares our store.
+      // Stop writing then: each further report would cause the requests to that controller to be refused.
       const isStoreShared = ownership.isWaitRecorded && isFromPass(stored.status);
       if (!isStoreShared && (await recordUnconnected(this.#options, stored, finding)))
         ownership.noteWaitRecorded();

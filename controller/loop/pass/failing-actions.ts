@@ -28,6 +28,7 @@ export class FailingActions {
     this.#failures = new Map([...this.#failures].filter(([id]) => ids.includes(id)));
     return planned.filter((action) => {
       const attempts = this.#failures.get(identityOf(action));
+      // Never skip an action that can stop harm (`urgent`), or that the rest of the plan waits for (`barrier`).
       if (attempts === undefined || hasTrait(action, 'urgent') || hasTrait(action, 'barrier')) return false;
       const waitMs = backoffMs(attempts.count, firstBackoffMs, maxBackoffMs);
       return waitMs > this.#probeMs && now < attempts.at + waitMs;

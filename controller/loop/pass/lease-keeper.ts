@@ -17,7 +17,7 @@ export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
   return async (nodes, leases, work) => {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
-    // Omit `holdsFence`, which tells the watchdog that Redis replies: nothing probes Redis meanwhile.
+    // Omit `holdsFence`, which keeps the watchdog from activating the write fence: nothing probes Redis meanwhile.
     const renew = async (name: string, { seconds, epoch }: LeaseOptions): Promise<void> => {
       const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
       if (view?.state !== 'answers') due.delete(name);

@@ -40,7 +40,7 @@ export class Observer {
 
   /**
    * Probes all nodes, and renews the given `leases`. Repeats the probe if its answers are stale, or if a node timed out
-   * while this process was frozen (an "absence"), which proves nothing. `queuedAt` in the result is that of the last attempt.
+   * while this process was frozen (an "absence"), which proves nothing. `askedAt` in the result is that of the last attempt.
    */
   async observe(
     nodes: Iterable<GroupNode>,

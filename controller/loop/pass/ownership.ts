@@ -17,7 +17,7 @@ const touchEveryMs = 2_500;
 const maxTouchMs = 60_000;
 /** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
 const absenceMs = (expiredSeconds - 1) * 1_000;
-/** How often the owner checks for other controllers. */
+/** How often the owner (the controller that manages the servers) checks for other controllers. */
 const recheckMs = 10_000;
 /** How long the owner may be away, as for a restart, before a waiting controller takes over. */
 const restartGraceMs = 10_000;
@@ -99,7 +99,7 @@ export class Ownership {
       this.#contactAt.clear();
       return false;
     }
-    // On arrival, do not act until at least one server has listed its controllers.
+    // If we have only just connected, do not act until at least one server has listed its controllers.
     if (hasArrived && this.#checkedAt.size === 0) return false;
     for (const { name } of nodes) this.#contactAt.set(name, now);
     this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
@@ -129,7 +129,7 @@ export class Ownership {
     this.#stopTouching = undefined;
   }
 
-  /** Returns the controller to yield to: any live one if we have just arrived, otherwise one that connected before us. */
+  /** Returns the controller to yield to: any live one if we have just connected, otherwise one that connected before us. */
   async #findRival(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();

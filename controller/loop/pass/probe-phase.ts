@@ -23,12 +23,12 @@ export function periodOf(groups: number, periodMs: number): number {
   return periodMs * Math.min(2, Math.max(1, groups / groupsPerPeriod));
 }
 
-/** Groups probed together, as a wake-up with cold caches costs more than a probe. This many delay a failover by a few ms. */
+/** How many groups are probed together. A batch of this size delays a failover by a few ms at most. */
 const batchSize = 10;
 /** The batch size while the CPU is mostly idle. The work queue lets a failed group overtake most of such a batch. */
 const idleBatchSize = 50;
 
-/** Rounds a phase so that many groups are probed in batches. */
+/** Rounds a phase so that many groups are probed in batches: a wake-up with cold CPU caches costs more than a probe. */
 export function batchedPhase(phase: number, groups: number): number {
   const batches = Math.ceil(groups / (groups <= groupsPerPeriod ? idleBatchSize : batchSize));
   return groups <= batchSize ? phase : Math.floor(phase * batches) / batches;

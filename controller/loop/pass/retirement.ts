@@ -73,7 +73,7 @@ export class Retirement {
   }
 
   /**
-   * Records each primary's last position, so the next controller knows what a restart has cost. Paused groups without
+   * Records each primary's last offset, so the next controller knows what a Redis restart lost. Paused groups without
    * the start hook return to ordinary replication, since no controller may follow to admit their replicas.
    */
   async beforeExit(timers: Timers): Promise<void> {

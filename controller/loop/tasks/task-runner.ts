@@ -63,7 +63,7 @@ const failure = (message: string): TaskReply => ({ code: 'TaskFailed', message }
 const cancelled = (): UnderstudyError =>
   new UnderstudyError('TaskFailed', 'The controller cancelled the task.');
 
-/** Runs the tasks that CLI commands request by annotation. A task starts only once status shows it, so at most once. */
+/** Runs the tasks that CLI commands request by annotation. Each is recorded in status first, so it never runs twice. */
 export class TaskRunner {
   readonly #options: RunnerOptions;
   /** By group and ID. */

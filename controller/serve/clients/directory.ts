@@ -97,7 +97,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
   }
 
-  /** Call when this process no longer leads, since its observations go stale. */
+  /** Forgets the last passes. Call it when this process no longer leads, since their observations go stale. */
   clear(): void {
     for (const entry of this.#entries.values()) entry.pass = undefined;
   }

@@ -180,7 +180,7 @@ export class EndpointPublisher {
       group.publish(urgent);
       return;
     }
-    // Only a group's first publication waits for name servers.
+    // Wait for DNS only if a host name has not been looked up yet, as in a group's first publication.
     void this.#hosts.learn(hosts).then(() => {
       if (this.#groups.get(key) === group) group.publish(urgent);
     });

@@ -22,7 +22,7 @@ const timelineOnly: readonly string[] = [
   Reason.SpecChanged,
 ];
 
-/** Writes Kubernetes Events for timeline entries, and for problems that may never reach status. Each leadership gets one. */
+/** Writes Kubernetes Events for timeline entries, and for problems that may never reach status. One instance per term. */
 export class GroupEvents {
   readonly #recorder: Pick<EventRecorder, 'record'>;
   readonly #groups: Groups;

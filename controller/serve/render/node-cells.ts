@@ -88,7 +88,7 @@ function hostCell(groupView: GroupView, node: NodeObservation): Cell {
 const isLocal = ({ situation }: GroupView, node: string): boolean =>
   situation.spec.nodes.some(({ name, local }) => name === node && local !== undefined);
 
-/** An answering host, and whether its lease still holds. */
+/** The cell of a reachable host. `carryingOn`: its lease has run out, but it goes on because a replica is connected. */
 function leaseCell(view: Extract<HostView, { state: 'answers' }>): Cell {
   if (view.lease?.state === 'carryingOn') return { text: 'up, lease not renewed', tone: 'warn' };
   return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };

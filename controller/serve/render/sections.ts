@@ -261,7 +261,7 @@ function rolloutLines(status: Status, now: number): string[] {
   return [`${last.outcome} on ${formatTime(last.completionTime)}: ${last.message}`];
 }
 
-/** True if an unfinished rollout no longer matters: the primary has since moved otherwise, or its programs now load. */
+/** True if an unfinished rollout no longer matters: the primary has moved for another reason, or the programs now load. */
 function isSuperseded({ node, step, completionTime }: RolloutRecord, status: Status): boolean {
   const { history = [], loadedCode = [] } = status;
   const moves = history.filter(

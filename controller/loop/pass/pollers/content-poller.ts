@@ -73,13 +73,14 @@ export class ContentPoller {
   }
 }
 
-/** Tries to prove from the AOFs that no write is missing, else compares keys. Retries the proof, which needs a new write. */
+/** Tries to prove from the AOFs that no write is missing. If that fails, compares the keys. */
 async function proveOrCompare(
   prove: () => Promise<boolean>,
   compareKeys: () => Promise<ContentResult>,
 ): Promise<ContentResult> {
   if (await prove()) return { state: 'equal' };
   const result = await compareKeys();
+  // Try the proof again: it needs a write on the restarted primary, which may have come meanwhile.
   return result.state === 'different' && (await prove()) ? { state: 'equal' } : result;
 }
 

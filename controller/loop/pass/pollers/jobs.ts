@@ -5,7 +5,7 @@ export interface Lifetime {
   readonly clock: Clock;
   /** Aborted when the group is no longer managed or this controller stops leading, but never by a reconnect. */
   readonly signal: AbortSignal;
-  /** Asks for a pass. */
+  /** Requests a reconcile pass of the group. */
   readonly wake: () => void;
 }
 

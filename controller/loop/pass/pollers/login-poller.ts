@@ -9,7 +9,7 @@ export const loginPauses = {
   healthy: 300,
   /** A renewed certificate shows only in a new handshake. */
   expiring: 60,
-  /** Shorter than `ConnectionsRejected` lasts, so that our own attempts do not make it come and go. */
+  /** Shorter than the finding `ConnectionsRejected` lasts, so that our own attempts do not make it come and go. */
   failing: 20,
   /** Each attempt leaves lines in the host's log. */
   failingSsh: 60,
