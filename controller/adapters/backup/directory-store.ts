@@ -11,7 +11,7 @@ export class DirectoryStore implements BackupStore {
   readonly place: string;
   readonly #isShared: boolean;
 
-  /** `isStoreShared`: the controller's service also uses the folder, and may run as another user than this process. */
+  /** `isShared`: the controller's service also uses the folder, and may run as another user than this process. */
   constructor(directory: string, { isShared = false } = {}) {
     this.#isShared = isShared;
     this.place = directory;

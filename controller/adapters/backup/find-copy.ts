@@ -39,7 +39,7 @@ export async function knownBackups(
   return inStore(options, async (store) => ({ place: store.place, backups: await backupsIn(store) }));
 }
 
-/** Resolves an ID, `latest` (backup), `snapshot` (newest preserved snapshot) or undefined (`--undo`). Throws UnderstudyError. */
+/** Resolves an ID, `latest` (backup), `kept` (newest preserved snapshot) or undefined (`--undo`). Throws UnderstudyError. */
 export async function findCopy(sources: Sources, status: Status, wanted: string | undefined): Promise<Copy> {
   if (wanted === undefined) return backupAsCopy(sources, await findUndoBackup(sources, status));
   const { preserved = [] } = status;

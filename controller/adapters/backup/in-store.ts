@@ -19,7 +19,7 @@ export interface StoreOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a request that hangs. */
+/** Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a hung request. */
 const cleanupMs = 1_000;
 
 /** Opens the group's backup store for as long as `work` needs it. Throws UnderstudyError. */

@@ -39,7 +39,7 @@ export interface Backup extends Manifest {
   readonly id: string;
   /** The restore that followed this backup has finished. */
   readonly canUndo?: true;
-  /** A two-part backup whose AOF is missing. It holds only the data from the start of that restore. */
+  /** A two-part backup whose AOF is missing. It lacks the writes that were made after the restore began. */
   readonly isFirstPart?: true;
 }
 

@@ -103,7 +103,7 @@ export class SshStore implements BackupStore {
   }
 }
 
-/** The size of one SFTP read or write. Except with OpenSSH, ssh2 would split a larger one into serial requests. */
+/** The size of one SFTP read or write. Unless the server is OpenSSH, ssh2 splits a larger one into serial requests. */
 const blockBytes = 31_744;
 const maxRequests = 128;
 /** A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives. */

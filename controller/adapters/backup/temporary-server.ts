@@ -103,7 +103,7 @@ export async function withTemporaryServer<T>(
 
 export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
 
-/** Returns the server binary. Throws if the data exceeds free memory or the container's limit, to avoid an OOM kill. */
+/** Returns the server binary. Throws if the data may not fit in free memory, since an OOM kill could hit the controller. */
 function programFor(bytes: number): string {
   const program = serverProgram();
   const free = process.availableMemory();

@@ -15,7 +15,7 @@ interface UndoBackup {
   readonly directory?: string | undefined;
 }
 
-/** Returns that backup, or undefined if status has none. Throws UnderstudyError if the last restore replaced nothing. */
+/** Returns the backup for `--undo`, if status names one. Throws UnderstudyError if the last restore replaced nothing. */
 export function undoBackupOf(target: Target, status: Status): UndoBackup | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;
   // A running restore (`open`) may have overwritten the data once it has backed it up (`before`). So may a failed one that

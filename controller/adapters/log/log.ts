@@ -28,7 +28,6 @@ export interface Log {
   write(level: Level, message: string, fields?: LogFields): void;
   /** Writes a sentence as it is. Only the text format has this method. */
   say?(level: Level, group: string | undefined, sentence: string): void;
-  /** True if that level is enabled. */
   keeps(level: Level): boolean;
   flush(): void;
   /** Redacts secrets from every line. Status and the web UI use it too. */

@@ -44,7 +44,7 @@ const sessionTests: Readonly<Record<string, string>> = {
 
 /**
  * Connects as psql does, with or without TLS as sslmode allows. Of several hosts it prefers one that accepts writes, unless
- * the string asks for a standby. `timeoutMs` applies to each attempt.
+ * the string asks for a standby. `limitMs` applies to each attempt.
  */
 export async function connectPostgres(
   connectionString: string,

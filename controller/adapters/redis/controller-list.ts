@@ -75,7 +75,7 @@ export class ControllerList {
     if (failure !== undefined) return failure;
     const [count, listed] = reply.kind === 'answered' ? reply.answers.slice(-2) : [];
     const present = controllersIn(listed);
-    // The scan is current only while all its tripwires live: under its own, another controller may claim without a scan.
+    // All tripwires in the scan must still live. Another controller may have reconnected and claimed while its own lived.
     const isCurrent = scan?.found
       .filter(isTripwire)
       .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));

@@ -18,7 +18,7 @@ interface ConnectionSource {
 }
 
 /**
- * Decides which controller may change a node. A controller first announces its epoch as its connection's name, and then
+ * Decides which controller may change a node. A controller puts its epoch (fencing token) in its connection's name, and
  * lists the other connections. If one has a higher epoch, the claim fails. Connections with a lower epoch are ended.
  *
  * Example: controllers with epochs 7 and 8 claim at the same time. If 7 lists the connections after 8 has announced itself,

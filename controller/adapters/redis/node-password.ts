@@ -3,7 +3,7 @@ import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Secret } from '../../ports/secret.ts';
 import { type Answer, type Command, list } from './answers.ts';
 
-/** A node accepts `only` the current password, `both` it and an old one, it and unknown ones (`accepted`), or a `former`. */
+/** Accepted passwords. `only`: the current one. `both`: an old one too. `accepted`: others too. `former`: an old one. */
 export type PasswordStanding = NonNullable<RedisData['password']>;
 
 export interface NodePasswordOptions {

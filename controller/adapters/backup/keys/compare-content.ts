@@ -7,7 +7,7 @@ import { LiveKeys } from './live-keys.ts';
 import { relativeSlackMs } from './live-primary.ts';
 
 /**
- * Compares a disconnected replica with its primary, and stops at the first difference. It reads both with SCAN and DUMP, since
+ * Compares a disconnected replica with its primary, and stops at the first difference. It uses SCAN and DUMP, since
  * such a replica refuses PSYNC. Memory holds one batch of values. Rejects if a server refuses a command or has restarted.
  */
 export async function compareContent(

@@ -69,7 +69,7 @@ export class LiveKeys {
     await this.read('SELECT', [Buffer.from(String(database))]);
   }
 
-  /** Runs SCAN over the selected database, and yields the keys in batches. A key may appear more than once. */
+  /** Runs SCAN over the selected database, and yields batches. A key that exists throughout appears at least once. */
   async *scan(): AsyncGenerator<readonly Buffer[]> {
     let cursor = '0';
     do {

@@ -69,7 +69,10 @@ function ranksIn(names: readonly string[]): Map<string, number> {
   return ranks;
 }
 
-/** Saves, lists and deletes one node's preserved snapshots. With none, a store is listed at most once per Redis restart. */
+/**
+ * Saves, lists and deletes one node's preserved snapshots: RDBs of diverged data, saved before a full resync.
+ * While the node has none, a store is listed at most once per Redis restart.
+ */
 export class StoredSnapshots implements PulledSnapshotsPort {
   readonly #options: StoredOptions;
   readonly #closed = new AbortController();
@@ -213,7 +216,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 }
 
-/** Deletes a snapshot's files, the label before the data: a label without its snapshot would allow a resync. */
+/** Deletes a snapshot's files, the label before the data: a label alone would let a resync wipe unsaved data. */
 async function removeFrom(store: FileStore, path: string): Promise<void> {
   const fileNames = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
   for (const name of fileNames.sort().reverse()) await store.remove(name);

@@ -34,7 +34,7 @@ export const firstValkeyVersion = 80;
 export const typeOf = (byte: number, version: number): number =>
   version >= firstValkeyVersion && byte > ValueType.stream3 ? byte + 256 : byte;
 
-/** Receives the elements of a value in a form that does not depend on its encoding. A hash field ends with its expiry, or 0. */
+/** Receives a value's elements in a form that does not depend on its encoding. A hash field ends with its expiry, or 0. */
 export type Visit = (
   kind: 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'array',
   parts: readonly string[],

@@ -24,7 +24,7 @@ const wakeEveryMs = 50;
 
 /**
  * Lets a standby's program start early and wait. The program reads its gate, a file, before it begins work. A shut gate is a
- * FIFO, so the read blocks. It is shut only while the unit is down. deploy/understudy-node does the same on real hosts.
+ * FIFO, so the read blocks. Call `shut` only while the unit is down. deploy/understudy-node does the same on SSH hosts.
  */
 export class LocalGate {
   readonly #file: string;

@@ -58,6 +58,7 @@ interface CachedUnit {
   readonly parsed: ParsedUnit;
 }
 
+/** The methods that need systemd or the script that runs on SSH hosts. */
 type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 
 /**
@@ -335,7 +336,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#folder;
   }
 
-  /** Runs the work under one of the folder's locks, and refuses an epoch that is too old. */
+  /** Runs the work under one of the folder's locks, and refuses an epoch (fencing token) that is too old. */
   async #locked(
     lock: FolderLock,
     epoch: number,

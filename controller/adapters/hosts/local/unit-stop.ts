@@ -100,7 +100,7 @@ async function endSupervisor(place: UnitPaths, supervisor: ProcessId | undefined
   }
 }
 
-/** Records that the unit has ended, if its supervisor did not. `supervisor` fills in what the supervisor did not record. */
+/** Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not record. */
 function recordExit(place: UnitPaths, known: { code?: number; timedOut?: boolean }): void {
   const record = recordOf(place);
   if (record === undefined || (record.phase === 'ended' && known.timedOut !== true)) return;

@@ -30,7 +30,7 @@ export class HeldProgram {
   }
 
   /**
-   * Sends one query at a time; `command` starts the program if needed. Returns undefined if the program is unavailable.
+   * Sends a query; only one may be pending. `command` starts the program if needed. Returns undefined if it is unavailable.
    * `late`: timed out. The channel is closed, so that the reply cannot be mistaken for that of a later query.
    * `starting`: timed out while the program was still starting. The channel stays open, and the late reply is dropped.
    */

@@ -36,7 +36,7 @@ const commandVerbs = [
   'allow-stop',
 ];
 
-/** What `hello` revealed about a host's script: whether it is installed (`forced`) or `piped`, and what `serveCommand` accepts. */
+/** What `hello` revealed: if the script is installed (`forced`) or sent with each call (`piped`), and what it serves. */
 interface ScriptInfo {
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;

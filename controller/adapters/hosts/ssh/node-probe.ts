@@ -83,7 +83,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   };
 }
 
-/** True if a `Job=` line is a queued stop. Older scripts list none; a virtual IP's job is one while Redis is stopping. */
+/** True if a `Job=` line is a queued stop. Older scripts do not say: assume so for a virtual IP while Redis stops. */
 function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, string>): boolean {
   if (!line.startsWith('Job=')) return false;
   const stops = facts.get('queued-stops')?.split(' ');

@@ -26,7 +26,7 @@ export interface WitnessOptions {
 const defaultProbeMs = 1_400;
 const scriptSeconds = 2;
 
-/** A requested lease renewal. It counts from `queuedAt`, not from its arrival at the node. */
+/** A requested lease renewal. It counts from `askedAt`, not from its arrival at the node. */
 interface Renewal {
   readonly requested: LeaseOptions;
   readonly askedAt: number;
@@ -40,7 +40,7 @@ export class NodeWitness {
   readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #clock = new NodeClock();
-  /** True if the last probe had `wakes-fence`. Without it, the script refuses the argument that `holdsFence` adds. */
+  /** True if the last probe had `wakes-fence`. An older script lacks it, and refuses the argument that `holdsFence` adds. */
   #wakesFence = false;
   /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
   #isArmedByUs = false;
@@ -65,7 +65,7 @@ export class NodeWitness {
     return units.filter((name) => !this.#unitsNotSetUp.has(name));
   }
 
-  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeIntervalMs` for the timeout. */
+  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeMs` for the timeout. */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().ignoreStalls();
     const askedAt = performance.now();

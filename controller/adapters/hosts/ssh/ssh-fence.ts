@@ -18,7 +18,7 @@ export interface SshFenceOptions {
   readonly powerOn?: readonly string[];
   /** The timeout of each call. */
   readonly limitMs: number;
-  /** How long a power-off first waits to learn the power state. A later "on" still counts; a later "off" proves nothing. */
+  /** How long a power-off waits to learn if the node was on. A later "on" shows that; a later "off" may be our doing. */
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;

@@ -27,7 +27,7 @@ interface Server {
  * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So the clients that may be
  * blocked are disconnected first, in the same write. Subscribers follow after the promotion, when no write waits for them.
  *
- * While a child process holds their sockets, killed clients would hang until it exits. So they stay connected,
+ * While a fork of Redis holds their sockets, killed clients would hang until it exits. So they stay connected,
  * get UNBLOCKED or READONLY at once, and are disconnected afterwards.
  */
 export class Demotion {

@@ -6,7 +6,7 @@ import { type ClientLine, fewClients, fieldOf, hasFlag, idOf, type Lister, lines
 import { UserList, usersIn } from '../probe/user-list.ts';
 
 const listTimeoutMs = 2_000;
-/** A long CLIENT LIST that blocks a switchover is cached this long per client, to cap the traffic while that waits. */
+/** If a long CLIENT LIST shows users that block a switchover, it is reused this long per client, to cap the traffic. */
 const cacheMsPerClient = 3;
 /** How long to wait before repeating a CLIENT LIST that timed out, or an ACL CAT that was denied. */
 const retryMs = 30_000;

@@ -106,7 +106,7 @@ function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean)
 
 /**
  * Parses one server's resync guard, and builds the commands that change it. Each replica logs in as its own ACL user, and is
- * "admitted" while that guard user is enabled. This must never be saved, or a primary that restarts empty could wipe it.
+ * "admitted" while that guard user is enabled. If that were saved, a primary that restarts empty could wipe the replica.
  */
 export class GuardState {
   readonly isOn: boolean;
@@ -168,7 +168,7 @@ export class GuardState {
 
   /**
    * Returns the right `masterauth`. With the guard on, it starts with the group's ID (its mark). By default the password is
-   * kept, since a rotation has its own order of steps.
+   * kept, since a password rotation changes it in a step of its own.
    */
   masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
     const hasPassword = this.#options.password !== undefined;

@@ -16,7 +16,7 @@ import {
 } from './guard-state.ts';
 import { guardUser, type ReplicationLogin, switchUser } from './guard-users.ts';
 
-/** Pipelines commands on one connection, and so to one server process. Error replies are returned like any other. */
+/** Pipelines commands under our epoch on one connection, and so to one server process. Error replies are returned too. */
 export interface Pipeline {
   (commands: readonly Command[]): Promise<Reply<readonly Answer[]>>;
   readonly connection: object;

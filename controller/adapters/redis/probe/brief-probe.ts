@@ -74,10 +74,10 @@ export class BriefProbe {
   }
 }
 
-/** INFO has this field only while min-replicas-to-write is set. */
+/** INFO has this field only while min-replicas-to-write is set. Failovers rely on that setting, so each probe checks. */
 const fenceField = 'min_slaves_good_slaves';
 
-/** True unless the role, a replication link, or whether min-replicas-to-write is set has changed. Failovers rely on it. */
+/** False if the role changed, Redis is loading, a link is down, or min-replicas-to-write went on or off. */
 function isUnchanged(now: InfoFields, before: InfoFields): boolean {
   const role = now.get('role');
   const isLinked = role === 'master' || now.get('master_link_status') === 'up';

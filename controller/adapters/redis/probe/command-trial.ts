@@ -16,7 +16,7 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 
 /** While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG. */
 const probesAfterDenial = 30;
-/** The interval for a user who may not run ACL LIST, and so cannot see its rules change. Trials count in INFO errorstats. */
+/** Probes between tests if ACL LIST is denied, which hides rule changes. It is high, as tests count in INFO errorstats. */
 const probesWithoutAcl = 600;
 
 /** Tests whether Redis would accept the commands of a failover. Runs once per connection, and when the ACL changes. */

@@ -196,9 +196,10 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   return Object.assign(data, version(info), previousHistory(info), appendOnlyFile(info));
 }
 
-/** A value that changes with each save. The time is coarse and set at start; the count (7.0+) rises as one begins. */
+/** Returns a value that changes with each save: the last save's time, in whole seconds, plus the saves begun (7.0+). */
 function lastSaveIn(info: InfoFields): number | undefined {
   const saves = uintOf(info, 'rdb_saves') ?? 0;
+  // Redis also sets the time at start-up, so the time alone does not prove a save.
   if (saves === 0 && uintOf(info, 'rdb_last_bgsave_time_sec') === undefined) return undefined;
   return saves + (uintOf(info, 'rdb_last_save_time') ?? 0);
 }

@@ -59,7 +59,7 @@ async function locateAofEnd(
 }
 
 /**
- * True if a new process began to append at `position`: only that repeats the AOF's last SELECT. It proves that the bytes
+ * True if a new process began to append at `position`: only a new one repeats the AOF's last SELECT. So the bytes
  * before it come from the previous process, and do not replace a lost tail.
  */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
