@@ -98,7 +98,7 @@ export function lastSeenNow(
   // safeguard: waker-has-room
   const canReconnect = access.turnsAway !== true;
   const lastSeen: LastSeen = {
-    ...probeOf(primary, run, { now, wall }),
+    ...toLastSeen(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
     // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
@@ -136,7 +136,7 @@ function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<L
 }
 
 /** Builds the `LastSeen` record of a server's current position. `run`: what earlier probes have shown of its process. */
-export function probeOf(view: ServerView, run: Run | undefined, { now, wall }: Clocks): LastSeen {
+export function toLastSeen(view: ServerView, run: Run | undefined, { now, wall }: Clocks): LastSeen {
   const { keys, persistentKeys = keys } = view;
   const idle = idleFrom(run, now);
   return {

@@ -175,7 +175,7 @@ function decideSwitchover(group: GroupFacts, current: NodeFacts): VerdictPart {
   const request =
     requestForRefusedWrites(group, current, asked) ??
     (asked !== undefined && wouldDelayDrain(group, current, asked) ? undefined : asked) ??
-    requestForDrained(group, current) ??
+    requestToVacate(group, current) ??
     requestForDrill(group, current) ??
     requestForRollout(group, current) ??
     requestForPrograms(group, current) ??
@@ -270,7 +270,7 @@ function departureCause(group: GroupFacts, node: NodeFacts): Request['cause'] | 
 }
 
 /** Requests a switchover away from a node that is drained, stopping or to be powered off. Prefers a target that is ready. */
-function requestForDrained(group: GroupFacts, from: NodeFacts): Request | undefined {
+function requestToVacate(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'departure');
   if (begun !== undefined) return begun;
   const cause = departureCause(group, from);

@@ -108,7 +108,7 @@ function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
 function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): ExpectedPrimary {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
-  const source = leaderOf(group.nodes, recorded, demoted);
+  const source = upstreamOf(group.nodes, recorded, demoted);
   if (source === undefined)
     return (
       operatorChoice(group) ?? { kind: 'none', finding: followsUnknownServer(group, recorded.name, demoted) }
@@ -142,7 +142,11 @@ function primaryOf(
 }
 
 /** Like `primaryOf`, but follows one more hop if the source is itself a replica of a primary. */
-function leaderOf(nodes: readonly NodeFacts[], node: NodeFacts, replica: ReplicaView): NodeFacts | undefined {
+function upstreamOf(
+  nodes: readonly NodeFacts[],
+  node: NodeFacts,
+  replica: ReplicaView,
+): NodeFacts | undefined {
   const source = primaryOf(nodes, node, replica);
   const next = source?.replica === undefined ? undefined : primaryOf(nodes, source, source.replica);
   return next?.primary === undefined ? source : next;

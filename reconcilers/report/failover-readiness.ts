@@ -59,7 +59,7 @@ const eachUnit =
       return finding === undefined ? [] : { subject: `${node.name}/${unit.name}`, ...finding };
     });
 
-const isPaused: Check<Failover> = ({ group }) =>
+const checkPause: Check<Failover> = ({ group }) =>
   group.spec.paused
     ? {
         reason: Reason.Paused,
@@ -250,7 +250,7 @@ const failingLogins: Checks<Failover> = ({ group, from }) => {
 
 /** In order of importance. */
 const checks: readonly Checks<Failover>[] = [
-  isPaused,
+  checkPause,
   ...policyGuards,
   noSuccessor,
   anyNode(sentinelPresent),

@@ -40,7 +40,7 @@ export function plannedSteps(group: GroupFacts): RolloutStep[] {
   ];
 }
 
-const isNotPaused: Check<GroupFacts> = (group) => (group.spec.paused ? pausedFinding(group) : undefined);
+const checkPause: Check<GroupFacts> = (group) => (group.spec.paused ? pausedFinding(group) : undefined);
 
 const programsAreWarm: Check<GroupFacts> = ({ spec }) => {
   const programs = programsOf(spec);
@@ -62,7 +62,7 @@ const noOtherRequest: Check<GroupFacts> = (group) =>
 
 /** The checks that also stop a running rollout. A check is named for what it requires, and returns a finding if it fails. */
 export const ongoingChecks: readonly Check<GroupFacts>[] = [
-  isNotPaused,
+  checkPause,
   programsAreWarm,
   nothingIsHeld,
   noOtherRequest,

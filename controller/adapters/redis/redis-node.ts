@@ -180,7 +180,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#controllers.retryAfterScan(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
-  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`hasArrived`). */
+  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`isFirstContact`). */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;

@@ -15,7 +15,7 @@ import { addEventsCommand } from './events/events-flags.ts';
 import { ExitCode, exitCodeOf } from './exit-code.ts';
 import { addHoldCommands } from './hold/hold-flags.ts';
 import { addNodeCommands } from './node/node-flags.ts';
-import { addNotifyCommands } from './notify/notify-commands.ts';
+import { addNotifyCommands } from './notify/notify-flags.ts';
 import { ownVersion } from './own-version.ts';
 import { addPauseCommands } from './pause/pause-flags.ts';
 import { addPreviewCommand } from './preview/preview-flags.ts';

@@ -34,7 +34,7 @@ type SyncRequest = Pick<Task, 'commit' | 'force'>;
 /** After a failure, the next fetch comes at least this soon (s). */
 const retrySeconds = 60;
 /** The retry interval (s) while there is no group, since `sync` needs a group to carry its request. */
-const firstCommitSeconds = 5;
+const firstRetrySeconds = 5;
 
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
@@ -95,7 +95,7 @@ export class GitFollower implements SpecSource {
         const { kind } = await this.sync({});
         const hasGroup = this.#options.destination.store.keys().length > 0;
         const retry = kind === 'failed' ? retrySeconds : gitInterval;
-        dueAt = startedAt + 1000 * Math.min(gitInterval, hasGroup ? retry : firstCommitSeconds);
+        dueAt = startedAt + 1000 * Math.min(gitInterval, hasGroup ? retry : firstRetrySeconds);
       }
     }
   }

@@ -30,7 +30,6 @@ import {
   recordUnconnected,
 } from './connected-groups.ts';
 import { firstBackoffMs, maxBackoffMs } from './failing-actions.ts';
-import { withWriteTimeout } from './impatient-store.ts';
 import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
@@ -42,6 +41,7 @@ import { taskRunnerFor } from './task-wiring.ts';
 import { TimelineRecorder, withTimeline } from './timeline-recorder.ts';
 import { WallTracker } from './wall-tracker.ts';
 import { WorkQueue } from './work-queue.ts';
+import { withWriteTimeout } from './write-timeout.ts';
 
 export interface ControllerOptions extends ConnectOptions {
   /** Default: real timers. */

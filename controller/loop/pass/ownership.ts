@@ -92,15 +92,15 @@ export class Ownership {
     const outOfContact = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
     const isCheckDue =
       outOfContact.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
-    const hasArrived = outOfContact.length === nodes.length;
-    const rival = isCheckDue ? await this.#findRival(nodes, hasArrived) : undefined;
+    const isFirstContact = outOfContact.length === nodes.length;
+    const rival = isCheckDue ? await this.#findRival(nodes, isFirstContact) : undefined;
     if (rival !== undefined) {
       this.#wait = { since: now, until: now, rival, isConfirmed: false };
       this.#contactAt.clear();
       return false;
     }
     // If we have only just connected, do not act until at least one server has listed its controllers.
-    if (hasArrived && this.#checkedAt.size === 0) return false;
+    if (isFirstContact && this.#checkedAt.size === 0) return false;
     for (const { name } of nodes) this.#contactAt.set(name, now);
     this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
     return true;
@@ -130,11 +130,11 @@ export class Ownership {
   }
 
   /** Returns the controller to yield to: any live one if we have just connected, otherwise one that connected before us. */
-  async #findRival(nodes: readonly Node[], hasArrived: boolean): Promise<Rival | undefined> {
+  async #findRival(nodes: readonly Node[], isFirstContact: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();
     const lists = await Promise.all(
-      nodes.map((node) => connectionsAt(node, node.presence?.list(hasArrived))),
+      nodes.map((node) => connectionsAt(node, node.presence?.list(isFirstContact))),
     );
     const connections = lists.flatMap((list) => list ?? []);
     const previousAddresses = [...this.#addresses.values()];
@@ -147,7 +147,9 @@ export class Ownership {
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
     this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
     // Also yield to a newer connection that stays: it belongs to an older release, which never yields.
-    return rivals.find((one) => hasArrived || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5);
+    return rivals.find(
+      (one) => isFirstContact || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5,
+    );
   }
 
   /** Resets the idle time of our connections every `touchEveryMs`, so that rivals see this controller as alive. */

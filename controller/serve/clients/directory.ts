@@ -6,7 +6,7 @@ import { type Knowledge, type RedisProbe, rolesOf } from '../../../reconcilers/r
 import { promotedRoutes, type Routes, routesOf } from '../../../reconcilers/routing/routes.ts';
 import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
-import { CrashSuspicion } from './doubt.ts';
+import { CrashSuspicion } from './crash-suspicion.ts';
 import { GroupNames } from './group-names.ts';
 
 /** A group as its clients need to know it. */

@@ -7,7 +7,7 @@ import { processAfter } from '../../lineage/run.ts';
 import { ledgerAfter } from '../../lineage/update-ledger.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { ledgerOf } from '../group-facts.ts';
-import { probeOf } from '../last-seen.ts';
+import { toLastSeen } from '../last-seen.ts';
 import { instantOf } from '../time/wall-clock.ts';
 import { copyHolding } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
@@ -76,7 +76,7 @@ function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | 
     if (replica === undefined || follows !== name || replica.keys === 0) return [];
     if (primary !== undefined && !mayLoseData(ledgerOf(group), replica, primary)) return [];
     if (copyHolding(group, replica) !== undefined) return [];
-    return [probeOf(replica, processAfter(memory.run, replica, group.now), group)];
+    return [toLastSeen(replica, processAfter(memory.run, replica, group.now), group)];
   });
   return positions.sort((one, other) => other.offset - one.offset)[0];
 }

@@ -4,7 +4,7 @@ import { compareKeys, type KeyNames } from '../../../adapters/backup/keys/compar
 import { terminalText } from '../../../ports/terminal-text.ts';
 import { ExitCode } from '../exit-code.ts';
 import type { Terminal } from '../terminal.ts';
-import { type CopyOptions, withKeysOfCopy } from './beside-copy.ts';
+import { type CopyOptions, withKeysOfCopy } from './keys-of-copy.ts';
 
 /** Maximum number of key names in a printed list; --json prints all. */
 const maxShown = 50;

@@ -15,7 +15,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { withGroup } from '../../access/open-group.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyCannotStart } from '../../operations/who-acts.ts';
-import type { CopyOptions } from '../backup/beside-copy.ts';
+import type { CopyOptions } from '../backup/keys-of-copy.ts';
 import { agreed } from '../confirmed.ts';
 import { ExitCode } from '../exit-code.ts';
 import { LiveProgress } from '../live-progress.ts';

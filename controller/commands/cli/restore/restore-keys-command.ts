@@ -5,7 +5,7 @@ import { restoreKeys } from '../../../adapters/backup/keys/restore-keys.ts';
 import { errorText } from '../../../ports/error-code.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { terminalText } from '../../../ports/terminal-text.ts';
-import { type CopyOptions, withKeysOfCopy } from '../backup/beside-copy.ts';
+import { type CopyOptions, withKeysOfCopy } from '../backup/keys-of-copy.ts';
 import type { ExitCode } from '../exit-code.ts';
 import { done, printOutcome } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
