@@ -22,7 +22,7 @@ export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }
 
-/** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. */
+/** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. Fencing is no crash. */
 export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   const repairs = group.nodes
     .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !hasReplica(group, node))

@@ -8,7 +8,7 @@ test('every reason is given somewhere', () => {
   const given = sources.flatMap(({ code, text }) => [
     ...(code.match(/(?<=\bReason\.)\w+/g) ?? []),
     // The lower-case reasons of doctor and adopt are spelled out.
-    ...(text.match(/(?<=\b(?:reason: |setting: |found\(\s*)')[a-z-]+(?=')/g) ?? []),
+    ...(text.match(/(?<=\b(?:reason: |setting: |(?:found|finding)\(\s*)')[a-z-]+(?=')/g) ?? []),
   ]);
   const unused = Object.keys(Reason).filter((name) => !given.includes(name));
   assert.deepEqual(unused, []);

@@ -7,7 +7,7 @@ export type Exit = 'clean' | 'quick' | 'crash';
 export interface EndingRun {
   /** The last probe found it running, or already down. */
   readonly seen?: 'running' | 'down';
-  /** Since when it has worked, or when it was last seen down (ms). A clean exit does not interrupt that. */
+  /** When (ms) the program began to work, or was last seen down. A clean exit does not reset it. */
   readonly upSince: number;
   /** When its present process began (ms), if that was later. */
   readonly startedAt?: number;

@@ -1,5 +1,5 @@
 /**
- * Sets and lifts the write fence: `min-replicas-to-write 1`, with which an isolated primary refuses the writes that a
+ * Sets and lifts the write fence: `min-replicas-to-write`, with which an isolated primary refuses the writes that a
  * failover would lose (docs/design/fencing.md#write-fencing). The `closed…` values are so high that all writes are refused.
  */
 

@@ -125,7 +125,7 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
   });
   const isStuck =
     awaited.some(({ until }) => instantOf(clocks.wall, until) <= clocks.now) ||
-    // A pending setting is reported only if no other finding keeps the group from being Ready.
+    // SettingPending as the reason means that nothing else blocks Ready, so nobody has to act.
     (status.findings?.some(needsPerson) === true &&
       conditionOf(status, 'Ready')?.reason !== Reason.SettingPending);
   return { ...status, settling: { state: isStuck ? 'Stuck' : 'Waiting', awaited } };
