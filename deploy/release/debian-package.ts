@@ -47,7 +47,7 @@ function addProgram(tree: string, node: string): void {
     'deploy/dist',
     ...files.filter((path) => path.startsWith('!')).map((path) => path.slice(1)),
   ];
-  const included = ['package.json', ...files.filter((path) => !/^!|\.md$/.test(path))];
+  const included = ['package.json', ...files.filter((path) => !/^!|^docs$|\.md$/.test(path))];
   const copy = (path: string, filter: (file: string) => boolean): void =>
     cpSync(join(repository, path), join(tree, home, path), { recursive: true, filter });
   for (const path of globSync(included, { cwd: repository }))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, globSync } from 'node:fs';
+import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, join, matchesGlob } from 'node:path';
 import { test } from 'node:test';
 import { pages, proseOf, read, root } from './pages.ts';
@@ -40,10 +40,14 @@ test('every page that a message, comment or manifest refers to exists', () => {
   assert.deepEqual(links.filter(isBroken), []);
 });
 
-test('the npm package has every page of the manual that its pages link to', () => {
+/** The file, or the entries of the folder. */
+const filesAt = (path: string): string[] =>
+  statSync(join(root, path)).isDirectory() ? globSync(`${path}/*`, { cwd: root }) : [path];
+
+test('the npm package has every file that its pages link to', () => {
   const { files }: { files: string[] } = JSON.parse(read('package.json'));
   const isPacked = (path: string): boolean => {
-    const rule = ['README.md', ...files].findLast((entry) =>
+    const rule = ['README.md', 'LICENSE', ...files].findLast((entry) =>
       matchesGlob(path, `${entry.replace(/^!/, '')}{,/**}`),
     );
     return rule !== undefined && !rule.startsWith('!');
@@ -51,8 +55,7 @@ test('the npm package has every page of the manual that its pages link to', () =
   const targets = pages
     .filter(isPacked)
     .flatMap(linksOf)
-    .map((link) => link.replace(/#.*/, ''))
-    .filter((path) => /^(docs\/.*|[^/]+)\.md$/.test(path));
+    .flatMap((link) => filesAt(link.replace(/#.*/, '')));
   assert.ok(targets.length > 0);
   assert.deepEqual([...new Set(targets.filter((path) => !isPacked(path)))], []);
 });
