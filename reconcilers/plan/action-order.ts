@@ -101,14 +101,12 @@ function ruleOf(action: Action): Rule {
 
 export const hasTrait = (action: Action, trait: Trait): boolean => ruleOf(action).is.includes(trait);
 
-/** Whether `later` must not be done because `failed`, before it in the same plan, was not done. */
 function dependsOn(later: Action, failed: Action): boolean {
   const { onNode, anywhere = [] } = ruleOf(later);
   if (hasTrait(failed, 'barrier') || anywhere.includes(failed.kind)) return true;
   return onNode.includes(failed.kind) && 'node' in later && 'node' in failed && later.node === failed.node;
 }
 
-/** Returns the remaining actions of a plan, without those that depend on a failed one. */
 export function withoutDependents<One extends Action>(
   rest: readonly One[],
   failed: readonly Action[],

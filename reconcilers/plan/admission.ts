@@ -138,7 +138,6 @@ function admissibleInFailover(group: GroupFacts, to: NodeFacts): NodeFacts[] {
   );
 }
 
-/** Sets which replicas `to` admits, before its promotion in a failover. */
 export function admitForFailover(group: GroupFacts, to: NodeFacts): Effect[] {
   return group.nodes.some(isGuarded) ? admitOnly(to, admissibleInFailover(group, to)) : [];
 }

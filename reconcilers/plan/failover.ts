@@ -34,7 +34,6 @@ interface FailoverOptions {
 export function failover(group: GroupFacts, { from, to, analysis }: FailoverOptions): Plan | Finding {
   const fence = fenceOldPrimary(group, from, analysis);
   if (fence.waitsFor !== undefined) return awaitFence(group, from, fence.power, fence.waitsFor);
-  // Two views of the group: one has only the virtual IP's unit, and the other only the programs.
   const [address, programs] = addressAndPrograms(group);
   const start = moveUnits(programs, to);
   const ipMove = address === undefined ? undefined : addressMove(address, { from, to });
@@ -103,7 +102,6 @@ function addressUnitsToStop(
   return from.replica !== undefined || isRemoved ? [] : (nodeOf(address, to.name).activeUnits ?? []);
 }
 
-/** Stops the units on all other nodes, and starts them on the new primary's. */
 function moveUnits(group: GroupFacts, { name }: NodeFacts): UnitStart {
   const to = nodeOf(group, name);
   const stops = stopElsewhere(group, to);

@@ -41,7 +41,6 @@ function mayHavePaused(status: Status, node: string): boolean {
 
 export interface Followers {
   readonly actions: readonly Effect[];
-  /** Why a node is not made a replica yet, by its name. */
   readonly notFollowing: Readonly<Record<string, Finding>>;
   readonly retryInMs?: number;
 }
@@ -148,7 +147,6 @@ function demotion(
   };
 }
 
-/** Whether the node replicates from `source`, which is not the recorded primary, and has the same data. */
 function isCopyOf({ replica, follows }: NodeFacts, { name, data }: NodeFacts): boolean {
   if (replica?.link !== 'up' || follows !== name) return false;
   return data?.replicationId === replica.replicationId;

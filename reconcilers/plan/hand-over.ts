@@ -47,7 +47,11 @@ export type HandOverEnd =
   /** How far the handover got is unknown: probe again. The recorded transition finishes it. */
   | { readonly kind: 'unknown'; readonly reason: string; readonly message: string };
 
-/** `drain` waits for the last bytes, `look…` checks an unknown outcome, `drop` disconnects clients, `release` unpauses. */
+/**
+ * The normal order is `pause`, `poll` until the replica has caught up, `demote`, `drain` if the last bytes are in flight,
+ * `promote`, `drop` to disconnect clients, and `release` to unpause. `look…` checks a command whose outcome is unknown.
+ * To give up, `rollBack` unpauses. After a demotion, `promoteAgain` first promotes the OLD primary to undo that.
+ */
 type Stage =
   | 'pause'
   | 'poll'
@@ -56,7 +60,6 @@ type Stage =
   | 'lookDemoted'
   | 'promote'
   | 'lookPromoted'
-  // Promotes the OLD primary, to undo its demotion.
   | 'promoteAgain'
   | 'rollBack'
   | 'drop'
@@ -186,6 +189,7 @@ const afterPoll: Advance = (state, reply, now) => {
   const hasCaughtUp = isQuiet && hasReached(position, state.target);
   if (hasDroppedWrites(state, position) || (hasCaughtUp && lacksKeys(position, state.target)))
     return rollBack(state, incompleteDataEnd);
+  // The target moves to the old primary's newest position, unless the replica has caught up and lacks only a PING.
   const target = hasCaughtUp && !hasReached(position, source) ? state.target : source;
   return withinPause({ ...state, target, polls: state.polls + 1 }, hasCaughtUp ? 'demote' : 'poll', now);
 };
@@ -227,6 +231,7 @@ const afterDrain: Advance = (state, reply, now) => {
     return goTo(state, 'promote');
   if (position !== undefined && hasDroppedWrites(state, position))
     return goTo({ ...state, end: incompleteDataEnd }, 'promoteAgain');
+  // If the last bytes are late or the replica does not answer, promote only if it can lack no more than a PING.
   const isIntact = position === undefined || hasReached(position, target);
   if (position !== undefined && isIntact) {
     if (hasReached(position, { ...target, offset: demoted.offset })) return goTo(state, 'promote');

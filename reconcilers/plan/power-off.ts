@@ -7,7 +7,6 @@ import { isUnreachable } from './switched-off.ts';
 
 const maxRebootMs = 120_000;
 
-/** How often (ms) a fence is asked for the proof that an unreachable node is off. */
 const queryIntervalMs = 10_000;
 
 /** True if an unreachable machine may be rebooting. It then comes back by itself, unless a fence switches it off. */

@@ -90,7 +90,6 @@ const pauseEnd = (
     ? preserving.heldUntil
     : 0;
 
-/** The pause of writes is extended when less than this (ms) is left of it. */
 const minPauseLeftMs = 20_000;
 
 /** The next step towards the snapshot; undefined: wait. `pauseLeftMs`: what is left of the pause of writes. */

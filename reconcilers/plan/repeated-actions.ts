@@ -108,7 +108,6 @@ function retryAt({ count, doneAt }: Repetition, action: Effect): number {
   return doneAt + backoffMs(count - maxRepetitions + 1, firstBackoffMs, maxMs);
 }
 
-/** Removes the actions that are in backoff from the plan, and sets `retryInMs` to when the first is due again. */
 export function withoutBackedOff(group: GroupFacts, plan: Plan): Plan {
   const { memory, now } = group;
   const repeated = ineffectiveRepetitions(memory);

@@ -54,6 +54,7 @@ export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }
   const isAnswered = asked.acceptDataOf?.epoch === epochOf(status);
   const hasExpired = uncopied.length > 0 && isAnswered && overrides.acceptDataOf === undefined;
   const runId = nodeOf(group, primary).data?.runId;
+  // Ask anew only if another node has joined the question, or if the answer has expired while a node still needs it.
   if (runId === undefined || !(hasGrown || hasExpired))
     return status.internal?.snapshotQuestion === undefined
       ? status

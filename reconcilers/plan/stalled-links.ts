@@ -14,7 +14,6 @@ type Reconnect = EffectOf<'reconnectReplica'>;
 /** The backlog must have room for this many seconds of further writes, and for at least this share of its size. */
 const spareSeconds = 3;
 const spareShare = 0.1;
-/** How soon (ms) to check again whether the partition has healed. */
 const healedCheckMs = 250;
 
 /**

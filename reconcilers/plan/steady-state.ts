@@ -122,7 +122,6 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
 function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;
-  // Units that we have asked to stop, and that are still stopping.
   const stopping = unitsOn(host).filter(
     ({ name, state }) => state === 'stopping' && memory.unitRuns?.[name]?.isAsked === true,
   );

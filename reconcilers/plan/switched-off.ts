@@ -23,7 +23,6 @@ const isOffByCommand = (node: NodeFacts): boolean =>
 const isSwitchedOff = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' && isOffByCommand(node);
 
-/** Tells the operator how to power a fenced machine on, with the ssh command if that can be derived from the fence. */
 export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice {
   if (ssh === undefined || (powerOn === undefined && !command.includes('stop')))
     return { message: 'Switch it on again.' };
@@ -34,7 +33,6 @@ export function powerOnAdvice({ ssh, command = [], powerOn }: FenceSpec): Advice
 
 const powerOnFailed = ({ powerFence }: NodeFacts): boolean => powerFence?.powerOnFailure !== undefined;
 
-/** Reports the controller's attempt to power a fenced machine on again. undefined if it has made none. */
 export function powerOnText({ memory, powerFence }: NodeFacts): string | undefined {
   if (powerFence?.powerOnFailure !== undefined)
     return `The controller has failed to switch it on again, so do that yourself. The reason: ${powerFence.powerOnFailure}`;
@@ -49,7 +47,6 @@ function nextStepAdvice(node: NodeFacts, fence: FenceSpec): Advice | string {
   return fence.ssh === undefined ? byItself : say`${byItself} ${powerOnAdvice(fence)}`;
 }
 
-/** True if the controller has powered the node on again, and the fence device reports "on". */
 const isBooting = (node: NodeFacts): boolean =>
   node.fence?.proof === 'PoweredOff' &&
   node.powerFence?.answer === 'on' &&

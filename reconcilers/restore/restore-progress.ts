@@ -39,6 +39,12 @@ type Step = (group: GroupFacts, restore: Restore) => StepResult;
 /**
  * Advances the running restore by at most one of its `steps` (docs/design/restore.md). `original` is the old primary, `to`
  * the node that loads the backup. `ahead` and `before` are backups of the old data, from before and after writes stopped.
+ * The steps run in one of three orders:
+ * - Normally, with the primary serving during Load: Prepare, Load, StopPrograms, SaveCurrent, Replicate.
+ * - With an older CLI, which takes no `ahead`: Prepare, StopPrograms, SaveCurrent, Load, Replicate.
+ * - After an earlier restore has lost the primary, so that `before` exists already: Prepare, Load, Replicate.
+ * A failure in an `abortable` step ends the restore. A later one, up to the commit, sets `failure` and rolls back:
+ * Replicate then returns to `original`, or if that has lost its data, goes back to Load with the backup `before`.
  */
 export function withRestore(group: GroupFacts): Status {
   const { status, now, wall } = group;

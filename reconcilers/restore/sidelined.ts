@@ -48,12 +48,13 @@ export function withReleasedNodes(group: GroupFacts): Status {
   });
   const isAccepted = primary.data !== undefined && isDataAccepted(group, primary.name);
   const isGivenUp = isOriginal(onlyCopy) && isLost && isAccepted;
+  // `onlyCopy` ends if the primary has moved, its lost data is given up, or another node has resynced or been chosen.
   const hasOnlyCopyEnded =
     onlyCopy?.node !== primary.name ||
     isGivenUp ||
     nodes.some((node) => node !== primary && isReleased(node));
   if (hasOnlyCopyEnded || onlyCopy === undefined) return withSidelined(status, remaining, undefined);
-  // A restarted Redis may change its replication ID again when its first replica connects.
+  // Keep a trusted copy's IDs current: a restarted Redis may change its replication ID when its first replica connects.
   const trusted = isAccepted || isIntact(group, onlyCopy) ? primary.data : undefined;
   return withSidelined(status, remaining, { ...onlyCopy, ...(trusted && holderAt(primary.name, trusted)) });
 }

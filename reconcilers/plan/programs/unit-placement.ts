@@ -21,7 +21,6 @@ import { whyNotRunUnits } from '../../primary/candidate.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isOrAre, stillStopping } from './unit-stop.ts';
 
-/** Plans to stop the group's systemd units on every node except `keep`. Skips nodes where they are already stopping. */
 export function stopElsewhere(
   { nodes, now, wall }: Pick<GroupFacts, 'nodes' | 'now' | 'wall'>,
   keep: NodeFacts,
@@ -64,7 +63,6 @@ export interface UnitStart {
   readonly blocked?: Finding;
 }
 
-/** Plans to start the idle units on `node`, the primary's. Returns `blocked` if a unit has to wait. */
 export function startUnitsOn(
   group: GroupFacts,
   node: NodeFacts,
@@ -151,7 +149,6 @@ const endedByWatchdog = (node: NodeFacts, unit: string): Finding => ({
   ...say`${unit} hung on ${node.name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, unit)}`,
 });
 
-/** Returns the fault of one program: a crash loop, Type=oneshot, or a kill by systemd's watchdog. */
 export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
   const loop = crashLoop([name], node);
   if (isResting(node.memory, name)) return loop;

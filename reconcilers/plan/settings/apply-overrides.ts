@@ -1,4 +1,8 @@
-/** Records, sets and restores overrides: the Redis settings that the controller changes for its own needs (overrides.ts). */
+/**
+ * Records, sets and restores overrides: the Redis settings that the controller changes for its own needs (overrides.ts).
+ * A lasting override ends when the node is released from its group, and a temporary one once it is no longer wanted.
+ * Status first records the user's original value: in `earlierSettings`, or as `earlier` in a `TemporaryValue`.
+ */
 import type { Status } from '../../../crd/status.ts';
 import type { Effect, RepairPlan } from '../../action.ts';
 import { fenceNamed, fenceSetting, fenceValues, hasWriteFence } from '../../facts/closed-to-writes.ts';
@@ -45,10 +49,10 @@ export function withOverrides(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
     if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
-  // Only a server that no controller has configured yet still shows the user's own values.
+  // A server shows the user's own values only until a controller, of this release or an older one, configures it.
   for (const node of group.nodes)
     if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
-      status = withEarlier(status, node.name, earlierValues(status, node));
+      status = withEarlier(status, node.name, userValues(status, node));
   // Keep the record of a temporary value while Redis may still have that value, or while it is wanted.
   const records = temporaryValues(status).filter(({ node: on, name, value }) => {
     const node = nodeOf(group, on);
@@ -68,7 +72,7 @@ export function withOverrides(group: GroupFacts): Status {
 }
 
 /** Returns the user's own values of the settings that we override. A value of ours never replaces a recorded one. */
-function earlierValues(status: Status, node: NodeFacts): Record<string, string> {
+function userValues(status: Status, node: NodeFacts): Record<string, string> {
   const values = { ...earlierSettingsOn(status, node.name) };
   for (const row of restorable) {
     const shown = temporaryOn(status, node.name, row.name)?.earlier ?? liveValue(node, row.name);
@@ -78,9 +82,10 @@ function earlierValues(status: Status, node: NodeFacts): Record<string, string> 
   return values;
 }
 
-/** True if this `min-replicas-to-write` is ours. The chart sets 1 on every pod, as earlier releases did on the primary. */
+/** True if Understudy set this `min-replicas-to-write`. Of our values, 1 (`fenced`) is one that a user may also set. */
 function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value: string): boolean {
   const fence = fenceNamed(value);
+  // The Redis chart sets 1 on every pod, and a node without a host counts as a pod. Older releases set 1 on the primary.
   return fence === 'fenced' ? host.state === 'none' || name === currentPrimary : fence !== undefined;
 }
 
@@ -99,28 +104,32 @@ export function restoredSettings(
     if (hasEnded && (liveValue(node, name) ?? value) === value) settings[name] = earlier;
   }
   if (state === 'managed') return settings;
-  const earlier = earlierSettingsOn(group.status, node.name);
+  const recorded = earlierSettingsOn(group.status, node.name);
   for (const row of restorable) {
     const { name, lasting } = row;
     const shown = settings[name] ?? (node.data === undefined ? lasting : liveValue(node, name));
     if (shown === undefined || !isOurValue(row, shown)) continue;
     if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
-    const value = safeValue(group, node, name, earlier?.[name] ?? lasting ?? fenceValues.off);
+    // Without a record, keep `lasting`. The write fence has no such value, and goes off: no controller would lift it.
+    const value = safeValue(group, node, name, recorded?.[name] ?? lasting ?? fenceValues.off);
     if (value !== undefined && value !== shown) settings[name] = value;
   }
   return settings;
 }
 
-/** Returns `earlier`, unless it would break clients or make a second primary writable: then 0, or undefined to keep ours. */
-function safeValue(group: GroupFacts, node: NodeFacts, name: string, earlier: string): string | undefined {
+/** Returns the value to restore, which is `original` unless that would do harm. undefined: our value stays. */
+function safeValue(group: GroupFacts, node: NodeFacts, name: string, original: string): string | undefined {
   const { primary, replica } = node;
+  // Without our value, a Redis 7 replica whose disk is failing would exit.
   if (name === ignoresDiskErrors && replica?.diskFailing === true) return undefined;
-  if (primary === undefined || (name !== fenceSetting && name !== maxLag)) return earlier;
+  if (primary === undefined || (name !== fenceSetting && name !== maxLag)) return original;
   const isTruePrimary =
     node.name === group.status.currentPrimary ||
     group.spec.nodes.every((one) => one.name === node.name || nodeOf(group, one.name).replica !== undefined);
+  // A second primary keeps its write fence, so that it does not become writable.
   if (hasWriteFence(primary) && !isTruePrimary) return undefined;
-  return name === fenceSetting && acknowledging(primary, 1) < Number(earlier) ? fenceValues.off : earlier;
+  // If the user's own fence needs more replicas than acknowledge now, it would refuse all writes. Turn it off instead.
+  return name === fenceSetting && acknowledging(primary, 1) < Number(original) ? fenceValues.off : original;
 }
 
 /** Plans CONFIG SET for the temporary values that are wanted, without saving them, and reverts those that no longer are. */

@@ -53,7 +53,6 @@ export function unsavedNodes(
 /** How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync. */
 const settleMs = 30_000;
 
-/** Whether a setting that may soon change again was changed a moment ago. */
 export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
   const { passingSetAt } = memory;
   return passingSetAt !== undefined && now - passingSetAt < settleMs;
@@ -101,7 +100,6 @@ export const skippedDetail = 'rewriteSkipped';
 /** Accompanies `unsavedDetail` if Redis named the error of the failed write, such as ENOSPC. */
 export const errnoDetail = 'errno';
 
-/** Notes in memory whether the node's config file is up to date after this action. */
 export function noteWrite(memory: Memory, action: Action, outcome: Outcome, at: number): Memory {
   if (!(savesFile(action) || defersSave(action)) || !('node' in action)) return memory;
   const note = (change: ConfigMemory): Memory => withNodeMemory(memory, action.node, change);

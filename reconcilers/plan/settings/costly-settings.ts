@@ -16,7 +16,10 @@ type Group = Pick<GroupFacts, 'spec' | 'status' | 'generation' | 'nodes'>;
 const costlySettings = ({ redis }: FailoverGroupSpec): [name: string, wanted: string][] =>
   Object.entries(redis.config).filter(([name]) => mayCost(name));
 
-/** Returns the fields for `status.settings`: the spec's value, and `edit` while an edit of it is yet to be applied here. */
+/**
+ * Returns the fields for `status.settings`. `wanted` is the spec's value, by which a later pass notices an edit. `edit` is
+ * set while the node has yet to get the edited value: `from` is the spec's old value, and `replaces` is the node's.
+ */
 export function editOnRecord(
   group: Group,
   { name: node, data }: NodeFacts,

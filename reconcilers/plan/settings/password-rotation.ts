@@ -8,7 +8,6 @@ import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { hasExpired } from '../../requests/accept.ts';
 import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 
-/** Time limit for adding or removing the password, in ms. */
 const stepTimeoutMs = 20_000;
 
 /** Returns the node's reply to the current step, if this controller has seen one. Sending the command again is harmless. */
@@ -87,7 +86,6 @@ type Nodes = readonly NodeFacts[];
 const nodesOnOldPassword = (nodes: Nodes): NodeFacts[] =>
   nodes.filter(({ data }) => data?.password === 'former');
 
-/** True if the node accepts another password besides the current one. */
 const hasExtraPassword = ({ data }: NodeFacts): boolean =>
   data?.password === 'both' || data?.password === 'accepted';
 
@@ -133,7 +131,6 @@ function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
 const keepFormerMs = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
   (spec.redis.auth?.keepFormerSeconds ?? 0) * 1000;
 
-/** Whether clients had enough time to switch to the new password. */
 function isRevokeDue(group: GroupFacts): boolean {
   const { startTime, formerUntil } = group.status.passwordRotation ?? {};
   if (startTime !== undefined && group.overrides.endFormerOf === startTime) return true;

@@ -73,7 +73,6 @@ function backupSource({ status }: GroupFacts): string | undefined {
 export const isBacklogNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
   backupSource(group) === node.name || isForSwitchover(group, node);
 
-/** Returns the backlog size during a large restore: a quarter of the backup's size, within the bounds. */
 export const restoreBacklog = (group: GroupFacts, node: NodeFacts): string | undefined =>
   backupSource(group) === node.name
     ? raisedSize(node, (group.status.restores?.open?.bytes ?? 0) / 4)
