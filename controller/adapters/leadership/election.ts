@@ -52,7 +52,6 @@ export class Election<Fault> {
   readonly #lease: LeasePort<Fault>;
   readonly #options: ElectionOptions<Fault>;
   readonly #times: ElectionTimes;
-  /** The lease as last seen, and when it was seen to change. */
   #lastSeen: SeenLease | undefined;
   #changedAt = 0;
   #reportedLeader = '';

@@ -14,7 +14,6 @@ export interface SeenLease {
 
 /** Stores the leader election's lease, with compare-and-swap writes. `read` and `write` reject with a `Fault`. */
 export interface LeasePort<Fault> {
-  /** Returns undefined if the lease does not exist. */
   read(timeoutMs: number): Promise<SeenLease | undefined>;
   /** Replaces the lease if it still has the version of `before`. Without `before`, creates it. */
   write(

@@ -26,11 +26,9 @@ export function list(answer: Answer | undefined): string[] {
     : [];
 }
 
-/** The text of a string answer; empty for any other. */
 export function textOf(answer: Answer | undefined): string {
   return answer !== undefined && 'value' in answer && typeof answer.value === 'string' ? answer.value : '';
 }
 
-/** The text of an error reply; empty for any other answer. */
 export const errorOf = (answer: Answer | undefined): string =>
   answer !== undefined && 'error' in answer ? answer.error : '';

@@ -75,7 +75,8 @@ export class ControllerList {
     if (failure !== undefined) return failure;
     const [count, listed] = reply.kind === 'answered' ? reply.answers.slice(-2) : [];
     const present = controllersIn(listed);
-    // All tripwires in the scan must still live. Another controller may have reconnected and claimed while its own lived.
+    // The scan is current only while every tripwire in it lives, not just ours. While another controller's tripwire lived,
+    // that controller may have reconnected and claimed from its own older scan, which does not show our tripwire.
     const isCurrent = scan?.found
       .filter(isTripwire)
       .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));
@@ -157,7 +158,7 @@ export class ControllerList {
     const found = controllersIn(listed);
     if (!found.some(({ id, name }) => id === tripwire.identity.id && name === this.#name)) return false;
     this.#scan = { found, recent: new Deadline(recentMs) };
-    // Redis closes a connection that is idle for `timeout` seconds.
+    // Redis closes a connection that is idle for `timeout` seconds, so send a command after half of that time.
     const touchMs = Math.min(Number(list(timeout)[1] ?? 0), 3_600) * 500;
     const touch = () => tripwire.run([['client', 'INFO']], longListMs);
     if (touchMs > 0 && tripwire.isOpen) this.#keepAlive = setInterval(touch, touchMs).unref();

@@ -3,7 +3,10 @@ import type { RedisData } from '../../../reconcilers/facts/observation.ts';
 import type { Secret } from '../../ports/secret.ts';
 import { type Answer, type Command, list } from './answers.ts';
 
-/** Accepted passwords. `only`: the current one. `both`: an old one too. `accepted`: others too. `former`: an old one. */
+/**
+ * Which passwords a node accepts. `former`: a previous one, but not the current one. `both`: both of those.
+ * `accepted`: the current one, and perhaps others that are not known as previous ones. `only`: just the current one.
+ */
 export type PasswordStanding = NonNullable<RedisData['password']>;
 
 export interface NodePasswordOptions {
@@ -55,7 +58,6 @@ export class NodePassword {
     return this.#username === undefined ? ['config', 'GET', 'requirepass'] : undefined;
   }
 
-  /** The command that lists the user's password hashes. */
   get getUserCommand(): Command {
     return ['acl', 'GETUSER', this.#username ?? 'default'];
   }

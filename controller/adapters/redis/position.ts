@@ -7,7 +7,6 @@ import { RedisReason } from './refusals.ts';
 /** Reads the offset, then the key counts, so those are no older. One INFO per section, since Redis 6.2 takes only one. */
 export const positionCommands: readonly Command[] = positionSections.map((section) => ['info', section]);
 
-/** Parses the replies to `positionCommands` into a server's role, replication ID, offset and key count. */
 export function positionIn(answers: readonly Answer[]): Reply<ReplicationPosition> {
   const info = parseInfo(answers.map(textOf).join(''));
   const position = positionOfInfo(info);

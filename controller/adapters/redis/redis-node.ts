@@ -171,7 +171,6 @@ export class RedisNode implements Required<RedisNodePort> {
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }
 
-  /** Tests a login over a new connection, and returns why it failed, if it did. The persistent one is untouched. */
   tryLogin(): Promise<NoAnswer | undefined> {
     return this.#held.tryLogin();
   }
@@ -180,7 +179,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#controllers.retryAfterScan(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
-  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`isFirstContact`). */
+  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`hasArrived`). */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;
@@ -353,7 +352,6 @@ export class RedisNode implements Required<RedisNodePort> {
       : outcome;
   }
 
-  /** Kills the running script or, if Redis's refusal says so, the running function. */
   async endScript(): Promise<Outcome> {
     const script = failureOf(await this.#held.once([['script', 'KILL']]));
     if (script?.message.includes('FUNCTION KILL') !== true) return script ?? { kind: 'done' };

@@ -9,7 +9,6 @@ import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import { CrashSuspicion } from './crash-suspicion.ts';
 import { GroupNames } from './group-names.ts';
 
-/** A group as its clients need to know it. */
 export interface ListedGroup extends Routes {
   readonly key: string;
   readonly name: string;
@@ -156,8 +155,8 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     for (;;) {
       const group = this.find(name);
       if (group === undefined || this.#canAnswerNow(group)) return group;
-      const isWithheld = group.isKnown && (group.primary ?? group.outgoing) === undefined;
-      const leftMs = Math.ceil(askedAt + (isWithheld ? maxMs : briefMs) - performance.now());
+      const hasNoFallback = group.isKnown && (group.primary ?? group.outgoing) === undefined;
+      const leftMs = Math.ceil(askedAt + (hasNoFallback ? maxMs : briefMs) - performance.now());
       if (leftMs <= 0) return group;
       await once(this.#changed, group.key, { signal: AbortSignal.timeout(leftMs) }).catch(() => undefined);
     }
@@ -220,7 +219,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     this.refresh(key);
   }
 
-  /** Reports the group's changes. A follower calls this when the group changes in its store. */
+  /** Wakes waiting queries, and emits the group's changes. A follower calls this when the group changes in its store. */
   refresh(key: string): void {
     const group = this.#listedGroup(key);
     if (group === undefined) return;
@@ -236,7 +235,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       this.emit('move', { group, from, to });
     }
     if (changedReplicas(group, entry).length === 0) return;
-    // Delay replica events: a change of primary takes replicas away for a moment only.
+    // Delay replica events, and restart the delay at a move: a change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
     entry.replicaTimer ??= setTimeout(() => this.#emitReplicas(key, entry), settleMs).unref();
   }
@@ -252,6 +251,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 }
 
+/** The replicas that need an event: those that have data but are in `down`, and those that have none but are not. */
 const changedReplicas = ({ readers }: Routes, { announced, down }: Entry): Routes['readers'] =>
   readers.filter(
     ({ name, hasData, isAnnounced }) => name !== announced && isAnnounced && hasData === down.includes(name),

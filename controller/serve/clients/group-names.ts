@@ -29,7 +29,11 @@ export class GroupNames {
     return [...new Set([...owned, stored.key])];
   }
 
-  /** The key of the group for which a name is reserved. That group may be gone, or no longer use the name. */
+  /**
+   * Returns the key of the group for which a name is reserved. That group may be gone, or no longer use the name.
+   * A group's key always means that group. Any other name stays with the owner recorded in status, or else in `#owners`.
+   * A name without a record goes to the first of the groups that ask for it (`rivals`).
+   */
   ownerOf(name: string): string | undefined {
     if (this.#store.get(name)?.key === name) return name;
     const holder = this.#store.get(this.#owners.get(name) ?? name);

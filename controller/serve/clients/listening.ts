@@ -14,7 +14,6 @@ export type Listen = (server: Server, address: ListenAddress) => Promise<void>;
 /** Room for every client that connects during a restart. */
 const backlog = 4_096;
 
-/** Makes the server listen on an address, or on a socket that is already listening. */
 export async function listenOn(server: Server, where: ListenAddress | Socket): Promise<void> {
   await once(server.listen(where, backlog), 'listening');
   // A connection that cannot be accepted must not crash the controller.

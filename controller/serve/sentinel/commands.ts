@@ -23,7 +23,7 @@ type Handler = (backend: SentinelBackend, client: SentinelClient, args: Args) =>
 const ok: Reply = { plain: 'OK' };
 const error = (message: string): Reply => ({ error: message });
 const noGroup = error('ERR No such master with that name');
-// Libraries take this code as a reason to ask the next Sentinel, and nil as a wrong name.
+// IDONTKNOW makes a client library ask the next Sentinel. A nil reply would tell it that the group's name is wrong.
 const noPrimary = error(
   'IDONTKNOW This controller knows of no primary that is safe to use. To see why, run on its machine: understudy status',
 );
@@ -74,7 +74,10 @@ const hello: Handler = async (backend, client, [version, ...more]) => {
 export const needsAuth = async (backend: SentinelBackend, client: SentinelClient): Promise<boolean> =>
   !client.hasPassword && (await backend.password()) !== undefined;
 
-/** Whether INFO shows `odown`. The primary's flags do not, since clients would then avoid a node that may work for them. */
+/**
+ * Whether INFO reports the group as `odown`: it has no primary, or the primary is unreachable. SENTINEL MASTER does not
+ * flag an unreachable primary as down, since clients would then avoid a node that may still work for them.
+ */
 const isDown = (directory: Directory, { key, primary, writeObstacle }: ListedGroup): boolean =>
   primary === undefined || (writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown');
 
@@ -105,9 +108,10 @@ const info: Handler = async ({ directory, version, peers }) => {
 };
 
 /**
- * How long a query waits for a new primary.
- * Most failovers take less than the brief wait. Each wait is shorter than a timeout that docs/clients.md gives a client: 1 s
- * for phpredis, 10 s for others. Predis gives up on an error from its last Sentinel, so a longer wait serves it better.
+ * How long a query waits for a new primary. Each limit is below a client timeout that docs/clients.md recommends.
+ * - `briefMs`, while the old primary can still be named: enough for most failovers, and below phpredis's 1 s.
+ * - `maxMs`, while the reply would be an error: below the other clients' 10 s. It is long because Predis gives up
+ *   when its last Sentinel returns an error.
  */
 const waitLimits: WaitLimits = { briefMs: 800, maxMs: 8_000 };
 
@@ -136,8 +140,8 @@ const namedPrimary: Handler = async (backend, _client, [name = '']) => {
 };
 
 /**
- * SENTINEL MASTERS names no group, so it waits for a primary only if there is just one group. It returns no error,
- * which redis-py would not retry, so the brief wait is enough.
+ * Answers SENTINEL MASTERS. A group without a primary is listed as down, because redis-py would not retry an error.
+ * With no error to avoid, the brief wait is enough. The query names no group, so it waits only if there is just one.
  */
 const allPrimaries: Handler = async (backend) => {
   const [only, second] = backend.directory.groups();

@@ -20,7 +20,6 @@ const noAddress: Endpoint = { host: '?', port: 0 };
 const redisOf = ({ spec }: ListedGroup, node: string): Endpoint | undefined =>
   spec.nodes.find(({ name }) => name === node)?.redis;
 
-/** The fields that Sentinel reports for every instance. */
 const instanceFields = (name: string, { host, port }: Endpoint, identity: string, flags: string): Fields => ({
   name,
   ip: host,
@@ -84,7 +83,6 @@ export const peerFields = ({ host, port }: Endpoint): Fields => ({
   'voted-leader-epoch': '0',
 });
 
-/** A Pub/Sub message about a move of the primary, or a change of a replica. */
 export interface PubSubEvent {
   readonly channel: string;
   readonly text: string;

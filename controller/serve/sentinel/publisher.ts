@@ -23,7 +23,7 @@ const isDiscovering = (client: Connection): boolean =>
 export class Publisher {
   readonly #directory: Directory;
   readonly #clients: ReadonlySet<Connection>;
-  /** The hosts that know of the last move, for `replayMs.ioredis`. */
+  /** The hosts that were connected at the last move, or learnt of it since. undefined: no move in `replayMs.ioredis`. */
   #notifiedHosts: Set<string | undefined> | undefined;
   readonly #notifiedTimer = setTimeout(() => {
     this.#notifiedHosts = undefined;

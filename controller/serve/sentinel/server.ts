@@ -15,7 +15,6 @@ import type { Reply } from './resp-reply.ts';
 const maxSubscriptions = 64;
 const maxChannelLength = 128;
 
-/** The subscription commands: which of the client's sets each changes, and whether it adds or removes. */
 const subscriptions = {
   SUBSCRIBE: { of: 'channels', adds: true },
   PSUBSCRIBE: { of: 'patterns', adds: true },
@@ -59,7 +58,7 @@ export class SentinelServer {
     return closed;
   }
 
-  /** At shutdown, closes a connection once idle. Libraries then just reconnect, but report a close before a reply. */
+  /** At shutdown, closes a connection only when idle. Libraries then just reconnect, but report an unanswered query. */
   #endIfClosing({ socket, connectedAt, isAnswering }: Connection): void {
     if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }
@@ -112,6 +111,7 @@ export class SentinelServer {
     if (change === undefined || (await needsAuth(this.#backend, client)))
       return [await answerCommand(this.#backend, client, args)];
     const set = client[change.of];
+    // Without arguments, an unsubscribe covers the whole set. If the set is empty, it gets one reply with a nil channel.
     const named: readonly (string | null)[] =
       channels.length > 0 ? channels : change.adds ? [] : set.size > 0 ? [...set] : [null];
     if (named.length === 0) return [{ error: `ERR wrong number of arguments for '${name}' command` }];

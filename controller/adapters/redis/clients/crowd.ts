@@ -33,7 +33,10 @@ function isOccasional(line: ClientLine): boolean {
 
 /**
  * Shortens one switchover of a primary with many clients. Only the active ones are killed before REPLICAOF, so that closing
- * the idle ones does not delay the promotion (docs/design/switchover.md#many-clients).
+ * the idle ones does not delay the promotion (docs/design/switchover.md#many-clients). The clients are listed three times:
+ * 1. Before CLIENT PAUSE, `of` picks the active ones from the full list.
+ * 2. With the pause, the first `noteReplies` records which of those are already blocked.
+ * 3. A round trip later, the second `noteReplies` finds the writers that the pause has blocked since. Those can wait.
  */
 export class Crowd {
   #active: readonly number[];

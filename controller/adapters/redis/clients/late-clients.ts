@@ -6,7 +6,7 @@ export const readCounters: readonly Command[] = [
   ['info', 'commandstats'],
 ];
 
-/** When (ms after the demotion) subscribers are disconnected again. Rarely, because one may have chosen the replica. */
+/** When (ms after the demotion) to disconnect all subscribers again. Only twice: some may use the replica on purpose. */
 const sweepsMs = [2_000, 10_000];
 /** After a long CLIENT LIST, the next one waits this long per client, to cap the traffic. */
 const waitPerClientMs = 10;
@@ -26,19 +26,21 @@ const isPublisher = (line: ClientLine): boolean =>
   /^s?publish$/.test(fieldOf(line, 'cmd')) && !hasFlag(line, /[MS]/);
 
 /**
- * Decides when to disconnect clients that a stale address has led back to a demoted primary. Many writers stay there
- * despite READONLY, and publishers and subscribers get no error at all. Times are in ms.
+ * Decides when to disconnect clients that a stale address has led back to a demoted primary. Times are in ms.
+ * - Many writers stay despite READONLY. So when INFO counts more refused writes, all clients are disconnected.
+ * - Subscribers get no error at all, so they are disconnected at fixed times, the sweeps.
+ * - Publishers get no error either. Until the last sweep, CLIENT LIST finds them if INFO counts more messages.
  */
 export class LateClients {
   readonly until: number;
   /** True if another controller demoted the node, or it restarted as a replica. Then only refused writes cause kills. */
   readonly isInherited: boolean;
-  /** When subscribers are still to be disconnected. The search for publishers ends with the last of these times. */
+  /** The times of the remaining sweeps. */
   #sweeps: readonly number[];
   #nextListAt = 0;
   #drops = 0;
   #nextDropAt = 0;
-  /** The INFO errorstats and commandstats text after the last disconnect. */
+  /** The baseline for changes: INFO errorstats and commandstats, as of the last disconnect of all clients. */
   #counters: string | undefined;
 
   constructor(demotedAt: number, how?: 'inherited') {
@@ -61,15 +63,15 @@ export class LateClients {
     this.#counters ??= counters;
     const hasChanged = (pattern: RegExp): boolean =>
       `${counters.match(pattern)}` !== `${this.#counters?.match(pattern)}`;
-    const subscribers = this.#sweeps.some((at) => at <= now);
+    const isSweepDue = this.#sweeps.some((at) => at <= now);
     this.#sweeps = this.#sweeps.filter((at) => at > now);
     const hasRefused = hasChanged(refusals) || (version.startsWith('Redis 6.') && hasChanged(failedScripts));
     if (hasRefused && now >= this.#nextDropAt) {
       this.#nextDropAt = now + (dropBackoffMs[this.#drops++] ?? windowMs);
       return 'all';
     }
-    const mayList = subscribers || (this.#sweeps.length > 0 && now >= this.#nextListAt);
-    return { subscribers, publishers: mayList && hasChanged(publications) };
+    const mayListClients = isSweepDue || (this.#sweeps.length > 0 && now >= this.#nextListAt);
+    return { subscribers: isSweepDue, publishers: mayListClients && hasChanged(publications) };
   }
 
   killPublishers(lines: readonly ClientLine[], now: number): Command[] {

@@ -19,7 +19,6 @@ export class GuardProbe {
   static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
 
   readonly options: GuardOptions;
-  /** The connection on which the permissions were confirmed. */
   #permittedOn: object | undefined;
   #probesLeft = 0;
   #users: Answer | undefined;
@@ -68,7 +67,6 @@ export class GuardProbe {
     this.#probesLeft = probesToSkip;
   }
 
-  /** Builds the guard's view from the last ACL LIST, from INFO, and from the CONFIG GET results in `settings`. */
   view(info: Answer | undefined, settings: ReadonlyMap<string, string>): GuardView {
     const masteruser = settings.get('masteruser');
     if (this.#users === undefined) return { isOn: isGuardUser(masteruser) };

@@ -92,8 +92,9 @@ interface Replies {
 }
 
 /**
- * Computes `GuardState.safe`. After a restart or ACL LOAD, the users in memory show what the files hold. A file exported
- * from ACL LIST includes the stamp, so a stamp with this run ID does not rule out a load.
+ * Computes `GuardState.safe`. That is normally the stored stamp. But after a restart or ACL LOAD, the users in memory show
+ * what the files hold: the current counts are safe if no replica is admitted, and otherwise `unsafeCount` forces a save.
+ * ACL LOAD affects only the ACL counts. Its own count reveals it, since a file exported from ACL LIST restores the stamp.
  */
 function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
   if (stored.runId !== current.runId)

@@ -69,14 +69,15 @@ export class ResyncGuard {
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#withState(async (state, run, hasAclFile, link) => {
-      const isAclChanged = on ? state.isAclFileDue : state.admitted.length > 0;
+      // With the guard on, the ACL file must admit no replica. With it off, the file must keep the admitted ones.
+      const isAclFileOutdated = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       // Restart a pending handshake: its old login would bypass the guard, and a new password stalls it until repl-timeout.
       const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
       const reply = await run([...this.#loginCommands(on, state.masterauthFor(on)), ...restart, ...stamp]);
       // An ACL file may be maintained by hand, so it is overwritten only where it must be.
-      isAclFileDue = isAclChanged && hasAclFile;
+      isAclFileDue = isAclFileOutdated && hasAclFile;
       if (reply.kind === 'done' && reply.value.some(isDenial)) this.#probe.noteDenial();
       return outcomeOf(reply);
     });

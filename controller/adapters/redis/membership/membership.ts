@@ -77,8 +77,9 @@ export class Membership {
   }
 
   /**
-   * Like `endpointOfIp`, but guesses, for when status is lost. A marked replica's primary must have been a node. A node with
-   * an IP address in the spec has had no other, unless the group has adopted a mark that was made for other addresses.
+   * Like `endpointOfIp`, but guesses, for when status is lost. A marked replica's primary must have been a node, so this
+   * picks another node with that port whose IP address may have changed. That is a node with a host name in the spec, or
+   * any node if the group has adopted a mark that was made for other addresses.
    */
   guessEndpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;

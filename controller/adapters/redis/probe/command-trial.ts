@@ -25,7 +25,6 @@ export class CommandTrial {
 
   #denied: readonly string[] = [];
   #renamed: readonly string[] = [];
-  /** The connection on which the last test was completed. */
   #testedOn: object | undefined;
   #acl: object | undefined;
   #probesLeft = 0;
@@ -46,7 +45,6 @@ export class CommandTrial {
     return this.#probesLeft < 0;
   }
 
-  /** Records the replies to the trial commands, in their order. */
   take(connection: object, acl: object | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
     // Discard the result after LOADING or BUSY, since the server has not checked the command then.

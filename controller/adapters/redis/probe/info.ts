@@ -90,7 +90,6 @@ export function parseInfo(text: string): Map<InfoField, string> {
   return fields;
 }
 
-/** The parts of a server's view that come from other commands than INFO. */
 export type NonInfoFacts = Pick<
   RedisData,
   | 'config'
@@ -299,6 +298,7 @@ export const positionSections: readonly string[] = ['replication', 'persistence'
 export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
+  // A replica that has discarded its state, but not yet its keys, has their offset only in `master_repl_offset`.
   const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info).keys > 0;
   const ownOffset = wireRole === 'slave' && !keptItsData ? uintOf(info, 'slave_repl_offset') : undefined;
   const offset = ownOffset ?? uintOf(info, 'master_repl_offset');

@@ -35,7 +35,6 @@ const sections = [
   'keyspace',
 ];
 
-/** Settings that every full probe reads besides the managed ones. */
 const alwaysReadSettings = [
   'replica-priority',
   'replica-announced',
@@ -237,7 +236,6 @@ function takesSeveralNames([info]: readonly Answer[]): boolean {
   return Number(version ?? 0) >= 7;
 }
 
-/** The settings in the answers to CONFIG GET. Settings that this server does not know are missing. */
 function shownSettings(answers: readonly Answer[]): ReadonlyMap<string, string> {
   const shown = new Map<string, string>();
   for (const answer of answers) {

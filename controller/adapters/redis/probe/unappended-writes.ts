@@ -28,6 +28,8 @@ function unappendedBytes(before: ServerView, after: ServerView): number {
   const appended = after.aofBytes - before.aofBytes;
   const missingBytes = after.offset - before.offset - appended;
   if (appended < 0 || missingBytes <= 0) return 0;
+  // The AOF has grown. The stream also carries PING and REPLCONF GETACK, so a gap that fits their sizes is no write.
   if (appended > 0) return mayBeOverhead(missingBytes) ? 0 : missingBytes;
+  // The AOF has not grown, so the gap counts as writes if the data has changed.
   return after.unsavedChanges === before.unsavedChanges ? 0 : missingBytes;
 }

@@ -53,6 +53,7 @@ export class WriteTrial {
       return view;
     }
     const isSuspect = this.#block !== undefined || this.#timeoutsInRow > 0 || view.diskFailing;
+    // `#nextTrial` counts down from `intervalMs`. A suspect primary is due once `suspectIntervalMs` of that has passed.
     const isDue = (this.#nextTrial?.left ?? 0) <= (isSuspect ? intervalMs - suspectIntervalMs : 0);
     const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);

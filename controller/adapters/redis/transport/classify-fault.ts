@@ -4,7 +4,6 @@ import { mostUrgent } from '../../../../reconcilers/findings/certificate.ts';
 import { firstError } from '../../../ports/error-code.ts';
 import { RedisReason } from '../refusals.ts';
 
-/** Every view of a Redis that gave no usable answer. */
 export type NoAnswer = Exclude<RedisView, { state: 'answers' }>;
 
 function errnoOf(cause: unknown): string | undefined {

@@ -35,7 +35,6 @@ type Result = readonly [error: Error | null, value?: unknown];
 
 type Settled = 'connected' | 'failed' | 'plain' | 'late';
 
-/** The part of `Connection` that is needed to send commands. */
 export interface Wire {
   readonly identity: ClientIdentity;
   isFormer: boolean;

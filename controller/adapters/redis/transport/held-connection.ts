@@ -36,7 +36,6 @@ export class HeldConnection {
     this.#options = { ...options, roundTrip: this.roundTrip, ...(secure && { secure }) };
   }
 
-  /** The connection that is open, or a new one, or why there is none. */
   async get(deadline: Deadline): Promise<Exclude<Opened, { kind: 'closed' }>> {
     for (let attempt = 1; ; attempt += 1) {
       if (this.#closed) return noConnection('this controller has closed its connection');

@@ -4,7 +4,6 @@ import { Deadline } from '../../time/deadline.ts';
 
 const timeoutMs = 1_000;
 
-/** Whether a TCP connection from this machine to the address opens within a second. */
 export function acceptsConnection({ host, port }: Endpoint): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const socket = connect({ host, port }, () => resolve(true)).on('error', () => resolve(false));
