@@ -8,7 +8,6 @@ export function firstFinding<Input>(checks: readonly Check<Input>[], input: Inpu
   return firstAmong(checks, (check) => check(input));
 }
 
-/** Runs one check on each input in order, and returns the first finding. */
 export function firstAmong<Input>(inputs: readonly Input[], check: Check<Input>): Finding | undefined {
   for (const input of inputs) {
     const finding = check(input);

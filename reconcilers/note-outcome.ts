@@ -29,7 +29,6 @@ const saveBusy = 'SaveBusy';
 /** Updates the planner's memory with the outcome of one executed action, for what the next probe cannot show. */
 export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, step: CompletedStep): Memory {
   const { endedAt } = step;
-  // A `record` action writes status. With `opens`, that write begins a change of primary.
   if (action.kind === 'record') {
     if (outcome.kind !== 'done') return outcome.kind === 'unknown' ? noteSent(memory, action) : memory;
     const { isChangeInDoubt, ...rest } = memory;
@@ -163,7 +162,6 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
   }
 }
 
-/** Notes that the units were asked to stop, and resets the backoff of their starts. */
 function noteStop(memory: Memory, { node, units }: EffectOf<'beginStop' | 'stopUnits'>, now: number): Memory {
   const { unitRuns = {} } = nodeMemory(memory, node);
   const stoppedRuns = Object.fromEntries(units.map((unit) => [unit, runAfterStop(unitRuns[unit], now)]));

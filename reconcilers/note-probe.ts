@@ -60,7 +60,6 @@ export function noteProbe(probed: GroupFacts): Memory {
   };
 }
 
-/** Updates the memory of each program's heartbeats. Absent in a group without heartbeats. */
 function heartbeatsNow(
   { spec, reports, memory, absences, nodes: all }: GroupFacts,
   primary: string | undefined,

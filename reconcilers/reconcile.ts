@@ -35,7 +35,6 @@ import { withTakeoverEpoch } from './transition/open-transition.ts';
 import { withProgress } from './transition/progress.ts';
 import { withoutFailedChange } from './transition/roll-back.ts';
 
-/** The result of one pass. */
 export interface Decision {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
@@ -121,7 +120,6 @@ function buildDecision(
   status: Status,
 ): Decision {
   const hasChanged = isWorthWriting(situation.status, status, situation.wall);
-  // Postpone the status write if nothing is planned and the difference may last only a moment.
   const defersWrite =
     hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const duePlan = withoutBackedOff(group, plan);

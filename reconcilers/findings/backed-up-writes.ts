@@ -29,6 +29,7 @@ function knownBackups({ restores, backups }: Status): KnownBackup[] {
   ];
 }
 
+/** True if a backup that reaches `upTo` goes beyond what survived: the old primary's last offset less the lost bytes. */
 const hasLostPartOf = ({ lastSeen, lostBytes = 0 }: TransitionRecord, upTo: Position): boolean =>
   lastSeen !== undefined &&
   lostBytes > 0 &&

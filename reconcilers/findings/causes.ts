@@ -97,6 +97,5 @@ const redundantWith: Partial<Record<Reason, Rule['follows']>> = {
   OldPrimaryHostSilent: onSameNode(Reason.HostUnusable),
 };
 
-/** Leaves out the obstacles to a failover that add nothing to their cause. */
 export const withoutRedundant = (all: readonly Finding[]): Finding[] =>
   all.filter(({ reason, subject = '' }) => !all.some((cause) => redundantWith[reason]?.(cause, subject)));

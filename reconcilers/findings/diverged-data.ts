@@ -81,7 +81,6 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   return joined(lines, '\n');
 }
 
-/** How long (ms) a DataDiscarded finding stays in status. */
 const listedMs = 3_600_000;
 
 /** Reports the nodes whose data this plan or a recent one overwrites, because `spec.divergedData.policy` is Discard. */

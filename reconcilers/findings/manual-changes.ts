@@ -15,7 +15,6 @@ import { temporaryValues } from '../plan/settings/override-record.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import type { Found } from './reported.ts';
 
-/** How long (ms) the finding stays in status. */
 const listedMs = 600_000;
 
 /** Changes on a node since the previous probe that no restart, edit or action of the controller explains. */
@@ -94,7 +93,6 @@ function adviceIfUndone(
   return undefined;
 }
 
-/** Manual changes that the controller undoes now, or has recently undone. */
 export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Found[] {
   const { nodes, status, now, wall } = group;
   const reason = Reason.ManualChangeUndone;
@@ -121,6 +119,7 @@ const subjectOf = (node: string, changed: string): string => `${node}/${changed}
 /** True if the operator has got what they wanted: the node is primary now, or `understudy hold` has stopped the unit. */
 function isAdviceObsolete({ spec, status, held, wall }: GroupFacts, { subject, until = '' }: Found): boolean {
   const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;
+  // `until` less `listedMs` is when the change was undone. If the primary has moved to that node since, all units count.
   const hasMovedSince = instantOf(wall, transition?.startTime ?? '') > instantOf(wall, until) - listedMs;
   const units = (hasMovedSince && transition?.to === primary ? spec.units : held).map(({ name }) => name);
   return ['role', ...units].some((name) => subject === subjectOf(primary, name));

@@ -7,7 +7,6 @@ const announcementMs = 20_000;
 
 /** Reports a node whose address leads to a foreign Redis, and a pod that is missing from spec.nodes. */
 export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[] {
-  // The "mark" is the group's ID, which each Redis carries in `masterauth`.
   const haveMoved = markOfMovedNodes({ status, nodes }) !== undefined;
   const findings: Finding[] = [];
   for (const { name, spec, redis } of nodes)

@@ -7,7 +7,6 @@ import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts'
 import { recordedFindings } from './current.ts';
 import type { Found } from './reported.ts';
 
-/** How long (ms) the finding stays in status. */
 const listedMs = 3_600_000;
 
 /** Reports nodes that recently ran programs at the same time as the primary, as a frozen machine does when it resumes. */

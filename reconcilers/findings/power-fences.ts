@@ -7,7 +7,6 @@ import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** Reports each power fence that is broken, misconfigured or slow, has failed a power-off, or hit the wrong node. */
 export const fenceFindings = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap((node) =>
     node.powerFence === undefined

@@ -98,7 +98,6 @@ const ranks: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, inf
 const rankOf = ({ severity, acknowledged }: ReportedFinding): number =>
   acknowledged === true ? 3 : ranks[severity];
 
-/** Drops later duplicates, and sorts by severity, with acknowledged findings last. */
 export const sortedFindings = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
   findings
     .filter((one, at) => findings.findIndex((other) => isSameFinding(one, other)) === at)

@@ -15,6 +15,7 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
   if (unwritable !== undefined)
     return { reason: Reason.ConfigFileNotWritten, ...say`${notWrittenAdvice(node, unwritable)}` };
   // A controller that has just started has not tried yet, so the previous controller's finding still counts.
+  // Only the first unsaved node inherits it, because the fallback below, FailoverReady, has the message of just one node.
   if (saved === true || status.configNotSaved?.[0] !== node.name) return undefined;
   const reason = Reason.ConfigFileNotWritten;
   const recorded = carriedOver(status, node.name, reason, `${node.name}'s config file is not written.`);

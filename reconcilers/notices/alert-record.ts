@@ -1,6 +1,10 @@
 /**
- * Runs the life cycle of alerts: pending, firing, updated, resolved. They are stored in `status.notices.troubles`, where
- * `as` is the last notification sent, `told` the sinks that got it, and `wellSince` the time when the findings cleared.
+ * Runs the life cycle of alerts. They are stored in `status.notices.troubles`, where `as` is the last notification sent,
+ * `told` the sinks that got it, and `wellSince` the time when the findings cleared. Each pass takes one step per alert:
+ * - It has findings (`firingStep`): it is sent after a grace period, and again if it changes.
+ * - Its findings cleared before it was sent (`unsentStep`): it is remembered for a while, then dropped.
+ * - They cleared after it was sent (`resolvingStep`): its `reason` is '', and it is resolved unless they return soon.
+ * `reasonSince` starts the grace period. Once the alert is sent, it equals `since` until the findings change.
  */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
@@ -53,7 +57,6 @@ interface Step {
   readonly draft?: Draft;
 }
 
-/** Returns the alert records after this pass, and the notifications that are due. */
 export function alertsAfter(
   context: Context,
   groupByAlert: (findings: readonly ReportedFinding[]) => ActiveAlerts = alertsIn,
@@ -103,7 +106,7 @@ function activeRecord(
   return { ...entry, reason, since, reasonSince: afterGap(known.reasonSince) };
 }
 
-/** Notes when a sent alert began to differ from its notification. Until then, reasonSince equals since. */
+/** Sets `reasonSince` to now when a sent alert first differs from its notification. Later passes keep that time. */
 const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
@@ -207,6 +210,7 @@ function isDeferred(
   const isOutage = findings.some(
     (one) => one.severity === 'critical' && one.reason !== Reason.PeerControllerMissing,
   );
+  // A lesser problem waits if the sink has an alert of this incident, or has had two messages about it already.
   if (!isOutage) return alerts.length > 0 || sink.sent >= 2;
   const { severity, alert } = known.told?.includes(name) ? (known.as ?? {}) : {};
   return (

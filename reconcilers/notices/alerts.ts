@@ -22,7 +22,6 @@ export interface Topic {
   readonly resolvedTitle?: string;
 }
 
-/** A standby with one of these is down, or does not replicate. */
 export const standbyDownReasons: readonly string[] = [
   Reason.CandidateUnreachable,
   Reason.CandidateNotReplica,

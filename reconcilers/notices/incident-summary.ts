@@ -99,7 +99,6 @@ interface IncidentEvent {
   readonly loss: string;
 }
 
-/** Returns the incident's changes of primary and other outages, oldest first. */
 function eventsOf(
   { outages }: Incident,
   { wall }: Context,

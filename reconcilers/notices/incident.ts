@@ -127,7 +127,10 @@ function newIncident(
   };
 }
 
-/** Whether this sink gets the event now. Otherwise it is left to the summary. */
+/**
+ * Whether a person's sink gets the event now, before the summary. A change of primary is always sent, and each fault
+ * once. Lost writes are sent only as the sink's first or second message, and a consequence or aftermath only as its first.
+ */
 function isSentNow(
   { part, id }: Pick<News, 'part'> & Pick<IncidentEvent, 'id'>,
   name: string,

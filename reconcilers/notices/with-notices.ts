@@ -54,7 +54,6 @@ export function withNotices(
   return withInternal({ ...rest, notices }, { reminders, incident: details });
 }
 
-/** Returns a one-time notification for each event between two versions of status. */
 export const changeNotices = (
   before: Status,
   after: Status,

@@ -124,7 +124,6 @@ const minReportedSeconds = 5;
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
 
-/** How long programs and writes were down in the last outage, as clauses. */
 export function outageDowntime(status: Status): string[] {
   const { outage } = status;
   const handovers = changesInOutage(status)
@@ -224,7 +223,8 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const at = (time: string | undefined) => secondsInto(outage, time);
   const decided = at(startTime) ?? detectSeconds;
   const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
-  // Count back from when writes resumed, because a controller that takes over a change times its steps from the takeover.
+  // `fenceSeconds` and `promoteSeconds` count from `base`. Find it by counting back from when writes resumed, because a
+  // controller that takes over a change times its steps from the takeover.
   const resumed =
     kind === 'Failover' && (outage?.writesStopTime ?? '') <= record.completionTime
       ? at(outage?.writesResumeTime)
@@ -249,7 +249,6 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
     .sort((one, other) => one.seconds - other.seconds);
 }
 
-/** Describes the lost writes, and where a snapshot with them is kept. */
 export function lossTexts(record: TransitionRecord): string[] {
   const isUnknown = record.lostBytes === undefined && record.kind === 'Failover';
   const unknown = isUnknown
@@ -270,6 +269,7 @@ function missedTexts({ disconnectedSubscribers: count }: TransitionRecord): stri
   return [`${who} had to reconnect, and may have missed messages`];
 }
 
+/** Words the loss by its certainty: exact, or else a lower bound. In a failover without `lostBytesKnown`, an estimate. */
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
   const bytes = `${countText(lostBytes, 'byte')} of writes`;

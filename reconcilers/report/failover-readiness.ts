@@ -283,7 +283,6 @@ const checks: readonly Checks<Failover>[] = [
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : missingFencing(place))),
 ];
 
-/** Returns everything that would keep a failover from succeeding now. */
 export function everyObstacle(group: GroupFacts, from: NodeFacts | undefined): readonly Finding[] {
   let all: readonly Finding[] = [];
   for (const check of checks) {

@@ -27,21 +27,21 @@ export const missingFencing: Check<Place> = ({ group, node }) => {
   const sameMachine = controllerOnPrimary(group.nodes, node);
   if (spec === undefined || spec.local !== undefined || sameMachine !== undefined) return sameMachine;
   if (isDependable(node.powerFence)) return undefined;
-  const missing = (group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutPowerFence)(
-    group,
-    node,
-  );
-  return missing && (fenceFault(group, node) ?? missing);
+  const findObstacle = group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutPowerFence;
+  const obstacle = findObstacle(group, node);
+  // If the node has a power fence that is faulty, report that instead: a working one would remove the obstacle.
+  return obstacle && (fenceFault(group, node) ?? obstacle);
 };
 
 /** Finds an unreachable node that may still be the primary's replica. With two nodes, none is left to promote anyway. */
 function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
-  const missing = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
-  if (missing === undefined) return undefined;
-  const message = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${missing} does not answer and might still be its replica. Bring ${missing} back, or remove it from spec.nodes.`;
-  return { reason: Reason.FencingMissing, subject: missing, message };
+  const unreachable = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
+  if (unreachable === undefined) return undefined;
+  const message = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${unreachable} does not answer and might still be its replica. Bring ${unreachable} back, or remove it from spec.nodes.`;
+  return { reason: Reason.FencingMissing, subject: unreachable, message };
 }
 
+/** With `fencing: Required` and no dependable power fence, the proof must come from the lease, which needs a watchdog. */
 function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
@@ -68,22 +68,23 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   if (units.length > 0 || failover.lease === 'Always')
     return 'Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.';
   const more = failover.leaseSeconds === 0 ? ', and remove leaseSeconds: 0' : '';
+  // "Both cases" are in the sentence that `withoutPowerFence` puts first: the machine fails, or it is cut off.
   return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
 }
 
 /** Returns why the lease may prove nothing: the watchdog stops nothing while any replica, even unseen, acknowledges. */
 function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
-  const missing = missingNode(othersThan(group.nodes, node));
-  if (missing !== undefined) {
-    const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${missing} does not answer, and as its replica might keep its lease alive. Bring ${missing} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
-    return { reason: Reason.FencingMissing, subject: missing, message };
+  const unreachable = missingNode(othersThan(group.nodes, node));
+  if (unreachable !== undefined) {
+    const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${unreachable} does not answer, and as its replica might keep its lease alive. Bring ${unreachable} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
+    return { reason: Reason.FencingMissing, subject: unreachable, message };
   }
-  // The lease counts only while every other Redis answers (`aloneSince`), so even a stopped Redis blocks the proof.
-  const unseen = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
-  if (unseen !== undefined && group.spec.units.length > 0) {
-    const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${unseen}, or remove ${unseen} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
-    return { reason: Reason.FencingMissing, subject: unseen, message };
+  // A Redis that is known to be stopped blocks the programs too: `unitsEndedInMs` (fencing/lease.ts) needs all to answer.
+  const stopped = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
+  if (stopped !== undefined && group.spec.units.length > 0) {
+    const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${stopped}, or remove ${stopped} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
+    return { reason: Reason.FencingMissing, subject: stopped, message };
   }
   if (!mayWriteAfterExpiry(node)) return undefined;
   const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;

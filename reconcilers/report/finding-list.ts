@@ -108,7 +108,6 @@ const checks: readonly Check[] = [
 export function findingList(pass: Pass, conditions: readonly ConditionType[]): Found[] {
   const found: Found[] = [];
   for (const { keeps, find } of checks) {
-    // Skip the checks of conditions that this group does not have.
     const result = keeps === undefined || conditions.includes(keeps) ? find(pass, found) : undefined;
     if (result === undefined) continue;
     for (const one of 'reason' in result ? [result] : result)

@@ -27,6 +27,7 @@ export function hungUnitsStatus(
   const unitsToStop = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
+  // An entry records the remedies tried so far (`restarts`, `moved`), and outlasts the fault until `hasRecovered`.
   return spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);

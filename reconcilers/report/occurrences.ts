@@ -228,6 +228,7 @@ function lossRecount({ lastTransition: known }: Status, after: Status): Occurren
 export const fromToText = ({ from, to }: { from?: string | undefined; to: string }): string =>
   from === undefined ? `to ${to}` : `from ${from} to ${to}`;
 
+/** Notifies a recount only if it adds an exact count, the first known loss or a snapshot. `known` is the old record. */
 function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;

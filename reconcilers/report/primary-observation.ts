@@ -63,7 +63,10 @@ export function isObservationDue(before: Status, after: Status, wall: Wall): boo
   return instantOf(wall, seen.time) - instantOf(wall, known.time) >= intervalMs(known, synced, wall);
 }
 
-/** Backs off (1, 2, 4 s … 1 h) without keeping state: each gap is how long the replicas were missing at the last write. */
+/**
+ * Returns the wait until the next status write. It equals how long the replicas had been missing when the stored position
+ * was observed, so it doubles each time (1, 2, 4 s … 1 h) without keeping state.
+ */
 function intervalMs(known: LastSeen, { lastTransitionTime: since }: Condition, wall: Wall): number {
   const noReplicaMs = instantOf(wall, known.time) - instantOf(wall, since);
   return Math.min(maxIntervalMs, Math.max(minIntervalMs, noReplicaMs));

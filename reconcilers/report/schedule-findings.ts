@@ -22,7 +22,6 @@ export function withBackup(group: GroupFacts): Status {
   return { ...status, backups: withFields(backups ?? {}, { open }) };
 }
 
-/** Returns the finding for the BackupsGood condition: the last backup failed, or the last good one is too old. */
 export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
   const command = understudy(group, 'backup');
@@ -36,7 +35,6 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
   return { reason: Reason.BackupOverdue, ...advice };
 }
 
-/** Returns the finding for the DrillsPass condition: the last drill failed, or the last good one is too old. */
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   const { last, lastPassTime, since } = group.status.drills ?? {};
   const command = understudy(group, 'drill', 'switchover');

@@ -10,7 +10,6 @@ import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
 import { outdatedPrograms, type WhyKept } from '../plan/programs/outdated-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** The Python line with which a program waits at its gate. */
 const gateLine = `open(os.environ.get("UNDERSTUDY_GATE", os.devnull)).read()`;
 
 function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
@@ -64,11 +63,9 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   };
 }
 
-/** Returns a finding if a warm program has no gate on the node, or did not wait at it. */
 export const whyNoGate = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
   firstAmong(warmUnits(group, node), (unit) => gateFault(group, node, unit));
 
-/** Returns a finding if a warm program on the standby has a gate fault, keeps crashing, or has loaded outdated code. */
 export const whyNotWarm = (group: GroupFacts, node: NodeFacts): Finding | undefined =>
   firstAmong(
     warmUnits(group, node),

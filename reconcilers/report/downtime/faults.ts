@@ -77,8 +77,8 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lossFault(analysis.reason);
   // Check the write fence (`min-replicas-to-write`) directly: it is lifted before a test write could detect it.
-  const isFirstAnswer = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
-  if (isFenced(primary.data) && (isFirstAnswer || lacksWrites(pass.before.outage)))
+  const isBackAfterGap = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
+  if (isFenced(primary.data) && (isBackAfterGap || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
   const block = lastingBlock(primary, pass, lacksWrites(pass.before.outage) ? 0 : briefBlockSeconds);
   if (block === undefined) return undefined;
@@ -97,7 +97,10 @@ function whyLost({ data, host }: NodeFacts): string {
     : Reason.PrimaryProcessDead;
 }
 
-/** When (ms) the primary was last alive. Replicas know better than a controller that was cut off or not probing. */
+/**
+ * When (ms) the primary was last alive: normally, when it stopped answering probes. Its replicas' last contact counts
+ * instead if that is clearly later (the controller was cut off), or clearly earlier while the controller was not probing.
+ */
 export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const { nodes, before, now, wall } = pass;
   const { name, memory } = primary;

@@ -79,6 +79,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   const since = isRestart && justResumed(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
   outage = outageForFault(pass, outage, { ...stop, since });
   const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
+  // Add the stop, unless the outage has a write stop that covers it. If that is its only one, its start may move back.
   const isStopRecorded = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
   if (!isStopRecorded) outage = withWriteStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
@@ -115,7 +116,10 @@ function withUnseenResume({ before, wall }: Pass, open: Outage, until = 0): Outa
   return { ...open, writesResumeTime: stamp(wall, at), atLeast: true };
 }
 
-/** Begins, updates or ends the outage according to this probe. */
+/**
+ * Advances the outage by one probe. A write or program fault opens it. Its write stop ends when a settled primary accepts
+ * writes, and a later write fault adds another. Once the programs have no fault either, `withRecovery` can end the outage.
+ */
 function advanceOutage(pass: Pass): Outage | undefined {
   const { before, verdict, now, wall } = pass;
   // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
@@ -143,6 +147,7 @@ function advanceOutage(pass: Pass): Outage | undefined {
   const hasLiftedFence =
     openedAt >=
     Math.max(instantOf(wall, open.writesStopTime ?? open.startTime), primary.memory.run?.since ?? 0);
+  // If observed, writes resumed at the promotion, or else at the lift of the write fence, or else at this probe.
   const resumed = isResumeUnseen
     ? withUnseenResume(pass, open)
     : { ...open, writesResumeTime: stamp(wall, promotedAt ?? (hasLiftedFence ? openedAt : pass.begunAt)) };

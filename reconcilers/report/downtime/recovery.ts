@@ -21,6 +21,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
     outage.unitsStartTime === undefined &&
     unitRuns?.[unit]?.upSince === now &&
     isHostBack(pass, primary.name);
+  // When (ms) the program began to work. For a warm program that is when its gate opened, not when its unit started.
   const startOf = (unit: string): number => {
     const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
     if (isStartUnseen(unit)) return age === undefined ? resumedAt : now - age * 1000;
@@ -74,9 +75,9 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   if (beats.some(Number.isNaN)) return withStartTime;
   const end = isJustHeld ? now : Math.max(resumedAt, ...starts, ...seenBeats);
   // `relapsed` means that a program exited again soon after its start. A heartbeat or `recoveryMs` of uptime clears it.
-  const { relapsed: _relapsed, ...proven } = withStartTime;
+  const { relapsed: _relapsed, ...withoutRelapse } = withStartTime;
   return {
-    ...(beats.length > 0 || now - end >= recoveryMs ? proven : withStartTime),
+    ...(beats.length > 0 || now - end >= recoveryMs ? withoutRelapse : withStartTime),
     ...(seenBeats.length === 0 ? {} : { heartbeatTime: stamp(wall, Math.max(...beats)) }),
     endTime: stamp(wall, end),
   };

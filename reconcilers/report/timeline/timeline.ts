@@ -89,7 +89,7 @@ function trimToLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
 export function completeAfter({ events = [], history = [] }: Status): string | undefined {
   const [first] = events;
   if (first === undefined) return undefined;
-  // Each occurrence takes one ID, whether it is listed or counted.
+  // Each occurrence takes one ID, listed or counted. So if the counts add up to the last ID, nothing was trimmed.
   if (events.reduce((sum, { count = 1 }) => sum + count, 0) === events.at(-1)?.id) {
     // Earlier releases recorded changes of primary, but no events.
     const beganLate = history.some(
