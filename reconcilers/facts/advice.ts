@@ -8,13 +8,11 @@ export const theController = 'the controller';
 
 export const runOn = (on: string, ...args: string[]): Remedy => ({ on, args });
 
-/** Formats a remedy as a shell command, ready to paste. */
 export const printed = ({ args, andThen }: Remedy): string =>
   andThen === undefined ? commandLine(args) : `${commandLine(args)} && ${commandLine(andThen)}`;
 
 type Part = string | number | Remedy | Advice;
 
-/** Concatenates the parts and collects their remedies. */
 export function joined(parts: readonly Part[], separator = ''): Advice {
   const remedies: Remedy[] = [];
   const texts = parts.map((part) => {

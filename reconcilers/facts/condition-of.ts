@@ -19,7 +19,6 @@ type Policy = Pick<FailoverGroupSpec, 'units' | 'failover'>;
 export const needsStopProof = ({ units, failover }: Policy): boolean =>
   units.length > 0 && failover.fencing === 'Required';
 
-/** True if `FailoverReady` is false for these reasons only. */
 export function isBlockedOnlyBy(status: Report, reasons: readonly string[]): boolean {
   const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
   return [conditionOf(status, 'FailoverReady'), ...obstacles].every((one) =>

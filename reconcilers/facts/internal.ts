@@ -8,6 +8,5 @@ export function withInternal(status: Status, fields: Internal): Status {
   return withFields(status, { internal: Object.keys(internal).length === 0 ? undefined : internal });
 }
 
-/** Returns the fault with this reason that the last pass recorded for the node, if any. */
 export const faultOn = ({ internal }: Status, node: string, reason: Fault['reason']): Fault | undefined =>
   internal?.faults?.find((one) => one.node === node && one.reason === reason);

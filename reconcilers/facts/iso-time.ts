@@ -1,4 +1,3 @@
-/** Formats a time in ms as RFC 3339. It reads no clock. */
 export function isoTime(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }

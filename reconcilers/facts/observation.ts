@@ -20,7 +20,6 @@ export interface AttachedReplica {
   readonly lagSeconds: number;
 }
 
-/** Counts the primary's replicas that are online and have acknowledged within `seconds`. */
 export const acknowledging = ({ replicas }: PrimaryView, seconds: number): number =>
   replicas.filter(({ state, lagSeconds }) => state === 'online' && lagSeconds <= seconds).length;
 
@@ -186,7 +185,6 @@ export interface ReplicaView extends RedisData {
 /** The observation of a usable Redis, whatever its role. */
 export type ServerView = PrimaryView | ReplicaView;
 
-/** The address that a replica is set to replicate from, as host:port. */
 export const addressOf = ({ of }: ReplicaView): string => `${of.host}:${of.port}`;
 
 /** Whether a config file with this `replicaof` gives the server the role that it has now. */
@@ -424,7 +422,6 @@ export interface NodeObservation {
   readonly isDnsUnreachable?: boolean;
 }
 
-/** The latest reading of a program's heartbeat source. */
 export interface HeartbeatView {
   readonly unit: string;
   readonly readAt: number;
@@ -461,7 +458,6 @@ export type RehearsalView =
     }
   | { readonly problem: string };
 
-/** The delivery results of a sink (spec.notify). */
 export interface SinkReport {
   /** Messages that have arrived, by id. */
   readonly delivered?: readonly number[];
@@ -479,7 +475,6 @@ export interface DrillProbe {
   readonly clientProblem?: string;
 }
 
-/** The result of a scheduled backup. */
 export interface BackupReport {
   readonly time: string;
   readonly id?: string;

@@ -17,7 +17,6 @@ export function podNamedBy(host: string): PodName | undefined {
   return name === undefined ? undefined : { name, service, namespace };
 }
 
-/** Returns the cluster domain: the part of a pod's host name after `.svc.`. */
 export const domainIn = (host: string): string | undefined =>
   /^(?:[^.]+\.){3}svc\.(.+?)\.?$/.exec(host)?.[1]?.toLowerCase();
 

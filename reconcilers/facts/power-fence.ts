@@ -60,7 +60,6 @@ function targetsOf({ agent, ssh, command, confirm }: FenceSpec): readonly string
   return [JSON.stringify([place, command]), JSON.stringify([place, confirm?.command, confirm?.stdout])];
 }
 
-/** The other nodes whose fences switch or ask about the same machine as this one's. */
 export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpec, 'nodes'>): string[] {
   const nodeFence = nodes.find((node) => node.name === name)?.fence;
   const targets = nodeFence === undefined ? [] : targetsOf(nodeFence);

@@ -17,7 +17,6 @@ export function processEvidence(host: HostView): ProcessEvidence | undefined {
     : unitEvidence(host.redisUnit);
 }
 
-/** Whether the host says that no process of Redis's unit is left. */
 export function hasUnitEnded(host: HostView): boolean {
   const says = processEvidence(host);
   return says === 'crashed' || says === 'stoppedCleanly';
@@ -54,7 +53,6 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   return unit.restarts > 0 ? 'crashed' : 'processThere';
 }
 
-/** Returns Redis's unit if it is down and the port is closed. */
 export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
@@ -131,5 +129,6 @@ export function cpuNow(
   // No probe saw the work begin, but it has lasted at least as long as the CPU time that it used.
   if (before.answered === true && elapsedMs >= longIdleMs)
     return { ...sample, worksSince: now - (seconds - before.seconds) * 1000 };
+  // Work after a long idle time is a new command. After a short one, the same command goes on.
   return before.at - idleSince >= longIdleMs ? { ...sample, worksSince: before.at } : sample;
 }

@@ -21,7 +21,6 @@ export function scheduleInForce<T extends RecordedSchedule>(
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
-/** Returns status with the field `name` set to `outcome`, or removed if that is undefined. */
 export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'restores'>(
   status: Status,
   name: K,

@@ -40,7 +40,10 @@ export interface Decided {
 
 const never = Number.NEGATIVE_INFINITY;
 
-/** Gives the same decision as a full pass, but skips the planner while its inputs cannot change the result. */
+/**
+ * Gives the same decision as a full pass. Only a changed input or a timer can change a decision, so the planner is skipped
+ * while the inputs differ only harmlessly, and a look-ahead (`isQuietAt`) has shown that no timer fires.
+ */
 export function decideOrSkip(situation: Situation, rest: Rest | undefined): Decided {
   const reused = rest && reusedDecision(situation, rest);
   if (rest !== undefined && reused !== undefined)

@@ -17,11 +17,11 @@ export interface Reader {
   readonly priority: number;
 }
 
-interface Source {
+interface Context {
   readonly spec: FailoverGroupSpec;
   /** undefined: no primary answers. */
   readonly primary: PrimaryView | undefined;
-  /** The replica had the data at the previous probe, or when its primary last answered. */
+  /** The replica's `hasData` was true in the previous result, or status records it as in sync. */
   readonly hadData: boolean;
 }
 
@@ -32,8 +32,8 @@ export function readersOf(
   primaryName: string | undefined,
   before: readonly Reader[] = [],
 ): readonly Reader[] {
-  const source = roles.find(({ name }) => name === primaryName)?.view;
-  const primary = source?.role === 'primary' ? source : undefined;
+  const primaryView = roles.find(({ name }) => name === primaryName)?.view;
+  const primary = primaryView?.role === 'primary' ? primaryView : undefined;
   return roles
     .filter(({ name }) => name !== primaryName)
     .map((node) => {
@@ -41,12 +41,12 @@ export function readersOf(
       const replica = view?.role === 'replica' ? view : undefined;
       const settings = status.nodes?.find((one) => one.name === name);
       const hadData = recorded?.inSync === true || before.some((one) => one.name === name && one.hasData);
-      const options = { spec, primary, hadData };
-      const holdsData =
-        view === undefined ? unreachableHasData(node, options) : replica && hasData(replica, options);
+      const context = { spec, primary, hadData };
+      const isFresh =
+        view === undefined ? isFreshByReports(node, context) : replica && isFreshByProbe(replica, context);
       return {
         name,
-        hasData: holdsData === true && !isSidelined(status, name) && recorded?.integrity?.fault === undefined,
+        hasData: isFresh === true && !isSidelined(status, name) && recorded?.integrity?.fault === undefined,
         isLinked: (replica?.link ?? recorded?.linkStatus) === 'up',
         lagBytes: replica && primary ? lagBytes(replica, primary) : (recorded?.lagBytes ?? 0),
         isAnnounced: (view === undefined ? settings?.unannounced : view.isUnannounced) !== true,
@@ -55,8 +55,8 @@ export function readersOf(
     });
 }
 
-/** True if the replica may serve reads. It still may during a short break in its link, and while no primary answers. */
-function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): boolean {
+/** True if the replica's data is fresh enough for reads. It stays so in a short link break, and while no primary answers. */
+function isFreshByProbe(replica: ReplicaView, { spec, primary, hadData }: Context): boolean {
   const { link, linkDownSeconds, replicationId } = replica;
   if (link === 'up')
     return primary === undefined
@@ -68,7 +68,7 @@ function hasData(replica: ReplicaView, { spec, primary, hadData }: Source): bool
 }
 
 /** For a replica that this controller cannot reach, status or the primary's list of replicas decides. */
-function unreachableHasData({ name, recorded }: NodeRole, { spec, primary, hadData }: Source): boolean {
+function isFreshByReports({ name, recorded }: NodeRole, { spec, primary, hadData }: Context): boolean {
   // Status has a lag only for a replica with the primary's replication ID.
   if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;
   const isAttached = primary?.replicas.some(

@@ -110,20 +110,24 @@ function promotedTarget(
   return isReplaced && roleOf(roles, to) === 'primary' ? to : undefined;
 }
 
-/** Returns the last known primary or, if the observed roles show that exactly one other node has replaced it, that node. */
+/**
+ * Returns the last known primary, or the one other primary that has replaced it. Normally a primary is replaced only once it
+ * is a replica, and a failover leaves none. With `goesByRoles`, an unreachable primary can be replaced too.
+ */
 function incumbentPrimary(
   status: Status,
   roles: readonly NodeRole[],
   { goesByRoles, before }: { readonly goesByRoles: boolean; readonly before: Routes | undefined },
 ): string | undefined {
   const { transition, currentPrimary } = status;
-  const isReplaced = transition !== undefined && !isPlanned(transition) && transition.to !== currentPrimary;
-  const isNewer = goesByRoles && before !== undefined && before.epoch >= epochOf(status);
-  const last = (isNewer ? before.primary : undefined) ?? (isReplaced ? undefined : currentPrimary);
+  const inFailover = transition !== undefined && !isPlanned(transition) && transition.to !== currentPrimary;
+  const isRouteCurrent = goesByRoles && before !== undefined && before.epoch >= epochOf(status);
+  const last = (isRouteCurrent ? before.primary : undefined) ?? (inFailover ? undefined : currentPrimary);
   const lastNode = roles.find(({ name }) => name === last);
   const mayBePrimary = lastNode !== undefined && lastNode.role !== 'replica';
-  if (!goesByRoles && (mayBePrimary || isReplaced)) return last;
+  if (!goesByRoles && (mayBePrimary || inFailover)) return last;
   if (lastNode?.role === 'primary') return last;
+  // While `last` may still be a primary, neither a fenced node nor a known extra primary counts as its successor.
   const [other, second] = roles.filter(
     ({ name, role, isFenced }) =>
       role === 'primary' && !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),

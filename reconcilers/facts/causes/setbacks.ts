@@ -58,8 +58,9 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Cr
   const { name, primary, inSyncWith, memory } = node;
   const before = memory.setbacks;
   // A node that is being promoted counts as recovered, as in `failedRepairs`, unless it is already in a crash loop.
-  const hasLasted = group.status.transition?.to === name && !isRepeated(before?.crashes);
-  if (hasLasted || node.isDrained) return undefined;
+  const isBeingPromoted = group.status.transition?.to === name && !isRepeated(before?.crashes);
+  if (isBeingPromoted || node.isDrained) return undefined;
+  // A new controller continues the episode that status records, or else starts from the number of failed repairs.
   const known: Crashes = (before
     ? before.crashes
     : recordedEpisode(group, name, Reason.RedisCrashLooping)) ?? {

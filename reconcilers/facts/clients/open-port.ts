@@ -38,7 +38,8 @@ export const mayBeAboutToListen = ({ redis, memory: { drops } }: NodeFacts): boo
 
 /**
  * Whether a replica's lost link is evidence that a primary which drops connections is down. A Redis at maxclients keeps its
- * existing links, but rejects a replica that has lost its link for another reason.
+ * existing links, but rejects a replica that has lost its link for another reason. So a replica must have been linked
+ * before the drops began, and none may have heard the primary since.
  */
 export function lostLinkWithPort({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): boolean {
   const { drops, hadReplica } = node.memory;

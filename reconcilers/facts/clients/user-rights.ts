@@ -47,6 +47,7 @@ function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean 
   return narrow.slice(at).endsWith(last);
 }
 
+/** Returns what `wanted` allows and `offered` does not: the differing rules if compared by text, or else each command. */
 function missingCommands(
   wanted: readonly string[],
   offered: readonly string[],
@@ -93,7 +94,6 @@ function grantsByText(wanted: readonly string[], offered: readonly string[]): bo
 
 type Commands = ReadonlyMap<string, readonly string[]>;
 
-/** Maps each command to its categories, spelled as in ACL rules (`@read`). */
 function commandsOf(categories: Categories): Commands {
   const commands = new Map<string, string[]>();
   for (const [category, names] of Object.entries(categories))

@@ -39,6 +39,5 @@ function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { 
   return wasLoading ? Math.max(ends - last.ends, isUnitDown(unit) ? 1 : 0) : 0;
 }
 
-/** The warm programs that keep failing to load on the node. */
 export const failedLoads = ({ memory }: NodeFacts): string[] =>
   Object.entries(memory.failedLoads ?? {}).flatMap(([name, count]) => (count >= reportThreshold ? name : []));

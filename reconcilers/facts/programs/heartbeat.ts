@@ -118,7 +118,7 @@ export function heartbeatAfter(
     movedAt: resetsAge || hasMoved ? readAt : before.movedAt,
     beatenAt: sawChange ? readAt : before?.beatenAt,
     writtenAfter: isNewer ? before.goodAt - (before.tookMs ?? 0) : before?.writtenAfter,
-    // The pause of a program that hung and recovered is not its normal interval.
+    // A pause of twice `staleAfterSeconds` or more was a hang, and is not the program's normal interval.
     paceMs: Math.max(before?.paceMs ?? 0, pauseMs < 2_000 * spec.staleAfterSeconds ? pauseMs : 0),
     elsewhere: isElsewhere ? { node, at: readAt } : before?.elsewhere,
   };

@@ -3,7 +3,6 @@ import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 
-/** Returns a finding for the first of these units that is missing, masked or invalid on the node. */
 export function missingUnit(units: readonly string[], { name: node, host }: NodeFacts): Finding | undefined {
   if (host.state !== 'answers') return undefined;
   for (const unit of units) {

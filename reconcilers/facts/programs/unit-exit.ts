@@ -13,7 +13,7 @@ export interface EndingRun {
   readonly startedAt?: number;
   /** Its gate keeps it from working yet. Opening the gate starts no process, so systemd keeps its count of restarts. */
   readonly isGated?: boolean;
-  /** This process has waited at its gate. `leftAt`: when (ms) it stopped waiting, although the gate was still shut. */
+  /** Set once this process has waited at its gate, until that opens. `leftAt`: when (ms) it went on, with the gate shut. */
   readonly gate?: { readonly leftAt?: number };
 }
 

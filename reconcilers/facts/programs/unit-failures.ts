@@ -15,7 +15,6 @@ type Failures = Readonly<Record<string, UnitFailure>>;
 export const recoveredMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
 const minFailingMs = 15_000;
-/** This many refused starts in a row are a failure. */
 const maxFailedStarts = 3;
 /** The threshold on a standby is higher, because the controller also stops waiting programs there. */
 const maxFailedWarmUps = 5;

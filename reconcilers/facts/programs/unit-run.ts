@@ -9,7 +9,15 @@ import {
   resultOfExit,
 } from './unit-exit.ts';
 
-/** Counts one unit's exits and crashes on one node, to detect crash loops. Its supervisor is normally systemd. */
+/**
+ * Tracks one unit on one node, to tell a crash loop from a program that exits by design.
+ * Its supervisor is normally systemd. Each kind of exit (`exitOf`) changes the tally in its own way:
+ * - crash: adds to `crashes`, and resets `quickExits` and `upSince`.
+ * - quick: adds to `quickExits`, and resets `upSince`.
+ * - clean: resets both counts but not `upSince`, so the program counts as up across its runs.
+ * The sum of the two counts shows a crash loop. Both are also reset when the program stays up, or stops on request.
+ * Between an exit without an error and its next run, a program is "resting": it does not run, but that is no fault.
+ */
 export interface UnitRun extends EndingRun {
   /** How often it has exited by itself since somebody started it. */
   readonly ends: number;
@@ -21,12 +29,11 @@ export interface UnitRun extends EndingRun {
   readonly lastedMs?: number;
   /** The probe (ms) that found the last of these crashes or quick exits. */
   readonly failedAt?: number;
-  /** Its last run ended without an error. */
+  /** It is known to exit by design: it has had a clean exit, and no crash since. */
   readonly recycles?: boolean;
-  /** Since when (ms) it has been waiting for its next start after such a run. */
+  /** Since when (ms) it has been resting. Absent: it is not. */
   readonly restingSince?: number;
   readonly stoppingSince?: number;
-  /** Identifies its current main process, if the host reports that. */
   readonly mainPid?: number;
   /** The supervisor's result, only in the probe that found a crash, or another exit of a crash loop. */
   readonly exitedWith?: string;
@@ -43,6 +50,9 @@ export interface UnitFailure {
 const crashLoopThreshold = 3;
 /** A program that has stayed up for less than this (ms) has not recovered from a crash. */
 export const recoveryMs = 20_000;
+/** A program may crash at about the same age each time. So its next run must outlast `lastedMs`, with these margins. */
+const recoveryFactor = 1.5;
+const trialFactor = 1.25;
 /** A crash after a longer run than this (ms) does not count towards a crash loop. */
 const maxLoopRunMs = 3_600_000;
 /** Upper limit for extending the time that a program must stay up after a crash: see `provedAt`. */
@@ -54,7 +64,7 @@ interface Runs {
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
 }
 
-/** Updates the record of a unit with one probe. `now` is in ms. */
+/** Updates the record with one probe at `now` (ms): first the tally of exits, then the state of the current process. */
 export function runAfter(before: UnitRun | undefined, probed: UnitView, now: number): UnitRun {
   const unit = withoutLeftovers(probed);
   const isStopAsked = before?.isAsked === true && !isUp(unit);
@@ -64,10 +74,12 @@ export function runAfter(before: UnitRun | undefined, probed: UnitView, now: num
       : countExits(before, unit, now);
   const sameRun = before !== undefined && isSameProcess(before, unit) ? before : undefined;
   const seen = seenAs(unit, sameRun);
+  // A rest is timed from when the unit is down, and ends if no start follows. A wait for RestartSec= is never overdue.
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
   const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
-  const isResting = !isStopAsked && !isOverdue && isIdleAfterCleanExit(before, tally, unit);
-  const upSince = isUp(unit) || (isResting && !hasQuickExit(tally)) ? tally.upSince : now;
+  const rests = !isStopAsked && !isOverdue && qualifiesAsResting(before, tally, unit);
+  // `upSince` is kept while the unit is up, or rests after a clean exit. Otherwise every probe resets it.
+  const upSince = isUp(unit) || (rests && !hasQuickExit(tally)) ? tally.upSince : now;
   const startedAt =
     sameRun === undefined || sameRun.seen === 'down' || seen === 'down' ? now : processSince(sameRun);
   return {
@@ -75,7 +87,7 @@ export function runAfter(before: UnitRun | undefined, probed: UnitView, now: num
     upSince,
     ...(startedAt === upSince ? {} : { startedAt }),
     ...(seen === undefined ? {} : { seen }),
-    ...(isResting ? { restingSince } : {}),
+    ...(rests ? { restingSince } : {}),
     ...(unit.state === 'stopping' ? { stoppingSince: before?.stoppingSince ?? now } : {}),
     ...(isBehindGate(unit) ? { isGated: true } : {}),
     ...(unit.mainPid === undefined ? {} : { mainPid: unit.mainPid }),
@@ -94,6 +106,7 @@ function seenAs(unit: UnitView, sameRun: UnitRun | undefined): UnitRun['seen'] {
 const isSameProcess = (before: UnitRun, unit: UnitView): boolean =>
   exitCount(unit) === before.ends && (unit.mainPid ?? before.mainPid) === (before.mainPid ?? unit.mainPid);
 
+/** Remembers that the process has waited at its shut gate. An empty `gate` means that it still waits: no `leftAt` yet. */
 function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): Pick<UnitRun, 'gate'> {
   if (gate === 'waiting') return { gate: {} };
   if (gate !== 'closed' || before?.gate === undefined) return {};
@@ -126,7 +139,7 @@ function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
   if (!isSameProcess(before, unit)) return newRun(before, ends, now);
   const tally = carryOver(before, ends);
   if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
-  const hasRecovered = now - before.upSince > Math.max(recoveryMs, 1.5 * (before.lastedMs ?? 0));
+  const hasRecovered = now - before.upSince > Math.max(recoveryMs, recoveryFactor * (before.lastedMs ?? 0));
   return hasRecovered ? { ...tally, crashes: 0, quickExits: 0 } : tally;
 }
 
@@ -145,13 +158,16 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
-function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
+/** A rest begins when a program ends by itself without an error, and lasts until it runs. Uncleared crashes rule it out. */
+function qualifiesAsResting(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
+  // At the first probe, only the host's record of the last exit can tell.
   if (before === undefined) {
     const hasExited = unit.state === 'stopped' && unit.lastExit?.isOwn === true;
     return (hasExited || awaitsRestart(unit)) && unit.result === 'success';
   }
+  // A stopping unit already rests if RuntimeMaxSec= has run out, or if its main process has exited cleanly.
   if (unit.state === 'stopping') {
     const endsItself = unit.result === 'timeout' || unit.endedSeconds !== undefined;
     return endsItself && isCleanResult(before, { ...unit, lastExit: { result: unit.result } });
@@ -164,11 +180,11 @@ function isIdleAfterCleanExit(before: UnitRun | undefined, after: UnitRun, unit:
   return after.recycles === true || hasQuickExit(after);
 }
 
-/** True if the program is waiting for its next start after a clean exit. That is no fault, and the start is no retry. */
+/** True if the program is resting (see `UnitRun`). Its next start is then no retry. */
 export const isResting = ({ unitRuns }: Runs, unit: string): boolean =>
   unitRuns?.[unit]?.restingSince !== undefined;
 
-/** Updates the record after the controller has started the unit. `lastedMs` is kept. */
+/** Updates the record after the controller starts the unit or opens its gate. Only a resting unit keeps its counts. */
 export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun {
   if (before?.isGated === true)
     return {
@@ -219,6 +235,6 @@ export function isCrashLoop(run: UnitRun | undefined): boolean {
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
   if (unit.notifiesReady === true) return 0;
-  const extendedMs = Math.min(1.25 * (run.lastedMs ?? 0), maxTrialMs);
+  const extendedMs = Math.min(trialFactor * (run.lastedMs ?? 0), maxTrialMs);
   return run.upSince + Math.max(trialSeconds * 1000, extendedMs);
 }

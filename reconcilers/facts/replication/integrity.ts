@@ -80,6 +80,10 @@ function afterRestart(
   return isInDoubt && before.fault !== 'RejectedWrites' ? { ...rest, fault: 'Unverified' } : rest;
 }
 
+/**
+ * A replica gets `RejectedWrites` when its error counter grows. Otherwise `keyFaultOf` decides. A full resync clears any
+ * fault, so a faulty replica also keeps the values by which `wasResynced` detects one.
+ */
 function faultAfter(
   before: KnownIntegrity | undefined,
   data: ServerView,

@@ -149,7 +149,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
-  // Without an index, a finished copy is the only sign that the host has pruned.
+  // Without an index, only a new snapshot (`all` has grown) shows that the host has deleted those marked `pruning`.
   const remaining =
     disk?.copies === undefined
       ? own

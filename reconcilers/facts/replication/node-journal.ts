@@ -26,7 +26,7 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
 
 /** How long after Redis's first reply its host may still be writing the start to the journal. */
 const journalWaitMs = 2_000;
-/** A longer wait, for a busy host. A cleanly stopped standby gets it only while its primary accepts writes without it. */
+/** A longer wait for a busy host. It applies only after a clean stop, while the primary accepts writes without the node. */
 const longJournalWaitMs = 15_000;
 
 /** True if the journal does not show the start of the running Redis yet, and that entry is still worth waiting for. */
@@ -37,8 +37,8 @@ export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const last = journal.at(-1);
   const primary = group.nodes.find(({ name }) => name === follows)?.primary;
   const isStandbyNeeded = primary === undefined || hasTooFewReplicas(primary);
-  const isWorthWaiting = last?.event === 'stop' && last.isClean && !isStandbyNeeded;
-  const waitMs = isWorthWaiting ? longJournalWaitMs : journalWaitMs;
+  const mayWaitLonger = last?.event === 'stop' && last.isClean && !isStandbyNeeded;
+  const waitMs = mayWaitLonger ? longJournalWaitMs : journalWaitMs;
   return memory.run !== undefined && observedMs(group, memory.run.since) < waitMs;
 }
 

@@ -28,7 +28,6 @@ export const holdMs = 60_000;
 
 const maxBackoffMs = 300_000;
 
-/** When (ms) a failed copy is tried again. */
 export function retryAt({ at, failures }: Preserving): number {
   return at + backoffMs(failures, 1000, maxBackoffMs);
 }

@@ -32,7 +32,6 @@ export function isOlder(replica: Abilities, primary: Abilities): boolean {
   return own.release < other.release || (own.server !== other.server && other.release > lastCommonRelease);
 }
 
-/** The modules of `reference` that the server has not loaded. */
 export function missingModules({ modules = [] }: Abilities, reference: Abilities | undefined): string[] {
   return (reference?.modules ?? []).filter((name) => !modules.includes(name));
 }
@@ -49,7 +48,6 @@ export const lacksCommands = (replica: Abilities, primary: Abilities): boolean =
 export const mayDropWrites = (replica: ServerRecord, primary: Abilities): boolean =>
   replica.evicts === true || mayNotLoad(replica, primary) || lacksCommands(replica, primary);
 
-/** Whether the controller's user may run all of these commands, under their own names. */
 export const mayRunCommands = (view: ServerView, ...names: readonly string[]): boolean =>
   !names.some((name) => view.deniedCommands?.includes(name) || view.renamedCommands?.includes(name));
 

@@ -101,7 +101,6 @@ export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendi
 export const hasNothingToRestore = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.result === 'PrimaryHasMore' || comparison?.result === 'Redundant';
 
-/** Returns the snapshots that are pending in the first status, and still listed but no longer pending in the second. */
 export const settledSnapshots = (
   { preserved: known = [] }: Status,
   { preserved = [] }: Status,
@@ -213,7 +212,6 @@ function isAheadOfPrimary(group: GroupFacts, snapshot: PreservedSnapshot): boole
   return extraBytesOf(compare(ledgerOf(group), { replicationId, offset }, primary)) > 0;
 }
 
-/** Whether a change has lost writes, or may have lost some that no probe saw. */
 function mayHaveLost(record: TransitionRecord): boolean {
   const { kind, lostBytes, lostKeys, lostBytesExact, lostBytesKnown, unreplicatedSeconds } = record;
   if (lostBytes === undefined) return kind === 'Failover' || lostKeys !== undefined;
@@ -221,6 +219,10 @@ function mayHaveLost(record: TransitionRecord): boolean {
   return lostBytesKnown === true && lostBytesExact !== true && unreplicatedSeconds !== 0;
 }
 
+/**
+ * True if the snapshot may belong to a change of primary that may have lost writes. A change that names no snapshot counts
+ * if it is no older than this one, or if it is the latest change and moved the primary off the snapshot's node.
+ */
 function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: PreservedSnapshot): boolean {
   return history.some((record, at) => {
     const { preserved, from } = record;

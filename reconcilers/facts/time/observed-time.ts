@@ -9,7 +9,6 @@ interface Observer {
   readonly absences?: readonly Absence[] | undefined;
 }
 
-/** How much (ms) of the time between `from` and `to` the controller was absent. */
 export function absentMs(absences: Observer['absences'], from: number, to: number): number {
   return (absences ?? []).reduce(
     (sum, absence) => sum + Math.max(0, Math.min(to, absence.to) - Math.max(from, absence.from)),

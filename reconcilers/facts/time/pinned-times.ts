@@ -39,8 +39,9 @@ export function wallAfter(
 }
 
 /**
- * Pins future-dated events to the past, in order, with the latest at `now`. A deadline after such an event may come from the
- * same wrong clock, so it counts as if that event had just set it.
+ * Pins future-dated events to the past: the latest at `now`, and the others before it with their gaps, but none before the
+ * last correctly dated event. A deadline after a future event may come from the same wrong clock, so it counts as if that
+ * event had just set it.
  */
 function pinFutureTimes(times: readonly RecordedTime[], { now, wall }: Clocks): Record<string, Pin> {
   const events = times.filter(({ isDeadline }) => !isDeadline).map(({ time }) => instantOf(wall, time));
@@ -56,8 +57,8 @@ function pinFutureTimes(times: readonly RecordedTime[], { now, wall }: Clocks): 
     const instant = instantOf(wall, time);
     const event = future.find((one) => one <= instant);
     if (event === undefined) return [];
-    const aheadMs = isDeadline && instant > event ? instant - event : -(ages.get(event) ?? 0);
-    return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + aheadMs), isAssumed: true }]];
+    const fromNowMs = isDeadline && instant > event ? instant - event : -(ages.get(event) ?? 0);
+    return [[time, { instant: Math.max(lastPlausible, Math.floor(now) + fromNowMs), isAssumed: true }]];
   });
   return Object.fromEntries(pins);
 }
