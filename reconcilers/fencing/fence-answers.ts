@@ -1,7 +1,10 @@
 /**
  * Checks the replies of a power fence (STONITH) against each probe. Only an undisputed "off" proves that a node is off.
- * In `FenceMemory`, `order` is a pending power-off command, `claim` an "off" that is not verified yet, `beliedAt` when the
- * node was seen alive despite an "off", and `hit` another node that the fence has reached by mistake.
+ * A power-off passes through three fields of `FenceMemory`: `order` is the pending command (fence-commands.ts), `claim`
+ * the fence's "off", and `off` the proof. A claim becomes the proof if the node shows no later sign of life, and no
+ * replica still hears it. The proof lasts until the node responds.
+ * A fence is not used while it is `Wrong`: the node was seen alive (`beliedAt`) between two "off" replies. Nor is one
+ * that is `Misdirected`: another node (`hit`) went down instead.
  */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';

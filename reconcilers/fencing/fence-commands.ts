@@ -1,4 +1,8 @@
-/** Tracks a power-off command (`order`). It is in status before it is sent, and while it may still act (`isInDoubt`). */
+/**
+ * Tracks a power-off command (`order`), which is in status before it is sent. It is then in flight (`isSending`), and
+ * after any outcome but a refusal it may still act (`isInDoubt`). fence-answers.ts clears it when the node is proved off
+ * or has booted, when the fence proves faulty, or at the deadline (`until`) that it gets once no longer planned.
+ */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
@@ -131,7 +135,6 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
   });
 }
 
-/** The finding for a node that responds again while an unconfirmed power-off may still hit it. */
 export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   if (!awaitsPowerOff(group, node) || !isResponsive(node)) return undefined;
   const until = node.powerFence?.order?.until;

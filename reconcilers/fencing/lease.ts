@@ -26,7 +26,6 @@ export interface LeaseOptions {
   readonly holdsFence?: true;
 }
 
-/** Returns the lease options for each node whose lease the next probe renews. */
 export function renewals(
   spec: FailoverGroupSpec,
   status: Status,
@@ -197,7 +196,6 @@ export function refusesWritesAt(node: NodeFacts, now: number): number | undefine
   return Math.max(at, probedUntil, extendedUntil(node, lastHeard(node, now))) + closingMs(watchdogOf(node));
 }
 
-/** Time (ms) until the node certainly refuses writes; 0 when it does already. */
 export function refusesWritesInMs(node: NodeFacts, now: number): number | undefined {
   const at = refusesWritesAt(node, now);
   return at === undefined ? undefined : Math.max(0, at - now);

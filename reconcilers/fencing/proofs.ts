@@ -24,7 +24,6 @@ export function proofOfStop(
   return node.activeUnits.length === 0 ? 'Stopped' : undefined;
 }
 
-/** Returns a proof of stop for every node but `node`, and lists the nodes that lack one. */
 export function proofsElsewhere(
   group: GroupFacts,
   node: NodeFacts,

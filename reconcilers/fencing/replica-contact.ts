@@ -51,7 +51,6 @@ function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): numbe
   return now - (replica.lastIoSeconds ?? 0) * 1000;
 }
 
-/** Whether the node is unreachable and its Redis may still be running. */
 function mayRunUnseen(node: NodeFacts): boolean {
   return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
@@ -67,7 +66,6 @@ export const unreachedNode = (others: readonly NodeFacts[]): string | undefined 
 
 type Known = Reception[string];
 
-/** Returns until when each other node may have received the replication stream of `node`. */
 export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now: number): Reception {
   const reception: Record<string, Known> = {};
   for (const other of others)

@@ -127,7 +127,6 @@ function wasFarBehind({ recorded }: NodeFacts, maxLagBytes: number): boolean {
   return recorded?.inSync === false && (recorded.lagBytes ?? 0) > maxLagBytes;
 }
 
-/** When (ms) the node was last probed as a primary. */
 function lastSeenAt({ lastSeen }: NodeFacts, clocks: Clocks): number {
   return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
@@ -158,7 +157,6 @@ function restartedAt({ redis }: NodeFacts, now: number): number | undefined {
     : undefined;
 }
 
-/** When (ms) the machine was proved to be powered off. */
 function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
   return off === undefined || fence === undefined ? undefined : instantOf(wall, fence.time);
 }

@@ -60,12 +60,12 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/** Returns 0 if the missing `bytes` are only PINGs. One may lie between the last write and the probe that showed it. */
+/** Returns 0 if the missing `bytes` are only PINGs. `idleFrom` is a probed offset, so it may include one PING. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
-  const written = bytes - (offset - idleFrom);
-  return written <= 0 || written === pingBytes ? 0 : bytes;
+  const missingBeforeIdle = bytes - (offset - idleFrom);
+  return missingBeforeIdle <= 0 || missingBeforeIdle === pingBytes ? 0 : bytes;
 }
 
 interface AofContext {

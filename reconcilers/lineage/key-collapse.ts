@@ -57,6 +57,5 @@ function steadyCountLost({ counts, newest }: KeyCounts, seen: LastSeen, primary:
   return wasSteady && hasJustHalved ? counts[0] : undefined;
 }
 
-/** Whether nine tenths of the keys are there again. */
 export const hasRegained = (before: { readonly keys: number }, { keys }: Pick<Server, 'keys'>): boolean =>
   10 * keys >= 9 * before.keys;

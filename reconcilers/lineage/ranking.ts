@@ -52,7 +52,6 @@ export interface Standby {
 export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
   recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
-/** True if the server has the recorded replication ID, or one that directly continues it. */
 const hasRecordedId = (
   { recordedId, ledger }: Past,
   { replicationId, previousReplicationId }: Server,
@@ -171,11 +170,12 @@ function isDepleted(past: Past, data: DataSet): boolean {
 
 /** Estimates by how many bytes `one` is ahead of `other`: negative if it is behind, 0 if unknown. */
 export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
-  const [own, others] = [bytesBehind(past, one), bytesBehind(past, other)];
-  if (own === undefined || others === undefined || own === others) return 0;
-  const [ahead, behind] = own < others ? [one, other] : [other, one];
+  const [oneLacks, otherLacks] = [bytesBehind(past, one), bytesBehind(past, other)];
+  if (oneLacks === undefined || otherLacks === undefined || oneLacks === otherLacks) return 0;
+  const [ahead, behind] = oneLacks < otherLacks ? [one, other] : [other, one];
   // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those of a file.
-  return isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2) ? own - others : others - own;
+  const doKeysDisagree = isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2);
+  return doKeysDisagree ? oneLacks - otherLacks : otherLacks - oneLacks;
 }
 
 /** Whether every node has restarted as a replica, as with old config files, and this one seems to have lost the least. */

@@ -59,6 +59,8 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
     return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
   }
+  // The node is back under another ID. The loss is what its old process had, by the last probe or by the RDB that it left,
+  // plus what the new process has accepted. The growth of its AOF covers both processes, so the greater figure counts.
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
   // A replica continues the replication ID of its RDB, which the ledger may know although no probe saw it.
   const lostAsReplica =

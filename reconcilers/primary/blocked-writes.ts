@@ -19,7 +19,6 @@ export function writeBlockNow({ primary, memory }: NodeFacts, now: number): Node
   return memory.writeBlock?.cause === cause ? memory.writeBlock : { cause, since: now };
 }
 
-/** What blocks the node's writes, if it has done so for at least this long. */
 export function lastingBlock(
   { memory }: NodeFacts,
   group: Pick<GroupFacts, 'now' | 'absences'>,
@@ -43,7 +42,6 @@ export function whyPauseStays(group: GroupFacts, primary: NodeFacts): string | u
   return rival === undefined ? undefined : `${rival.name} is a primary too`;
 }
 
-/** Ends a stuck CLIENT PAUSE or FAILOVER on the primary. */
 export function resumedWrites(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const heldBy = lastingBlock(primary, group, stuckAfterSeconds(group));
   const repair: Repair = { kind: 'pausedWrites', node: primary.name };

@@ -49,7 +49,6 @@ const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
     ? { reason: Reason.CandidateDiskFailing, ...failedSave(group.spec, node) }
     : undefined;
 
-/** Refuses a switchover to a node whose AOF rewrites fail, unless those of the primary fail too. */
 const aofWorks: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned && from.data?.isAofRewriteFailing !== true ? failedRewrite(group.spec, node) : undefined;
 
@@ -115,7 +114,6 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
   return planned || data.keys === 0 ? finding : withGiveUpAdvice(candidacy, finding);
 };
 
-/** Refuses a switchover to a replica whose `master_link_status` is down, and names the likely cause. */
 const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.

@@ -95,11 +95,9 @@ export function byPreference(
   );
 }
 
-/** Returns the possible targets of a switchover, the preferred one first. */
 export const successorsOf = (group: GroupFacts, from: Pick<NodeFacts, 'name'>): NodeFacts[] =>
   byPreference(group, othersThan(group.nodes, from));
 
-/** Returns the preferred standby among those in sync, if possible one that is eligible for a switchover. */
 export function preferredStandby(group: GroupFacts, from: NodeFacts): NodeFacts | undefined {
   const synced = successorsOf(group, from).filter(({ inSyncWith }) => inSyncWith === from.name);
   return (

@@ -33,9 +33,10 @@ export function cooldownFindings(group: GroupFacts): Finding[] {
 /** Doubles the wait for an unresponsive primary in a cooldown: it may recover, and the same cause may stall the next one. */
 export function cooldownWait(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const end = cooldownEnd(group);
-  // A primary that is powered off or has exited cannot recover, so a longer wait would only add downtime.
+  // A primary that is powered off cannot recover, so a longer wait would only add downtime.
   if (end === undefined || primary.off !== undefined) return undefined;
   const { failover } = group.spec;
+  // A Redis that is known to have exited gets no longer wait either: its rows in analysis.ts use neither timeout.
   const { decidesInMs = 0 } = analyse(evidenceOf(group, primary), {
     ...failover,
     unreachableAfterSeconds: 2 * failover.unreachableAfterSeconds,

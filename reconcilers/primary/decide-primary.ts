@@ -158,7 +158,6 @@ function adviceIfExited(
     : '';
 }
 
-/** Advises on an unreachable primary that no replica can confirm as dead. */
 function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
   // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const nodeWithData = othersThan(group.nodes, { name }).find(
@@ -233,7 +232,6 @@ function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof choose
   return chooseSuccessor(group, from, asked);
 }
 
-/** Whether a failover from `from` would promote the node that an operator asks for instead. */
 function wouldMeetRequest(group: GroupFacts, from: NodeFacts): boolean {
   const asked = requestedPrimary(group, from.name);
   if (asked === undefined) return false;

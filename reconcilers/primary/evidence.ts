@@ -97,6 +97,7 @@ function hostSince({ memory }: NodeFacts, now: number): number {
   const changedAt = cpu?.works === true ? cpu.worksSince : cpu?.idleSince;
   if (hostUnreachableSince === undefined)
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
+  // The host failed after its last reply, and counts as failed for at most one probe interval before the first miss.
   return hostHeardAt === undefined
     ? hostUnreachableSince
     : Math.max(hostHeardAt, hostUnreachableSince - maxProbeGapMs);

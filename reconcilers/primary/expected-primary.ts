@@ -89,7 +89,6 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;
 }
 
-/** True if the target of the change in progress has already become the primary. */
 function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);

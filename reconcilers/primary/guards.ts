@@ -105,7 +105,6 @@ const targetCanTakeOver: Check<Switchover> = ({ group, from, to }) => {
   return finding && { subject: to.name, ...finding };
 };
 
-/** Blocks a switchover while another host neither reports its units nor is fenced. */
 const unitsCanBeStopped: Check<Switchover> = ({ group, to }) => {
   if (group.spec.units.length === 0) return undefined;
   const unreachable = othersThan(group.nodes, to).find(
@@ -153,7 +152,6 @@ export const switchoverWaits: readonly (string | undefined)[] = [
   Reason.WaitingForCatchUp,
 ];
 
-/** The guards that also stop a switchover in progress. */
 const inProgressGuards = [targetCanTakeOver, unitsCanBeStopped, oldPrimaryWillRefuseWrites];
 
 const hostReasons: readonly (Reason | undefined)[] = [

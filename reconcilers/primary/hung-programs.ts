@@ -143,7 +143,6 @@ type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 /** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
 const minRunMs = 3_000;
 
-/** True if every other program fails on the node too, or is kept stopped by an operator. */
 const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
   programsOf(group.spec).every(
     ({ name }) =>
@@ -161,6 +160,7 @@ function asFailure(group: GroupFacts, node: NodeFacts, { name, since }: Failing)
 }
 
 function asHang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {
+  // The hang began before the last restart or move, so the program has written no heartbeat since that start.
   const cannotStart = since < instantOf(group.wall, record?.lastStep ?? '');
   return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
 }

@@ -82,7 +82,6 @@ function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advic
   return say`It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped. ${start}`;
 }
 
-/** Whether its Redis is down, and its unit did not stop cleanly. */
 function hasFailed({ redis, host }: NodeFacts): boolean {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   // Its host can report a crash even while its port is unreachable.
@@ -97,7 +96,6 @@ export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: Node
   return (isFenced && endedUnit(node) !== undefined) || isNeverStarted(node);
 }
 
-/** Picks a local Redis that has never run, to start while no primary is known. */
 export function firstStart({ nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>): Remedy | undefined {
   const node = nodes.find((one) => isNeverStarted(one) && !inBackoff(one, now));
   return node === undefined ? undefined : { kind: 'startRedis', node: node.name };

@@ -71,7 +71,6 @@ export function requestedPrimary(
   return spec.primary !== current && isAsked ? spec.primary : undefined;
 }
 
-/** Whether an operator's choice of primary is yet to be carried out. */
 export function isPrimaryRequested(group: GroupFacts): boolean {
   const { spec, status } = group;
   const isEdited = spec.primary !== (status.lastRequestedPrimary ?? spec.primary);

@@ -48,8 +48,10 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   const primary = nodeOf(group, open.to);
   if (primary.primary === undefined) return false;
   // A switchover is reverted if a program crashes within `trialSeconds`. The revert itself has the cause PutBack.
-  const mayRevert = isPlanned(open) && open.cause !== Reason.PutBack;
-  if (mayRevert ? isOnTrial(primary, group) : isPlanned(open) && areUnitsStarting(primary)) return false;
+  const isRevert = isPlanned(open) && open.cause === Reason.PutBack;
+  const awaitsTrial = isPlanned(open) && !isRevert && isOnTrial(primary, group);
+  const awaitsPrograms = isRevert && areUnitsStarting(primary);
+  if (awaitsTrial || awaitsPrograms) return false;
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
 }
 
@@ -58,7 +60,7 @@ const awaitsFence = (group: GroupFacts, action: Effect): boolean =>
   action.kind === 'askWhetherOff' ||
   (isPowerOff(action) && nodeOf(group, action.node).powerFence?.failure === undefined);
 
-/** A switchover back waits only for the programs to start: they ran well on that node before, so they need no trial. */
+/** A revert waits only for the programs to start: they ran well on that node before, so they need no trial. */
 const areUnitsStarting = (node: NodeFacts): boolean =>
   unitsOn(node.host).some(
     ({ name, state }) => state === 'starting' && !isCrashLooping(node, name) && !isResting(node.memory, name),
@@ -74,6 +76,8 @@ function belongsToChange(action: Effect): boolean {
 export function closeTransition(group: GroupFacts): Status {
   const { transition, failedAttempt, ...rest } = group.status;
   if (transition === undefined) return group.status;
+  // `isRestart`: the recorded primary restarted as a replica, and was only promoted again. `from` was never seen as a
+  // primary, so the history shows an Adoption of the same node instead of a failover.
   const open: Transition = transition.isRestart
     ? { ...transition, kind: 'Adoption', from: undefined, cause: Reason.PrimaryDemoted }
     : transition;

@@ -28,7 +28,6 @@ export function isOfDrill(
   );
 }
 
-/** What a drill is called at the beginning of a sentence. */
 export const drillNames: Readonly<Record<DrillKind, string>> = {
   switchover: 'The drill of a switchover',
   'kill-redis': 'The drill in which Redis is killed',

@@ -14,7 +14,6 @@ export function withRecord(
   return { lastTransition: record, history: [record, ...(status.history ?? [])].slice(0, historyLength) };
 }
 
-/** Returns the seconds since this node was last replaced as primary, or undefined if the history does not show that. */
 export function secondsSinceReplaced({ history }: Status, node: string, clocks: Clocks): number | undefined {
   const time = history?.find(({ from }) => from === node)?.completionTime;
   return time === undefined || isInFuture(clocks, time) ? undefined : secondsSince(clocks, time);

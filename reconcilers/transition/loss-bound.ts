@@ -1,4 +1,7 @@
-/** Computes an upper bound on a failover's loss: for how many seconds the old primary may have accepted writes alone. */
+/**
+ * Bounds, in seconds, the writes that a failover may have lost unnoticed. Writes that a probe of the old primary saw are
+ * counted in bytes, by their offset (lost-writes.ts). Later ones cannot be counted, so this reports how long they went on.
+ */
 import type { LastSeen, Transition } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -18,41 +21,51 @@ const streamEndedCauses: readonly string[] = [
 
 /** A connected replica is taken to lag by at most this (ms). */
 const maxLagMs = 1_000;
+/** A working link can seem idle for this long (ms): the primary pings once a second, and INFO shows whole seconds. */
+const maxIdleLinkMs = 2_000;
 
 const toSecondsCeil = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
 
-/** Returns the time span of writes that neither the new primary nor the old one's last probe shows, if it can be known. */
+/**
+ * Returns for how long the old primary may have accepted writes that no probe saw and the successor did not receive.
+ * Such a write came after the last probe, and also after the successor's last contact (less its lag), so the shorter
+ * span is the bound. 0: there is no such write. undefined: neither time is known, or the change is no failover.
+ */
 export function unreplicatedSeconds(
   group: GroupFacts,
   change: Change,
-  latest: LastSeen | undefined,
+  newestProbe: LastSeen | undefined,
 ): number | undefined {
   const { kind, from, to, cause } = change;
   if (kind !== 'Failover' || from === to) return undefined;
   const [old, successor] = [nodeOf(group, from), nodeOf(group, to)];
-  const probe = latest && probeOfStream(group, from, successor, latest);
+  const probe = newestProbe && probeOfStream(group, from, successor, newestProbe);
   // A clean stop waits for its replicas (redis.conf: shutdown-timeout).
   if (cause === Reason.PrimaryStopped && heardToTheEnd(successor, old, group)) return 0;
-  // Two bounds: how long it could write after its last probe (unseen), and after the replica last heard it (unheard).
-  const unseenMs =
+  const afterProbeMs =
     wroteUntil(old, group) -
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
-  const unheardMs = old.data === undefined ? unreplicatedMs(successor, old, group) : unseenMs;
-  const milliseconds = Math.min(unseenMs, unheardMs + maxLagMs);
-  if (streamEndedCauses.includes(cause) && unheardMs <= 2 * maxLagMs && wasIdle(probe, successor, group))
-    return 0;
-  return Number.isFinite(milliseconds) ? toSecondsCeil(Math.max(1, milliseconds)) : undefined;
+  // If the old primary answers, the successor's last contact may be with a restarted process, so only the probe counts.
+  const afterContactMs = old.data === undefined ? unreplicatedMs(successor, old, group) : afterProbeMs;
+  const boundMs = Math.min(afterProbeMs, afterContactMs + maxLagMs);
+  const wasHeardAtItsEnd = streamEndedCauses.includes(cause) && afterContactMs <= maxIdleLinkMs;
+  if (wasHeardAtItsEnd && wasIdle(probe, successor, group)) return 0;
+  // At least 1 ms, which rounds up to 0.1 s, because 0 would report that no write can be missing.
+  return Number.isFinite(boundMs) ? toSecondsCeil(Math.max(1, boundMs)) : undefined;
 }
 
-/** Returns the last probe of the stream that the successor replicated. A probe after a restart misses its last writes. */
-function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, latest: LastSeen): LastSeen {
+/**
+ * Returns the old primary's last probe of the stream that the successor replicated. If the replication ID of `newest` is
+ * neither in status nor the successor's, it shows a restarted process, and would hide the last writes of the one before.
+ */
+function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, newest: LastSeen): LastSeen {
   const recorded = lastSeenOnRecord(group.status, from);
-  if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(latest.replicationId))
-    return latest;
+  if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(newest.replicationId))
+    return newest;
   return endedHistories(group, from).find((one) => one.replicationId === recorded.replicationId) ?? recorded;
 }
 
-/** True if neither the last probe nor the replica saw a write. A dying process still sends what it has acknowledged. */
+/** True if the probed primary was idle, and the replica got no later write. A dying Redis sends what it acknowledged. */
 const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, clocks: Clocks): boolean =>
   probe?.idleFrom !== undefined &&
   run?.written !== undefined &&

@@ -68,7 +68,6 @@ function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   return data.aofBytes === undefined ? seen.offset : bytes;
 }
 
-/** The losses of a change of primary, as far as they are known when it is over. */
 export function countedLosses(group: GroupFacts, open: Transition): Partial<TransitionRecord> {
   const { data, primary } = nodeOf(group, open.to);
   const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? branchPoint(open, data) : undefined);

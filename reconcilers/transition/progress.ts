@@ -112,7 +112,6 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
   }
 }
 
-/** Whether the units include a program, and not only the virtual IP. */
 const havePrograms = ({ units }: { readonly units: readonly string[] }): boolean =>
   !units.every(isAddressUnit);
 
@@ -150,7 +149,7 @@ export function positionHandedTo(
   return open?.to === name && progress?.handedOver === true ? withoutNodeFields(open.lastSeen) : undefined;
 }
 
-/** Returns the node's latest position as primary: from the handover, or `seen`, which may date from long before. */
+/** Returns the newer of `seen` and the position just handed to the node. `seen` may be from an earlier time as primary. */
 export function latestObservation(
   group: Pick<GroupFacts, 'status' | 'progress' | 'wall'>,
   name: string,

@@ -73,8 +73,11 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
   );
 }
 
-/** Returns what the primary lacks of `lastSeen`. With unrelated IDs, having most keys counts as reaching `keptOffset`. */
-function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, keptOffset: number): Loss {
+/**
+ * Returns what the primary (`view`) lacks of `lastSeen`. If only key counts relate the two, and it has most of the keys,
+ * it is assumed to have the stream up to `assumedOffset`: all of its own, or as much as a replica can have received.
+ */
+function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
   if (
@@ -87,7 +90,7 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, kep
       lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
     };
   const isUnrelated = kind === 'unknown' && by === 'keys';
-  return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - keptOffset) : bytes };
+  return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - assumedOffset) : bytes };
 }
 
 /** True if the failover away from the node was cancelled, and the node is back with another replication ID. */
