@@ -68,8 +68,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   if (units.length > 0 || failover.lease === 'Always')
     return 'Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.';
   const more = failover.leaseSeconds === 0 ? ', and remove leaseSeconds: 0' : '';
-  // "Both cases" are in the sentence that `withoutPowerFence` puts first: the machine fails, or it is cut off.
-  return `To fail over in both cases, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
+  return `To fail over from a lost machine too, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
 }
 
 /** Returns why the lease may prove nothing: the watchdog stops nothing while any replica, even unseen, acknowledges. */
