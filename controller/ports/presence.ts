@@ -17,7 +17,7 @@ export const isLive = ({ idleSeconds }: ControllerConnection): boolean => idleSe
 export interface PresencePort {
   /**
    * Lists the controllers over our own connection, which they can see. On a server with many clients, a newer controller is
-   * listed only once it has claimed an epoch, unless we have only just connected (`isFirstContact`).
+   * listed only once it has claimed an epoch, unless we have only just connected (`hasArrived`).
    */
   list(hasArrived?: boolean): Promise<readonly ControllerConnection[] | undefined>;
   /** Lists the controllers over a temporary connection, which they do not take for a controller's. */
