@@ -29,14 +29,12 @@ type Common = Omit<RedisNodeOptions, 'host' | 'port'>;
 
 /** The prefix of a controller's connection names; a colon and the group's name follow. */
 export const controllerPrefix = 'understudy';
-/** The timeout of a controller's Redis commands. */
 export const commandTimeoutMs = 500;
 
 export interface ConnectOptions {
   readonly secrets: Pick<SecretsPort, 'read'>;
   /** After this long (ms), plus a few round trips, the outcome of a Redis command counts as unknown. */
   readonly commandTimeoutMs: number;
-  /** The prefix of connection names; a colon and the group's name follow. */
   readonly connectionPrefix: string;
   /** True if another controller can take over, so it does not matter whether this one runs on a node's machine. */
   readonly hasPeers?: boolean | undefined;

@@ -5,7 +5,6 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import { inOrder } from './outcomes.ts';
 import { persist } from './persist.ts';
 
-/** Applies one stage of a password rotation to a node, and saves it for the node's next start. */
 export function rotatePassword(node: GroupNode, stage: 'accept' | 'retire', epoch: number): Promise<Outcome> {
   const { redis } = node;
   return inOrder([

@@ -19,7 +19,6 @@ import { done, inOrder } from './outcomes.ts';
 import { persist, recordAfterRelease } from './persist.ts';
 import { probeAgeMs } from './preserve.ts';
 
-/** How long writes stay paused on a node that is about to be demoted (ms). */
 const demotionPauseMs = 5_000;
 
 /** REPLICAOF NO ONE, unless the node is primary already. Refused while its data is incomplete, unless `evenWhileSyncing`. */

@@ -108,7 +108,6 @@ async function startInBackground(
     : reportOutcome(dependencies, memory, { ...begun, outcome });
 }
 
-/** Reports the outcome of an action, and records it in memory. */
 export function reportOutcome(
   { clock, emit, failing }: ActionDependencies,
   memory: Memory,

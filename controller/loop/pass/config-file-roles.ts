@@ -31,6 +31,7 @@ export class ConfigFileRoles {
     const job = this.#readings.of(name);
     const answer = job.collect();
     const file = redis.state === 'answers' ? redis.configFile : undefined;
+    // Set only if a read starts in this call: `every` runs its work at once, up to the first `await`.
     let reading: ConfigRead;
     if (file !== undefined && host?.roleAtStart !== undefined)
       job.every(pollMs, async () => {
@@ -116,6 +117,7 @@ async function admittingFiles(
   const declared = (await (shared ?? host?.roleAtStart?.(file)))?.declared;
   if (declared === undefined) return undefined;
   const users = declared.filter(({ name }) => name.startsWith(guardUserPrefix));
+  // An older script lists the guard users without saying whether they are enabled.
   if (users.length > 0 && users.every(({ kind }) => kind === 'user')) return 'unreadable';
   return [...new Set(users.filter(({ kind }) => kind === 'enabled').map(({ place }) => place))];
 }

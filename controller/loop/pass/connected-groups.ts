@@ -176,7 +176,6 @@ export class ConnectedGroups {
     for (const key of [...this.#connected.keys()]) this.release(key);
   }
 
-  /** Aborts the background work and closes the connections, except those to the nodes `except`. */
   release(key: string, except: readonly string[] = []): void {
     this.abort(key);
     this.#disconnect(key, except);

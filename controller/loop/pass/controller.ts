@@ -44,7 +44,6 @@ import { WorkQueue } from './work-queue.ts';
 import { withWriteTimeout } from './write-timeout.ts';
 
 export interface ControllerOptions extends ConnectOptions {
-  /** Default: real timers. */
   readonly timers?: Timers;
   readonly masker?: Masker;
   readonly isElected?: boolean;

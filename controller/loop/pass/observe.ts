@@ -51,6 +51,7 @@ export class Observer {
       // Called for its side effect: it closes the record of a freeze that came before this probe.
       this.#clock.absences?.();
       const now = this.#clock.now();
+      // A request that is pending from an earlier probe may answer this one, so freezes count from its start.
       const since = Math.min(now, ...Array.from(this.#probes.values(), (probe) => probe.pendingSince ?? now));
       const seen = await this.#observeOnce(all, leases);
       const absences = this.#clock.absences?.() ?? [];
@@ -59,6 +60,7 @@ export class Observer {
       );
       const isTimeoutLate = hasTimeout && this.#clock.now() - now > staleAfterMs.timeout;
       const isStale = isTimeoutLate || absentMs(absences, since, Infinity) > staleAfterMs.absence;
+      // After a timeout during a freeze, repeat with the full timeout for every node, not `unreachableGraceMs`.
       if (attempt === 1 && hasTimeout && absentMs(absences, now, Infinity) > 0)
         for (const probe of this.#probes.values()) probe.wasUnreachable = false;
       else if (!isStale || attempt === maxAttempts)

@@ -37,7 +37,6 @@ interface Wait {
   rival?: Rival;
   /** The rival has stayed active for longer than `expiredSeconds`, so it is not a dead process's leftover connection. */
   isConfirmed: boolean;
-  /** We have written this wait into status. */
   isRecorded?: boolean;
 }
 

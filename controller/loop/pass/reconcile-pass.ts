@@ -111,6 +111,7 @@ export async function reconcilePass(
   // Pass on the status that is stored first, so a new group's servers get their resync guard and group ID at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
+  // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
   const backedOff = dependencies.failing?.backedOff(decision.actions, probedAt) ?? [];
   const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);

@@ -23,7 +23,6 @@ export class Retirement {
   readonly #options: Options;
   readonly #groups: ConnectedGroups;
   readonly #owners: GroupOwners;
-  /** When the release of each group began (ms). */
   readonly #begunAt = new Map<string, number>();
 
   constructor(options: Options, groups: ConnectedGroups, owners: GroupOwners) {

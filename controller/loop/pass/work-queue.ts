@@ -37,7 +37,6 @@ export class WorkQueue {
     else this.#admission.request(key, this.#failing.has(key));
   }
 
-  /** Adds the key after a delay, unless it is due earlier already. */
   addAfter(key: string, milliseconds: number): void {
     this.#setTimer(key, milliseconds, () => this.add(key));
   }
@@ -119,7 +118,6 @@ export class WorkQueue {
   }
 }
 
-/** How many keys may start in one batch. */
 const batchSize = 16;
 /** Work that takes longer than this (ms) is waiting for a node, and gives up its slot in the batch. */
 const turnMs = 5;

@@ -11,11 +11,11 @@ interface Starting {
 
 type Reply = Answer | 'late' | 'starting' | undefined;
 
-/** Keeps a remote program (`understudy-node serve`) running on one SSH channel, so that a call needs no new session. */
+/** Keeps the script `understudy-node serve` running on one SSH channel, the held channel, to save a session per call. */
 export class HeldProgram {
   readonly #ssh: NodeSSH;
   #channel: QueryChannel | undefined;
-  /** Set until the program first replies in time: the deadline for its start, and the reply that is outstanding. */
+  /** Set until the script first replies in time: the deadline for its start, and the reply that is outstanding. */
   #starting: Starting | undefined;
   #mayKeepChannel = true;
   #isExecuting = false;
@@ -24,15 +24,15 @@ export class HeldProgram {
     this.#ssh = ssh;
   }
 
-  /** True if the program was started on this connection, and its channel was not given up. */
+  /** True if the script was started on this connection, and its channel was not given up. */
   get isInUse(): boolean {
     return this.#channel !== undefined && this.#mayKeepChannel;
   }
 
   /**
-   * Sends a query; only one may be pending. `command` starts the program if needed. Returns undefined if it is unavailable.
+   * Sends a query; only one may be pending. `command` starts the script if needed. Returns undefined if it is unavailable.
    * `late`: timed out. The channel is closed, so that the reply cannot be mistaken for that of a later query.
-   * `starting`: timed out while the program was still starting. The channel stays open, and the late reply is dropped.
+   * `starting`: timed out while the script was still starting. The channel stays open, and the late reply is dropped.
    */
   async ask(query: string, command: string, deadline: Deadline): Promise<Reply> {
     // The script exits without a reply when its file was replaced. In that case, start the new one and ask again.
@@ -45,6 +45,7 @@ export class HeldProgram {
     return this.#askOn(channel, query, deadline);
   }
 
+  /** While the script starts, an earlier query may be unanswered. Its reply is awaited and dropped before this is sent. */
   async #askOn(channel: QueryChannel, query: string, deadline: Deadline): Promise<Reply> {
     const starting = this.#starting;
     if (starting === undefined) return askOrClose(channel, query, deadline);
@@ -64,7 +65,7 @@ export class HeldProgram {
   }
 
   /**
-   * Sends a command once, and only if the program is already running. undefined: it was not sent. cut: the program exited
+   * Sends a command once, and only if the script is already running. undefined: it was not sent. `cut`: the script exited
    * without an answer, and may have run the command.
    */
   async runCommand(command: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
@@ -116,7 +117,7 @@ async function askOrClose(
   return answer;
 }
 
-/** The program's output, with the times (performance.now) at which the query was sent and the answer was complete. */
+/** The script's output, with the times (performance.now) at which the query was sent and the answer was complete. */
 export interface Answer {
   readonly stdout: string;
   readonly sentAt: number;

@@ -28,8 +28,9 @@ export interface LeaseCommand {
 }
 
 /**
- * Encodes settings as the ports of fake peers, which an older script takes for replicas that never connect: the longest time
- * (s) by which a replica extends the lease, and, for the script of commit c86ff7c, that three checks in a row may fail.
+ * Encodes two settings as the ports of fake peers, which an older script takes for replicas that never connect.
+ * `0.0.0.0:SECONDS`, sent only for a long lease, is the longest time by which a replica extends that lease.
+ * `0.0.0.0:3` tells the script of commit c86ff7c that three checks in a row may fail. The current script ignores it.
  */
 const dummyPeers = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),

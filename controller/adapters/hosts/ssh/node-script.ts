@@ -19,7 +19,6 @@ export interface ScriptCall {
 const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
 const timeoutWrapper = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
-/** Caches the assembled scripts by name, for all groups. */
 const scriptCache = new Map<string, Promise<string>>();
 
 /** Loads a shell script from deploy/, by default understudy-node, and builds the SSH command that runs it on a host. */

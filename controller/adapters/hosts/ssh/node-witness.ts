@@ -65,7 +65,11 @@ export class NodeWitness {
     return units.filter((name) => !this.#unitsNotSetUp.has(name));
   }
 
-  /** Probes the node, and renews, arms or disarms its lease as `requested`. Never rejects; see `probeMs` for the timeout. */
+  /**
+   * Probes the node, and renews its lease as `requested`. One more call may follow: `disarm` if 0 seconds are requested;
+   * `arm` if the watchdog is absent, has other options or was not armed by this controller; or else a second probe, if
+   * the first could not carry the renewal. Never rejects; see `probeMs` for the timeout.
+   */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().ignoreStalls();
     const askedAt = performance.now();

@@ -6,7 +6,6 @@ export const isUnitName = (word: string): boolean => programName.safeParse(word)
 
 export const isEpoch = (epoch: number): boolean => Number.isSafeInteger(epoch) && epoch >= 0 && epoch < 1e15;
 
-/** An absolute path without `..` or special characters. */
 export const isPlainPath = (path: string): boolean =>
   /^\/[A-Za-z0-9_./@+-]+$/.test(path) && !path.split('/').includes('..');
 

@@ -16,7 +16,6 @@ export interface SshFenceOptions {
   readonly command: readonly string[];
   readonly confirm: { readonly command: readonly string[]; readonly stdout: string };
   readonly powerOn?: readonly string[];
-  /** The timeout of each call. */
   readonly limitMs: number;
   /** How long a power-off waits to learn if the node was on. A later "on" shows that; a later "off" may be our doing. */
   readonly headStartMs?: number;
@@ -69,6 +68,10 @@ export class SshFence implements FencePort {
     this.#name = loginName(options.login);
   }
 
+  /**
+   * Reads the power state (for `switchedOff`), sends the command, and polls until the node is off: after the command
+   * has ended, or beside it if it is slow. The command must start within `leftMs`, the rest of the leader's lease.
+   */
   async powerOff(leftMs?: () => number): Promise<Outcome> {
     const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;
     const deadline = new Deadline(limitMs);

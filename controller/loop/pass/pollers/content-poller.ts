@@ -35,7 +35,7 @@ export class ContentPoller {
     this.#jobs = new Jobs(lifetime);
   }
 
-  /** Starts due comparisons and returns results. A result survives a missed probe, but counts only for its own pair. */
+  /** Starts due comparisons and returns results. A result counts only for its own pair, and until `isOutdated`. */
   take(
     nodes: ReadonlyMap<string, GroupNode>,
     seen: Observation,
@@ -89,13 +89,15 @@ function changesOf(node: string, seen: Observation): number | undefined {
   return redis?.state === 'answers' ? redis.unsavedChanges : undefined;
 }
 
-/** True if a node's comparison must be cancelled, and its result discarded. */
+/**
+ * True if a node's comparison must be cancelled, and its result discarded. Without a pair, as after a missed probe, only
+ * `different` is kept: a failure may only mean that a node was unreachable. A failure is also dropped after a reconnect.
+ */
 function isOutdated(
   comparison: Comparison | undefined,
   pair: Pair | undefined,
   { seen, nodes }: Omit<PairContext, 'ledger'>,
 ): boolean {
-  // Do not keep a failure: a node may have been unreachable, or the connections have been replaced since.
   if (comparison === undefined || pair === undefined)
     return pair === undefined && comparison?.result.state !== 'different';
   const { result, changes } = comparison;

@@ -50,9 +50,7 @@ export class DrillPoller {
   }
 }
 
-/** The pause (ms) after each write, accepted or not. */
 const writePauseMs = 10;
-/** Matches the errors which show that this user may not write keys. */
 const permissionError = /^(NOPERM|NOAUTH)/;
 const batchSize = 1_000;
 

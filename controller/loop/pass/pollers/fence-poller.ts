@@ -14,9 +14,7 @@ const machineState = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
 interface FencePoll {
-  /** How long (ms) its last answer took. */
   tookMs: number;
-  /** When (ms) its answer last changed. */
   changedAt: number;
   power: string;
   /** The last answer, until a probe has included it. */

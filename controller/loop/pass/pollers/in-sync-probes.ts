@@ -19,7 +19,7 @@ const hasStableAof = (redis: RedisView | undefined): redis is ServerWithAof =>
 /** Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same offset. */
 export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
-  /** Wall clock time, to be comparable with file modification times. */
+  /** When the previous probe was noted, so before this one read its sizes. On the wall clock, like the files' times. */
   #previousProbeAt = 0;
   #previousTick = 0;
 

@@ -49,7 +49,6 @@ interface Options extends Lifetime {
 export class LoginPoller {
   readonly #options: Options;
   readonly #attempts = new Map<NewLogin<Fault>, Attempts>();
-  /** When (ms) each connection was last lost. */
   readonly #lostAt = new Map<NewLogin<Fault>, number>();
   readonly #createdAt: number;
 

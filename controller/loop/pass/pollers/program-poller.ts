@@ -18,7 +18,6 @@ export class ProgramPoller {
   readonly #heartbeats: HeartbeatPoller | undefined;
   readonly rehearsals: RehearsalPoller;
 
-  /** Without `read`, heartbeats are not read. */
   constructor(lifetime: Lifetime, read?: ReadHeartbeat) {
     this.#heartbeats = read === undefined ? undefined : new HeartbeatPoller(lifetime, read);
     this.rehearsals = new RehearsalPoller(lifetime);

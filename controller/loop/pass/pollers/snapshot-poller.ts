@@ -23,8 +23,9 @@ const [firstBackoffMs, maxBackoffMs] = [1_000, 3_600_000];
 interface Attempts {
   readonly node: string;
   readonly path: string;
+  /** Infinity if the node cannot delete snapshots: the planner then stops waiting, and reports the snapshot. */
   failures: number;
-  /** The earliest time (ms) for the next attempt. */
+  /** The earliest time (ms) for the next attempt. Infinity once the snapshot is deleted, or its node cannot delete it. */
   dueAt: number;
   /** The last comparison. It is valid only for its `basis`: the epoch, the primary's process and the last restore. */
   proof?: { readonly content: SnapshotContent; readonly basis: string } | undefined;
@@ -46,7 +47,7 @@ export interface PolledGroup {
 
 /**
  * Compares preserved snapshots (RDB files of diverged data) with the primary's keys, one at a time in the background.
- * Deletes a snapshot once status records it as redundant.
+ * The planner judges each result and records it in status. Once that says `Redundant`, a second job deletes the snapshot.
  */
 export class SnapshotPoller {
   readonly #lifetime: Lifetime;
@@ -59,6 +60,7 @@ export class SnapshotPoller {
     this.#onEvent = onEvent;
   }
 
+  /** Called in each pass. Starts the next job or cancels an outdated one, and returns the results so far. */
   take(group: PolledGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
     const { preserved = [], currentPrimary = '' } = group.status;
     this.#attempts = this.#attempts.filter((entry) => preserved.some((one) => isSameSnapshot(one, entry)));

@@ -26,7 +26,6 @@ type RedisLogin = Omit<RedisAccess, 'redisPort'>;
 
 type SshSecrets = Pick<SecretsPort, 'read' | 'pathOf' | 'loginBackoffs'>;
 
-/** Factories for a node's SSH host, its SSH power fence, and a test of whether a fresh login to it works. */
 export interface SshAdapters {
   host(node: NodeSpec): SshHost | undefined;
   fence(node: NodeSpec): SshFence | undefined;

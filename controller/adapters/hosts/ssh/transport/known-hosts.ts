@@ -65,7 +65,6 @@ export class KnownHosts {
   }
 }
 
-/** The server's name in known_hosts: in lower case, and as `[name]:port` unless the port is 22. */
 export function knownHostsName(host: string, port: number): string {
   const name = host.toLowerCase();
   return port === 22 ? name : `[${name}]:${port}`;

@@ -76,6 +76,7 @@ export class LoginBackoff<Failure> {
     return true;
   }
 
+  /** A refused login is retried once the bucket has drained to the cost of one refusal, or of two if it is urgent. */
   #mayTry(id: string, urgency: Urgency): boolean {
     const refusal = this.#refusals.get(id);
     if (refusal === undefined) return true;
@@ -83,7 +84,7 @@ export class LoginBackoff<Failure> {
     const waitedMs = this.#now() - refusal.at;
     if (urgency === 'urgent')
       return owedMs <= 2 * refusalCostMs && (!refusal.wasUrgent || waitedMs >= urgentRetryMs);
-    // Of several refused logins, the one that has waited longest is due first.
+    // `waitedMs / 50` is a small bonus, so that of several refused logins the one that has waited longest is due first.
     return waitedMs >= firstRetryMs && owedMs <= refusalCostMs + waitedMs / 50;
   }
 

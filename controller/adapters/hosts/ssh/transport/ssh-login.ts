@@ -18,7 +18,6 @@ export interface SshCredentials {
   readonly knownHosts: string;
 }
 
-/** Everything that `openSession` needs to log in to one host. */
 export interface SshLogin extends SshTarget {
   /** Loads the credentials. Rejects with an UnderstudyError that names the spec field. */
   readonly read: () => Promise<SshCredentials>;

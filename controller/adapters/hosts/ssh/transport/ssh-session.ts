@@ -25,10 +25,10 @@ export type Ran =
       readonly code: number;
       readonly stdout: string;
       readonly stderr: string;
-      /** When it was sent and when its result arrived, on the monotonic clock (performance.now). */
+      /** When it was sent and its result arrived (performance.now). `run` moves `sentAt` later: see `#runWithin`. */
       readonly sentAt: number;
       readonly heardAt: number;
-      /** How long the command ran after the host had opened its session. Absent if `HeldProgram` ran it. */
+      /** How long the command ran after the host had opened its session. Absent on the held channel. */
       readonly ranMs?: number;
     }
   /** The connection was lost, or the command timed out. It may have run, or still be running. */
@@ -41,14 +41,18 @@ const openFailed = 2;
 const retryMs = 20;
 const maxOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
-/** A connection is dead after this many half keepalive periods without a byte. A stall of this process counts as one. */
+/** Close the connection after this many checks in a row, 500 ms apart, find no new byte. A live host answers keepalives. */
 const maxQuietChecks = 6;
 /** The round trips until the host has accepted a command: one for the channel, one for the request. */
 const openTrips = 2;
 /** The round trips after that. A piped node script takes four under TCP slow start. */
 const runTrips = 6;
 
-/** Runs commands over one authenticated SSH connection, and closes it when the host goes quiet. It never reconnects. */
+/**
+ * Runs commands over one authenticated SSH connection, and closes it when the host goes quiet. It never reconnects.
+ * `run` opens a channel for each command. `ask` and `runHeld` reuse the held channel, which is kept open with
+ * `understudy-node serve` running on it. Its class, `HeldProgram`, is unrelated to the spec's programs and holds.
+ */
 export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
@@ -59,7 +63,7 @@ export class SshSession {
   /** Resolves when the connection has ended, whoever ended it. */
   readonly ended: Promise<'ended'>;
   isOpen = true;
-  /** True while the held program (a long-running `understudy-node serve`) is handling a call. */
+  /** True while a call is using the held channel, which takes one at a time. */
   isHeldBusy = false;
   /** How long a slow host needs to start a command. Added to the timeout of each command that the host has accepted. */
   startMs = 0;
@@ -85,6 +89,7 @@ export class SshSession {
     return this.#roundTrip.allowanceMs(2 * openTrips);
   }
 
+  /** Counts checks rather than time, so that a stall of this process, however long, counts as one quiet check. */
   #closeWhenQuiet(): void {
     // Start from 0, so that the first check, which may come early, counts the login's bytes as activity.
     let [heard, quiet] = [0, 0];
@@ -102,14 +107,14 @@ export class SshSession {
   }
 
   /**
-   * Sends a query to the held program, which `command` starts if needed. Call it only while `isHeldBusy` is false. Returns
-   * undefined if the program is unavailable on this connection. Never rejects.
+   * Sends a query on the held channel, and opens that with `command` if needed. Call it only while `isHeldBusy` is false.
+   * Returns undefined if this connection cannot have a held channel. Never rejects.
    */
   ask(query: string, command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#useHeld(limitMs, (deadline) => this.#heldProgram.ask(query, command, deadline));
   }
 
-  /** Sends a command to the held program. Returns undefined, and sends nothing, if the program is not running. */
+  /** Sends a command on the held channel. Returns undefined, and sends nothing, unless that is open and ready. */
   runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#useHeld(limitMs, (deadline) => this.#heldProgram.runCommand(command, deadline));
   }
@@ -214,7 +219,8 @@ export class SshSession {
         code,
         stdout: utf8(stdout),
         stderr: utf8(stderr),
-        // Exclude transfer and start-up time: callers use `sentAt` to judge how fresh the node's reported uptime is.
+        // Exclude transfer and start-up time: `NodeClock` ignores the uptime in a slow reply, so a slow host would get
+        // no renewal. The shift cannot lengthen a lease, because `NodeClock` computes its end from `heardAt`.
         sentAt: Math.min(sentAt + extraMs, performance.now()),
         heardAt: performance.now(),
         ranMs: performance.now() - openedAt,
