@@ -42,7 +42,6 @@ export interface RecordedStatus {
 /** The spec fields that commands change. */
 export type SpecEdit = Partial<Pick<FailoverGroupSpec, 'primary' | 'paused'>>;
 
-/** How messages refer to the controller of a group. */
 export interface ControllerAdvice {
   /** A clause without a full stop, such as "No controller is running on this machine". */
   readonly absent: string;

@@ -45,7 +45,6 @@ export interface SinceInSync {
 
 export interface SnapshotRequest {
   readonly snapshot: PreservedSnapshot;
-  /** The nodes of the group, one of which has the file. */
   readonly nodes: readonly GroupNode[];
   readonly primaryRunId: string;
   readonly signal: AbortSignal;

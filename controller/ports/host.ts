@@ -138,7 +138,6 @@ export interface HostPort {
    * so callers repeat it instead of checking an outcome. Never rejects.
    */
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
-  /** Returns the host's start hook, or undefined if it is known to have none. */
   startHook?(): StartHook | undefined;
   /** When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call. */
   liveness?(source: HostSource): Promise<Reply<Liveness>>;

@@ -49,7 +49,6 @@ export interface SurveyedUnit {
 /** What `understudy adopt` has found on a host that is not in a group yet: its Redis, client programs and units. */
 export interface SurveyedHost {
   readonly name: string;
-  /** The address at which the other hosts reach this one. */
   readonly address: string;
   /** Where the controller reaches its sshd; by default, port 22 of `address`. */
   readonly ssh?: { readonly host: string; readonly port: number };
@@ -68,7 +67,6 @@ export interface SurveyedHost {
   readonly cutOffFrom: readonly string[];
 }
 
-/** True for a loopback address. */
 export const isLocal = (address: string): boolean => /^(127\.|\[?::1)/.test(address);
 
 export const isReplica = ({ redis }: SurveyedHost): boolean => redis?.info?.follows !== undefined;

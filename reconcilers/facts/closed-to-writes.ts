@@ -27,6 +27,7 @@ export const fenceValues = {
 
 type FenceName = keyof typeof fenceValues;
 
+/** Returns the key of `fenceValues` for a `min-replicas-to-write` value, or undefined for any other value. */
 export const fenceNamed = (value: string | number | undefined): FenceName | undefined =>
   (Object.keys(fenceValues) as FenceName[]).find((name) => fenceValues[name] === String(value));
 

@@ -215,10 +215,12 @@ function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: 
   return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };
 }
 
+/** Returns the name of the node that a replica replicates from, matched by host and port. */
 export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroupSpec): string | undefined {
   return nodes.find(({ redis }) => redis.host === of.host && redis.port === of.port)?.name;
 }
 
+/** True if the unit is running, starting or stopping, unless it is not set up or its gate still keeps it from working. */
 function isActive(unit: UnitView): boolean {
   const { notSetUp, state } = unit;
   // safeguard: open-gate-is-active

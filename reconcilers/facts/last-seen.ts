@@ -18,6 +18,7 @@ export function lastSeenOnRecord(status: Status, node: string): LastSeen | undef
   return currentPrimary === node && seen?.replicationId === primaryReplicationId ? seen : undefined;
 }
 
+/** The last observation of the node as a primary: from memory, or else from status. */
 export const lastSeenOf = (status: Status, { name, lastSeen }: Pick<NodeFacts, 'name' | 'lastSeen'>) =>
   lastSeen ?? lastSeenOnRecord(status, name);
 

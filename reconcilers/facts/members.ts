@@ -15,6 +15,7 @@ interface SpecAndStatus {
 /** Whether the node has left `spec.nodes`, and is in the group only because it is still needed. */
 export const isRemoved = (node: Member | undefined): boolean => node?.isRemoved === true;
 
+/** Whether two entries share a Redis or a host, whatever their names. */
 export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
   isSame(one.redis, other.redis) ||
   (one.ssh !== undefined && one.ssh.host === other.ssh?.host && one.ssh.port === other.ssh.port) ||
@@ -57,6 +58,7 @@ export function groupInForce<T extends { readonly group: FailoverGroup; readonly
   return { ...stored, group: spec === group.spec ? group : { ...group, spec }, status };
 }
 
+/** Returns the group as the user wrote it, without the nodes that `withMembers` has added back. */
 export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   ...group,
   spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },

@@ -20,6 +20,7 @@ export interface AttachedReplica {
   readonly lagSeconds: number;
 }
 
+/** Counts the primary's replicas that are online and have acknowledged within `seconds`. */
 export const acknowledging = ({ replicas }: PrimaryView, seconds: number): number =>
   replicas.filter(({ state, lagSeconds }) => state === 'online' && lagSeconds <= seconds).length;
 
@@ -467,7 +468,6 @@ export interface SinkReport {
 
 /** What the test client of a drill has measured. */
 export interface DrillProbe {
-  /** The start time of the drill, as in status. */
   readonly startTime: string;
   readonly writes?: number;
   readonly lostWrites?: number;

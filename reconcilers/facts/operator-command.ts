@@ -22,6 +22,7 @@ export function understudy({ commandOptions = [] }: Target, ...args: string[]): 
 export const operatorCommand = (target: Target, ...args: string[]): string =>
   printed(understudy(target, ...args));
 
+/** Like `operatorCommand`, with `--to` for the backup location. */
 export const storeCommand = (target: Target, to: string | undefined, ...args: string[]): string =>
   operatorCommand(target, ...args, ...optionsOf({ to }));
 

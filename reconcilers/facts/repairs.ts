@@ -74,5 +74,6 @@ export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): 
   return { repairs: [...attempted, ...others] };
 }
 
+/** Returns the repairs that are new in the second status. */
 export const freshRepairs = ({ repairs: known = [] }: Status, { repairs = [] }: Status): RepairRecord[] =>
   repairs.filter((one) => !known.some((old) => isSameRepair(old, one) && old.since === one.since));

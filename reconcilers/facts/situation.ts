@@ -75,6 +75,7 @@ export function epochBeforeQuestion(status: Status, primary: string): number {
     : epochOf(status);
 }
 
+/** True if an operator has run `accept-data-of` for this node, and its epoch is still valid. */
 export function isDataAccepted(
   { overrides, status }: Pick<Situation, 'overrides' | 'status'>,
   node: string,

@@ -26,6 +26,7 @@ export interface LeaseOptions {
   readonly holdsFence?: true;
 }
 
+/** Returns the lease options for each node whose lease the next probe renews. */
 export function renewals(
   spec: FailoverGroupSpec,
   status: Status,

@@ -24,6 +24,7 @@ export function proofOfStop(
   return node.activeUnits.length === 0 ? 'Stopped' : undefined;
 }
 
+/** Returns a proof of stop for every node but `node`, and lists the nodes that lack one. */
 export function proofsElsewhere(
   group: GroupFacts,
   node: NodeFacts,

@@ -66,6 +66,7 @@ export const unreachedNode = (others: readonly NodeFacts[]): string | undefined 
 
 type Known = Reception[string];
 
+/** Returns until when each other node may have received the replication stream of `node`. */
 export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now: number): Reception {
   const reception: Record<string, Known> = {};
   for (const other of others)

@@ -53,6 +53,7 @@ export function unitsOutOfReach(
   return [...unmanagedOn(node, spec), ...running].map(({ name }) => name);
 }
 
+/** Why some units cannot be moved to a node, with the command that changes that. */
 export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { spec, nodes } = group;
   const [outdated] = nodes.flatMap((one) => scriptTooOld(group, one) ?? []);

@@ -45,6 +45,7 @@ function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Fi
   };
 }
 
+/** Returns `now` if the INFO counter has grown since the previous probe. */
 export function lastGrowth(
   { data, memory: { previousView: before } }: NodeFacts,
   counter: 'delayedFsyncs' | 'rejectedConnections',

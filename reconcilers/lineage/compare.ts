@@ -28,9 +28,11 @@ export function compare(ledger: Ledger, node: History, reference: History): Rela
 
 export type Position = { readonly replicationId?: string | undefined; readonly offset: number };
 
+/** True if `dataSet` is at the position, or later under the same replication ID. */
 export const hasReached = (dataSet: Position, position: Position): boolean =>
   dataSet.replicationId === position.replicationId && dataSet.offset >= position.offset;
 
+/** True if `dataSet` is before the position, under the same replication ID. */
 export const isShortOf = (dataSet: Position, position: Position): boolean =>
   dataSet.replicationId === position.replicationId && dataSet.offset < position.offset;
 

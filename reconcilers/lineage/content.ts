@@ -19,7 +19,6 @@ export type ContentComparison = ContentResult & {
 export interface SnapshotContent {
   /** When the comparison ended (RFC 3339). */
   readonly time: string;
-  /** The number of keys in the snapshot. */
   readonly keys: number;
   readonly primaryKeys?: number;
   readonly missingKeys: number;

@@ -31,7 +31,6 @@ import { verdictOn } from './verdict.ts';
 /** What is known of the group's earlier data. "Recorded" means stored in status. */
 export interface Past {
   readonly ledger: Ledger;
-  /** The replication ID of the recorded primary. */
   readonly recordedId: string | undefined;
   /** The primary's last probe in status, which may be hours old. */
   readonly recorded: LastSeen | undefined;
@@ -52,6 +51,7 @@ export interface Standby {
 export const hasBranchedOff = (server: Server, recordedId: string | undefined): boolean =>
   recordedId !== undefined && [server.previousReplicationId, server.tookOver].includes(recordedId);
 
+/** True if the server has the recorded replication ID, or one that directly continues it. */
 const hasRecordedId = (
   { recordedId, ledger }: Past,
   { replicationId, previousReplicationId }: Server,

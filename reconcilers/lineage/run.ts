@@ -23,6 +23,7 @@ export interface Run extends Changes {
   readonly written?: { readonly offset: number; readonly at: number };
 }
 
+/** Updates what is known of a node's Redis process with one probe. */
 export function processAfter(
   before: Run | undefined,
   server: Server | undefined,

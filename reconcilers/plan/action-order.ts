@@ -101,6 +101,7 @@ function ruleOf(action: Action): Rule {
 
 export const hasTrait = (action: Action, trait: Trait): boolean => ruleOf(action).is.includes(trait);
 
+/** Whether `later` must not be done because `failed`, before it in the same plan, was not done. */
 function dependsOn(later: Action, failed: Action): boolean {
   const { onNode, anywhere = [] } = ruleOf(later);
   if (hasTrait(failed, 'barrier') || anywhere.includes(failed.kind)) return true;

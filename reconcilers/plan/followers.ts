@@ -147,6 +147,7 @@ function demotion(
   };
 }
 
+/** Whether the node replicates from `source`, which is not the recorded primary, and has the same data. */
 function isCopyOf({ replica, follows }: NodeFacts, { name, data }: NodeFacts): boolean {
   if (replica?.link !== 'up' || follows !== name) return false;
   return data?.replicationId === replica.replicationId;

@@ -95,6 +95,7 @@ export function byPreference(
   );
 }
 
+/** Returns the possible targets of a switchover, the preferred one first. */
 export const successorsOf = (group: GroupFacts, from: Pick<NodeFacts, 'name'>): NodeFacts[] =>
   byPreference(group, othersThan(group.nodes, from));
 

@@ -232,6 +232,7 @@ function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof choose
   return chooseSuccessor(group, from, asked);
 }
 
+/** Whether a failover from `from` would promote the node that an operator asks for instead. */
 function wouldMeetRequest(group: GroupFacts, from: NodeFacts): boolean {
   const asked = requestedPrimary(group, from.name);
   if (asked === undefined) return false;

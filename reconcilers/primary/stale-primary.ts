@@ -142,6 +142,7 @@ function waitAdvice(
   return say`The controller waits up to ${String(seconds)} s for ${awaited.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
 }
 
+/** True if the node is unreachable, and may have newer data than the restarted primary. */
 function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): boolean {
   const { data, off, recorded, memory } = node;
   if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;

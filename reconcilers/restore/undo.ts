@@ -8,7 +8,6 @@ import type { RestoreResult, Restores } from '../../crd/requests/restore-request
 const wasBegun = ({ primary, backup, failure }: RestoreResult): boolean =>
   primary !== undefined && backup !== undefined && !(failure?.kind === 'Refused' && failure.inStore === true);
 
-/** Returns the last restore that began, if it failed. */
 export function failedRestore({ last, failed }: Restores = {}): RestoreResult | undefined {
   if (last === undefined || !wasBegun(last)) return failed;
   return last.failure === undefined ? undefined : last;

@@ -66,6 +66,7 @@ export function reachOf({ nodes }: Observation): Reach {
   return { redis: answering.map(({ name }) => name), hosts: hosts.map(({ name }) => name) };
 }
 
+/** True if `one` reaches every Redis and host that `other` reaches. */
 export const covers = (one: Reach, other: Reach): boolean =>
   other.redis.every((node) => one.redis.includes(node)) &&
   other.hosts.every((node) => one.hosts.includes(node));

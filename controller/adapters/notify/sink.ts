@@ -20,7 +20,6 @@ export interface Sink {
   offer(stored: OnRecord): void;
   /** Makes a test delivery for `notify test`. Never rejects. */
   test(stored: OnRecord): Promise<Delivery>;
-  /** Returns a warning if the sink's settings are unsafe. */
   warning?(): Promise<string | undefined>;
   /** Called when the sink is removed from the spec. It then starts no new delivery. */
   stop?(): void;

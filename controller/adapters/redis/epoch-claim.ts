@@ -109,6 +109,7 @@ export class EpochClaim {
   }
 }
 
+/** Runs `first`, then finds the controllers' connections in the list of all clients. */
 export async function readAll(
   connection: Wire,
   first: readonly Command[],

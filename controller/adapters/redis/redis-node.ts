@@ -171,6 +171,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }
 
+  /** Tests a login over a new connection, and returns why it failed, if it did. The persistent one is untouched. */
   tryLogin(): Promise<NoAnswer | undefined> {
     return this.#held.tryLogin();
   }

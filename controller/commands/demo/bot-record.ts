@@ -10,7 +10,6 @@ export interface BotSettings {
   readonly node: string;
   readonly endpoints: readonly Endpoint[];
   readonly passwordFile: string;
-  /** The folder of the bots' records. */
   readonly records: string;
   /** While this file exists, the bot ignores SIGTERM. */
   readonly deafFile?: string;

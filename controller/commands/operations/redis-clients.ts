@@ -8,7 +8,6 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 /** A program that is connected to the Redis of a node, or was refused there. */
 export interface RedisClient {
   readonly node: string;
-  /** The ID of its connection. */
   readonly id: string;
   readonly address: string;
   /** Its systemd service, or the client name that it has set. Absent if unknown. */

@@ -41,6 +41,7 @@ export class PathProbes {
   }
 }
 
+/** The address of the replica's primary, if that answers and the link has stalled. */
 function stalledPeer(view: RedisView, observed: readonly NodeObservation[]): Endpoint | undefined {
   if (view.state !== 'answers' || view.role !== 'replica') return undefined;
   const isSource = ({ redis }: NodeObservation): boolean =>

@@ -33,7 +33,6 @@ export class Listener {
     limitConnections(this.#server, maxClients);
   }
 
-  /** Resolves with the port once it listens. */
   async listen(host: string, port: number, listen: Listen = listenOn): Promise<number> {
     await listen(this.#server, { host, port });
     // Connections that are open keep the certificate that they began with.

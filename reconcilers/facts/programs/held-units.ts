@@ -27,5 +27,6 @@ export const isHeld = ({ held }: Held, unit: string): boolean => held.some(({ na
 export const unitsToRun = (group: Held & Pick<Situation, 'spec'>): string[] =>
   group.spec.units.map(({ name }) => name).filter((name) => !isHeld(group, name));
 
+/** Returns the units that are not held, without timers and the virtual IP. */
 export const wantedPrograms = (group: Held & Pick<Situation, 'spec'>): UnitSpec[] =>
   programsOf(group.spec).filter(({ name }) => !isHeld(group, name));

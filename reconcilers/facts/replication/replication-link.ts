@@ -37,6 +37,7 @@ export function isIdle(replica: ReplicaView, primary: PrimaryView): boolean {
   );
 }
 
+/** Whether a replica that hears this primary holds its data, up to the lag that is tolerated. */
 export function isInSync(replica: ReplicaView, primary: PrimaryView, { maxLagBytes }: Policy): boolean {
   if (replica.link !== 'up' || replica.replicationId !== primary.replicationId) return false;
   return lagBytes(replica, primary) <= maxLagBytes;

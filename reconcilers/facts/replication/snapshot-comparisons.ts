@@ -101,6 +101,7 @@ export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendi
 export const hasNothingToRestore = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.result === 'PrimaryHasMore' || comparison?.result === 'Redundant';
 
+/** Returns the snapshots that are pending in the first status, and still listed but no longer pending in the second. */
 export const settledSnapshots = (
   { preserved: known = [] }: Status,
   { preserved = [] }: Status,

@@ -63,6 +63,7 @@ export interface UnitStart {
   readonly blocked?: Finding;
 }
 
+/** Plans to start the idle units on `node`, the primary's. Returns `blocked` if a unit has to wait. */
 export function startUnitsOn(
   group: GroupFacts,
   node: NodeFacts,

@@ -68,6 +68,7 @@ const isWarm = (group: Group, name: string): boolean =>
 const specOf = ({ spec }: Pick<GroupFacts, 'spec'>, name: string): UnitSpec | undefined =>
   spec.units.find((unit) => unit.name === name);
 
+/** True if the unit is down, and its host has a gate for it that it has not ignored before. */
 const canWarmUp = (unit: UnitView): boolean =>
   unit.gate !== undefined &&
   unit.gate !== 'ignored' &&

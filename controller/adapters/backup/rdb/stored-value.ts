@@ -11,7 +11,6 @@ export interface StoredValue {
   readonly metadata?: Buffer | undefined;
   readonly type: number;
   readonly body: Buffer;
-  /** The RDB version. */
   readonly version: number;
 }
 

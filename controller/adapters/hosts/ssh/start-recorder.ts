@@ -45,6 +45,7 @@ export class StartRecorder implements StartHook {
     return this.#mayHaveHook;
   }
 
+  /** Takes in a probe's result; undefined means that the host did not answer. */
   noteProbe(probe: Pick<NodeProbe, 'startRecord'> | undefined): void {
     this.#isAnswering = probe !== undefined;
     this.#lineOnHost = probe?.startRecord;

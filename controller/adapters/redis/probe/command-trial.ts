@@ -45,6 +45,7 @@ export class CommandTrial {
     return this.#probesLeft < 0;
   }
 
+  /** Records the replies to the trial commands, in their order. */
   take(connection: object, acl: object | undefined, answers: readonly (Answer | undefined)[]): void {
     const errors = answers.map(errorOf);
     // Discard the result after LOADING or BUSY, since the server has not checked the command then.

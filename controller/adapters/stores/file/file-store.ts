@@ -232,7 +232,6 @@ export class FileStore implements StorePort {
     return reassignedKeys;
   }
 
-  /** Returns whether the list of skipped files has changed. */
   #noteSkipped(): boolean {
     const before = this.#skippedFiles;
     const invalid = [...this.#files.values()].flatMap(({ file, group, problem }) =>

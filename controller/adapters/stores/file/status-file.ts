@@ -24,7 +24,6 @@ const recordFields = z.object({
 });
 const recordSchema = recordFields.loose();
 
-/** The content of a group's status file. */
 export interface StatusRecord extends Readonly<z.infer<typeof recordFields>> {
   readonly status: Status;
 }

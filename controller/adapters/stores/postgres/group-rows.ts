@@ -25,7 +25,6 @@ const statusSchema = z.looseObject({
 export type SpecValue = z.infer<typeof specSchema>;
 export type StatusValue = z.infer<typeof statusSchema>;
 
-/** A group as its two rows describe it. */
 export interface GroupRows {
   readonly spec: SpecValue;
   /** The stored document, with its requests and generation. */

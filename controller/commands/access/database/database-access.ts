@@ -213,7 +213,6 @@ function poll(view: DatabaseView, onChange: () => void): () => void {
 interface Sharing {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** The nodes that have a controller. */
   readonly nodes: readonly string[];
 }
 

@@ -24,7 +24,6 @@ export interface CopyOptions extends GroupChoice, OutputOptions {
 
 interface Compared<T> extends Pick<GroupAccess, 'commandOptions'> {
   readonly id: string;
-  /** The primary's name. */
   readonly name: string;
   readonly result: T;
 }

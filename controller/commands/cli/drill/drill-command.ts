@@ -183,7 +183,6 @@ const bodyLines = (report: DrillReport): string[] => [
 const reportText = (report: DrillReport): string =>
   [headline(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
 
-/** Writes the report as Markdown, for an audit. */
 async function writeReport(path: string, report: DrillReport): Promise<void> {
   const { drill } = report;
   const lines = [

@@ -61,7 +61,6 @@ interface Teardown extends ServiceGroup {
   readonly stateDir: string | undefined;
   readonly record: SetupRecord;
   readonly primary: string;
-  /** The service's other groups, which stay. */
   readonly others: readonly ServiceGroup[];
 }
 

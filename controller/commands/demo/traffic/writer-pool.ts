@@ -51,7 +51,6 @@ export class WriterPool {
     this.#stoppedAt ??= monotonicMs();
   }
 
-  /** The acknowledgement times of all writers, ascending. */
   #ackTimes(): Float64Array {
     const timesByWriter = this.#writerLogs.map((log) => log.times);
     const all = new Float64Array(timesByWriter.reduce((sum, times) => sum + times.length, 0));

@@ -14,7 +14,6 @@ export type SshTarget = Readonly<NonNullable<NodeSpec['ssh']>>;
 /** The keys of both sides. They are read again for every connection, since an operator may have fixed the files. */
 export interface SshCredentials {
   readonly privateKey: Secret;
-  /** Text of a known_hosts file. */
   readonly knownHosts: string;
 }
 

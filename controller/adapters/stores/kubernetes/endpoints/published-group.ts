@@ -26,7 +26,6 @@ export interface Write {
   readonly method: string;
 }
 
-/** The parts that the publishers of all groups share. */
 export interface PublisherContext {
   readonly access: KubeAccess;
   readonly mirror: OwnedMirror;
