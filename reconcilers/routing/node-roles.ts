@@ -43,7 +43,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
     return {
       name,
       role: view?.role ?? recorded?.role ?? 'unknown',
-      // Behind a tunnel only the host knows whether the port is closed, and status has its report.
+      // A tunnel accepts and drops connections even if Redis is down. Then use status, which has the host's report.
       isPortClosed:
         (dropsConnections(redis) ? recorded?.reason : (redis?.state ?? recorded?.reason)) === 'refused',
       isForeign: hasForeignAddress({ spec, status, probe }, name),
@@ -52,7 +52,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
       recorded,
     };
   });
-  // An unreachable node counts as a primary while a replica is linked to it.
+  // A node of unknown role counts as a primary while a replica is linked to it: only this controller has lost contact.
   const linkedTo = nodes.flatMap(({ view, recorded }) => {
     if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
     return view.role === 'replica' && view.link === 'up' ? [nodeAt(view, spec)] : [];

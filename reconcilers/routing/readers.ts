@@ -67,9 +67,9 @@ function isFreshByProbe(replica: ReplicaView, { spec, primary, hadData }: Contex
   return primary === undefined || linkDownSeconds <= unheardAfterSeconds(spec.failover);
 }
 
-/** For a replica that this controller cannot reach, status or the primary's list of replicas decides. */
+/** Like `isFreshByProbe`, for a replica that this controller cannot reach: status or the primary's INFO decides. */
 function isFreshByReports({ name, recorded }: NodeRole, { spec, primary, hadData }: Context): boolean {
-  // Status has a lag only for a replica with the primary's replication ID.
+  // A lagging replica still serves reads. Status records a lag only if the replica has the primary's replication ID.
   if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;
   const isAttached = primary?.replicas.some(
     ({ state, lagSeconds, ...of }) =>

@@ -34,15 +34,15 @@ export interface Routes {
 }
 
 /**
- * Decides which nodes clients are sent to. `before` is the previous result. A primary stays until it is known not to be one,
- * or a failover is decided. Its health is ignored: a client loses nothing by trying a node that has no successor.
+ * Decides which nodes clients are sent to. `before` is the previous result. Clients stay with a primary, even a failing one,
+ * until it is known to have lost that role or a failover is decided: they lose nothing by trying a node with no successor.
  */
 export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   const { spec, status, probe } = knowledge;
   const roles = rolesOf(knowledge);
   const hasRival = recordedRival(status) !== undefined;
   const knowsNothing = probe === undefined && (hasRival || status.currentPrimary === undefined);
-  // Trust the observed Redis roles over status whenever they may have changed without status showing it.
+  // Normally status names the primary. In these cases roles may change without status showing it, so the probes decide.
   const goesByRoles =
     knowledge.isStale === true ||
     hasRival ||
@@ -75,21 +75,21 @@ export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   };
 }
 
-/** Returns the recorded primary only if unreachable. One that answers would serve stale data and unreplicated Pub/Sub. */
+/** Returns `outgoing`. An old primary that answers is withheld: it would serve stale data and unreplicated Pub/Sub. */
 function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRole[]): string | undefined {
   const node = roles.find(({ name }) => name === status.currentPrimary);
   const role = (probe === undefined ? node?.recorded : node?.view)?.role ?? 'unknown';
   return role === 'unknown' ? node?.name : undefined;
 }
 
-/** True if a restore has left the data on one node only, and its Redis has restarted since, perhaps with older data. */
+/** True if the only node with data after a restore has restarted, and may have older data. Clients then get no primary. */
 function hasLostOnlyCopy(
   { internal }: Status,
   roles: readonly NodeRole[],
   primary: string | undefined,
 ): boolean {
   const copy = internal?.onlyCopy;
-  // A third node has taken over.
+  // The copy is the data from before the restore, and another node is the primary now, so clients do not depend on it.
   if (isOriginal(copy) && primary !== copy.node) return false;
   return roles.some(
     ({ name, view }) => name === copy?.node && view !== undefined && view.runId !== copy.runId,
@@ -105,14 +105,14 @@ function promotedTarget(
   if (transition === undefined || transition.to === currentPrimary) return undefined;
   const { to, from, fromEpoch } = transition;
   if (before?.primary === to && before.epoch > fromEpoch) return to;
-  // In a planned change, both are primaries only if the target has restarted.
+  // A switchover demotes before it promotes. If both are primaries, the target has only restarted, and was not promoted.
   const isReplaced = !isPlanned(transition) || roleOf(roles, from) !== 'primary';
   return isReplaced && roleOf(roles, to) === 'primary' ? to : undefined;
 }
 
 /**
- * Returns the last known primary, or the one other primary that has replaced it. Normally a primary is replaced only once it
- * is a replica, and a failover leaves none. With `goesByRoles`, an unreachable primary can be replaced too.
+ * Returns the primary when no transition has promoted one. Normally that is the recorded one, or none during a failover. If
+ * it has become a replica, the only other primary replaces it. With `goesByRoles`, that also holds if it is unreachable.
  */
 function incumbentPrimary(
   status: Status,
@@ -158,7 +158,7 @@ const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined):
 const hasExited = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
-/** Returns why writes would fail. A silent node counts as writable if it is known as primary and status shows no fault. */
+/** Why writes would fail. An unreachable node counts as writable if it is known as primary and status shows no fault. */
 function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
   if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';
   const { role, view, isFenced } = primary;

@@ -15,7 +15,7 @@ const syncedMs = 60_000;
 export const isRepeated = (episode: Episode | undefined): episode is Episode =>
   episode !== undefined && episode.count >= reportThreshold;
 
-/** Updates the node's episodes with this probe. An episode counts crashes, or full resyncs, until the node stays well. */
+/** Updates the node's two episodes: its count of crashes and of full resyncs. Each ends once the node has stayed healthy. */
 export function setbacksNow(group: GroupFacts, node: NodeFacts): Setbacks {
   const { host, data, replica, memory } = node;
   const before = memory.setbacks;
@@ -43,7 +43,7 @@ function recordedEpisode(
   return fault === undefined || (until ?? now) < now ? undefined : { count: reportThreshold, until };
 }
 
-/** Ends the episode (returns undefined) once the node has stayed healthy for `recoveryMs`. */
+/** Sets `until`, when a healthy node will count as recovered, and clears it on a relapse. undefined: the episode is over. */
 function advanceEpisode<T extends Episode>(
   episode: T,
   isHealthy: boolean,

@@ -30,7 +30,7 @@ export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: n
   return { hadReplica, drops: redis.state === 'silent' ? memory.drops : undefined };
 }
 
-/** A unit may count as running for this long (ms) before a probe finds Redis behind its tunnel. */
+/** After systemd reports Redis as running, its tunnel may still drop connections for this long (ms), until Redis listens. */
 const listensWithinMs = 2_000;
 
 export const mayBeAboutToListen = ({ redis, memory: { drops } }: NodeFacts): boolean =>

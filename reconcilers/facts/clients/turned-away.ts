@@ -16,8 +16,8 @@ export function isAtMaxClients(view: ServerView): boolean {
 }
 
 /**
- * True if Redis runs, but its write fence (`min-replicas-to-write`) can be confirmed neither by a probe nor by the waker:
- * the connection over which the node's watchdog activates a dormant fence. A restart of Redis activates the fence too.
+ * True if Redis may be running with a dormant (inactive) write fence that nothing will activate. Either it rejects the
+ * controller, or it is unreachable and the watchdog has lost the "waker", its connection for activating the fence.
  */
 export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
   if (turnsControllerAway(redis)) return true;
@@ -39,14 +39,14 @@ export function watchdogAccessNow(
     host.state === 'answers'
       ? host.lease?.stopsRedis === true && host.redisUnit !== undefined
       : memory.stopsRedis;
-  // The watchdog has our credentials, and stops nothing for a peer that rejects them.
+  // The watchdog logs in with the controller's credentials, and does not stop Redis if another node rejects them.
   const stopsRedis = nodes.every((one) => one.redis.state !== 'unauthorised') && canStop;
   if (data !== undefined) return { turnsAway: hasRejected || isAtMaxClients(data), stopsRedis };
   if (redis.state === 'refused') return { turnsAway: false, stopsRedis };
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };
 }
 
-/** Returns how the watchdog can fence a Redis that may reject its connection. undefined: no rejections are known. */
+/** How the watchdog can fence a Redis that rejects connections: by a stop, or not at all. undefined: none is rejected. */
 export function closingOf(
   { recorded, memory }: Pick<NodeFacts, 'recorded' | 'memory'>,
   access: WatchdogAccess = memory,

@@ -1,6 +1,6 @@
 import type { Categories, Rights } from './client-view.ts';
 
-/** How the command rules of two servers compare: by the categories of both, by their text, or not at all. */
+/** How to compare command rules: expanded by both servers' ACL CAT, as text, or not at all (`unknown` reports no gap). */
 export type CommandComparison = readonly [Categories, Categories] | 'byText' | 'unknown';
 
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
@@ -79,7 +79,7 @@ const isGrant = (rule: string): boolean => rule.startsWith('+');
 /** `config` for `config|get`; undefined for a command of its own. */
 const parentOf = (name: string): string | undefined => (name.includes('|') ? name.split('|')[0] : undefined);
 
-/** Whether `offered` follows from `wanted` by adding grants and dropping denials, whatever the categories are. */
+/** True if the text alone shows that `offered` allows no less: it allows everything, or only adds grants or drops denials. */
 function grantsByText(wanted: readonly string[], offered: readonly string[]): boolean {
   if (offered.slice(Math.max(0, offered.lastIndexOf('+@all'))).every(isGrant) && offered.includes('+@all'))
     return true;

@@ -31,7 +31,7 @@ export function failedLoadsAfter(
   return warm.length === 0 ? undefined : Object.fromEntries(warm.map(({ name }) => [name, countOf(name)]));
 }
 
-/** Counts exits since the last probe. The supervisor omits exits with 0, and those before the controller's last start. */
+/** Counts exits during loading since the last probe. A unit that is down counts once, since systemd's count may omit it. */
 function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { ends }: UnitRun): number {
   const last = unitRuns?.[unit.name];
   if (last === undefined || last.isAsked === true || last.gate !== undefined) return 0;

@@ -11,18 +11,18 @@ export interface HeartbeatMemory {
   readonly goodAt: number;
   /** The source's replication lag: the last reading may have missed writes of this period. */
   readonly lagMs?: number | undefined;
-  /** The time of the last heartbeat according to the source, and the uncertainty of that time. */
+  /** The time of the last heartbeat according to the source. `tookMs` is the uncertainty (ms) of that time. */
   readonly beatAt?: number | undefined;
   readonly tookMs?: number | undefined;
   /**
-   * When `beatAt` last changed, or when polling began. Only this counts: with a wrong time zone or clock, the source may
-   * date a healthy program's heartbeat an hour back, but a hung program's heartbeat never changes.
+   * When `beatAt` last changed, or polling began or resumed. A hang is timed from this, not from `beatAt`: a wrong
+   * clock or time zone may date a healthy heartbeat an hour back, but only a hung program's heartbeat never changes.
    */
   readonly movedAt: number;
-  /** When the heartbeat was last seen to change, and the longest interval between changes so far (ms). */
+  /** Like `movedAt`, but set only by an observed change. `paceMs` is the longest normal interval between changes so far. */
   readonly beatenAt?: number | undefined;
   readonly paceMs?: number | undefined;
-  /** The reading before the last change: the heartbeat was written after that time. */
+  /** When the source was last read before the newest heartbeat appeared. That heartbeat was written after this time. */
   readonly writtenAfter?: number | undefined;
   /** The source has been read successfully, with or without a heartbeat in it. */
   readonly wasRead?: boolean | undefined;
@@ -52,7 +52,7 @@ export const sourceHash = ({ postgres, redis, file, http }: HeartbeatSpec): stri
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
-/** Returns the earliest time (ms) at which the last heartbeat can have been written. `view`: the latest reading. */
+/** The earliest time (ms) that the last heartbeat can have been written. If the source's clock is wrong, ours bounds it. */
 export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefined): number | undefined {
   const { beatAt, movedAt, writtenAfter } = known;
   if (beatAt === undefined) return undefined;
@@ -98,7 +98,7 @@ export function heartbeatAfter(
     };
   const resetsAge = before === undefined || isUnreadable(before, spec, readAt);
   const sawChange = hasMoved && before?.beatAt !== undefined;
-  // A stale first reading may be a leftover that nothing writes, and restarts would then hit a healthy program.
+  // An old heartbeat in the first reading proves nothing: it may be a leftover, and restarts would hit a healthy program.
   const isProof =
     hasMoved && (before?.wasRead === true || Math.abs(readAt - beatAt) <= spec.staleAfterSeconds * 1000);
   const isElsewhere =

@@ -67,7 +67,7 @@ interface Probe {
   readonly now: number;
 }
 
-/** Assumes that a new process has loaded the current files, until the next hashing confirms that they did not change. */
+/** Assumes that a new process has loaded the current files. If their next hashes differ, it gets `eitherVersion`. */
 function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, now }: Probe): LoadedCode {
   const since = before?.files === files ? before.since : now;
   if (instance === undefined) return { files, since };

@@ -38,8 +38,8 @@ export function programsExcept(
 export const isLoaded = ({ state, gate }: UnitView): boolean => state === 'running' && gate === 'waiting';
 
 /**
- * Whether the last rollout ended early, on this node or after it had moved the primary, and the primary has not moved since.
- * The node's programs may then not work.
+ * Whether the node's programs may be broken by a rollout that did not complete. That holds for the node at which it ended,
+ * and for every node if a rollout made the last change of primary. A later change of primary clears the suspicion.
  */
 export function hasAbortedRollout(
   { status, wall }: Pick<GroupFacts, 'status' | 'wall'>,

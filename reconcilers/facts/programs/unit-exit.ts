@@ -1,6 +1,6 @@
 import { isUnitDown, type UnitView } from '../observation.ts';
 
-/** How a program exited. clean: without an error, after doing its work. quick: without an error, but at once. */
+/** How a program exited. clean: without an error, after doing its work. quick: without an error, within `quickExitMs`. */
 export type Exit = 'clean' | 'quick' | 'crash';
 
 /** What earlier probes have shown of a program's run, as needed to classify its exit. */
@@ -9,15 +9,14 @@ export interface EndingRun {
   readonly seen?: 'running' | 'down';
   /** When (ms) the program began to work, or was last seen down. A clean exit does not reset it. */
   readonly upSince: number;
-  /** When its present process began (ms), if that was later. */
+  /** When (ms) the current process started, if that differs from `upSince`, as it does after a clean exit. */
   readonly startedAt?: number;
-  /** Its gate keeps it from working yet. Opening the gate starts no process, so systemd keeps its count of restarts. */
+  /** The program is behind its gate: loading, or waiting to work. Opening the gate starts no process, so NRestarts stays. */
   readonly isGated?: boolean;
-  /** Set once this process has waited at its gate, until that opens. `leftAt`: when (ms) it went on, with the gate shut. */
+  /** Set once the process waits at its gate, until that opens. `leftAt`: when (ms) it went on despite the shut gate. */
   readonly gate?: { readonly leftAt?: number };
 }
 
-/** A run shorter than this (ms) counts as an immediate exit. */
 const quickExitMs = 900;
 const probeIntervalMs = 1_000;
 
@@ -35,8 +34,8 @@ export const resultOfExit = ({ result, lastExit }: UnitView): string =>
   result === 'success' ? (lastExit?.result ?? result) : result;
 
 /**
- * Whether the run ended without an error. Only RuntimeMaxSec= times out a program that has been running. The start limit
- * counts good runs too, and does not replace the result of a failed one.
+ * Whether the run ended without an error, by systemd's Result=. `timeout` is clean if the program was running, as only
+ * RuntimeMaxSec= causes that. `start-limit-hit` also follows good runs, so the last exit's own result decides.
  */
 export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   const result = resultOfExit(unit);
@@ -44,7 +43,7 @@ export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   return result === 'timeout' ? run.seen === 'running' : result === 'success' && unit.state !== 'failed';
 }
 
-/** Classifies a program's last exit. `count`: how many runs have ended since the last probe. */
+/** Classifies the last of `count` exits since the previous probe. Any exit before a program reaches its gate is a crash. */
 export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
   const wasLoading = run.isGated === true && run.gate === undefined;
   if (wasLoading || !isCleanResult(run, unit)) return 'crash';
@@ -52,7 +51,7 @@ export function exitOf(run: EndingRun, unit: UnitView, count: number, now: numbe
   return runDurationMs(run, unit, count, now) < quickExitMs ? 'quick' : 'clean';
 }
 
-/** The length of the last run. It is estimated from the probes unless the host reports it. */
+/** The length of the last run. Unless the host reports it, the time since the start is divided among the `count` runs. */
 function runDurationMs(run: EndingRun, unit: UnitView, count: number, now: number): number {
   if (unit.lastExit?.ranSeconds !== undefined) return unit.lastExit.ranSeconds * 1000;
   if (run.seen === 'down') return 0;

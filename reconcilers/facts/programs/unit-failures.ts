@@ -16,12 +16,12 @@ export const recoveredMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
 const minFailingMs = 15_000;
 const maxFailedStarts = 3;
-/** The threshold on a standby is higher, because the controller also stops waiting programs there. */
+/** The limit for a warm program that is stopped, not failed. It is higher, as the controller itself stops such programs. */
 const maxFailedWarmUps = 5;
 /** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;
 
-/** Tracks which programs cannot run on the node, and since when. `runs` already includes this probe. */
+/** Records when each program was first and last unable to run here, until it recovers. `runs` includes this probe. */
 export function failuresAfter(
   group: Pick<GroupFacts, 'spec' | 'held' | 'now'>,
   node: NodeFacts,
@@ -41,7 +41,7 @@ export function failuresAfter(
   return failures.length === 0 ? undefined : Object.fromEntries(failures);
 }
 
-/** True if the unit is missing, cannot be started or keeps exiting. False before `node install` has set it up. */
+/** True if the unit is missing, crash-loops, or repeatedly fails to preload or start. False before `node install` ran. */
 function cannotRun(
   { memory: { unitStarts: starts, warmUps } }: NodeFacts,
   { unit, run }: { readonly unit: UnitView; readonly run: UnitRun | undefined },
@@ -66,7 +66,7 @@ function cannotRun(
 const recentCount = (starts: NodeMemory['warmUps'], now: number): number =>
   starts === undefined || now - starts.at > retriedWithinMs ? 0 : starts.count;
 
-/** The programs that were added to the spec, and have not stayed up on the node yet. `runs` already includes this probe. */
+/** Programs new to the spec that have not yet stayed up here. Their failure moves no primary. `runs` includes this probe. */
 export function untriedAfter(
   { memory }: NodeFacts,
   runs: NodeMemory['unitRuns'],
@@ -83,7 +83,7 @@ export function untriedAfter(
 export const hasFailedLately = ({ memory }: NodeFacts, unit: string): boolean =>
   memory.unitFailures?.[unit] !== undefined;
 
-/** The programs that cannot run on the node, although they have had the time to recover. */
+/** The programs that have failed for at least `minFailingMs`, and still do: they failed just now, or are in a crash loop. */
 export function failingPrograms(node: NodeFacts, now: number): ({ readonly name: string } & UnitFailure)[] {
   return Object.entries(node.memory.unitFailures ?? {})
     .filter(([name, { at }]) => now - at < minFailingMs || isCrashLooping(node, name))

@@ -19,9 +19,9 @@ import {
  * Between an exit without an error and its next run, a program is "resting": it does not run, but that is no fault.
  */
 export interface UnitRun extends EndingRun {
-  /** How often it has exited by itself since somebody started it. */
+  /** The unit's `exitCount` at the last probe. systemd resets it when a person or the controller starts the unit. */
   readonly ends: number;
-  /** How many of these exits count as one crash loop: it did not stay up in between. */
+  /** How many times in a row it has crashed, without staying up long enough in between to count as recovered. */
   readonly crashes: number;
   /** How often in a row it has exited without an error, but at once. */
   readonly quickExits?: number;
@@ -50,14 +50,14 @@ export interface UnitFailure {
 const crashLoopThreshold = 3;
 /** A program that has stayed up for less than this (ms) has not recovered from a crash. */
 export const recoveryMs = 20_000;
-/** A program may crash at about the same age each time. So its next run must outlast `lastedMs`, with these margins. */
+/** A program may always crash at the same age. So it must outlast `lastedMs` by these factors to recover or pass a trial. */
 const recoveryFactor = 1.5;
 const trialFactor = 1.25;
 /** A crash after a longer run than this (ms) does not count towards a crash loop. */
 const maxLoopRunMs = 3_600_000;
 /** Upper limit for extending the time that a program must stay up after a crash: see `provedAt`. */
 const maxTrialMs = 120_000;
-/** The controller starts a program sooner than this (ms) after a clean exit, unless something prevents it. */
+/** A program that is still down this long (ms) after a clean exit stops resting: the controller should have started it. */
 const restartedWithinMs = 5_000;
 
 interface Runs {
@@ -131,11 +131,11 @@ const carryOver = (before: UnitRun, ends: number): UnitRun => ({
 
 function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
   const ends = exitCount(unit);
-  // No supervisor counts the exit after which a unit stays stopped.
+  // NRestarts omits an exit after which the unit stays stopped, so count that one here.
   const hasStopped = unit.state === 'stopped' && before.seen !== 'down';
   const count = Math.max(ends - before.ends, hasStopped ? 1 : 0);
   if (count > 0) return afterExit(before, unit, count, now);
-  // Somebody started it again: the supervisor counts from 0, or it has another main process.
+  // No new exit, yet NRestarts has fallen or the main PID has changed: somebody started the unit, so the counts start over.
   if (!isSameProcess(before, unit)) return newRun(before, ends, now);
   const tally = carryOver(before, ends);
   if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
@@ -158,7 +158,7 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
-/** A rest begins when a program ends by itself without an error, and lasts until it runs. Uncleared crashes rule it out. */
+/** Whether the program is only between two runs: it exited by itself without an error, and has no unrecovered crash. */
 function qualifiesAsResting(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
@@ -209,7 +209,7 @@ export function runAfterStop(before: UnitRun | undefined, now: number): UnitRun 
   return { ...run, isAsked: true };
 }
 
-/** Like `runAfter`, for a unit that an operator keeps stopped. No exit counts as a crash then. */
+/** Like `runAfter`, for a unit that an operator keeps stopped (a hold). No exit counts as a crash, and it never rests. */
 export function runWhileHeld(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
   const { exitedWith: _expected, restingSince: _held, ...run } = runAfter(before, unit, now);
   return { ...run, crashes: 0, quickExits: 0, upSince: now };
@@ -230,8 +230,8 @@ export function isCrashLoop(run: UnitRun | undefined): boolean {
 }
 
 /**
- * When (ms) a running unit will have run for long enough to count as started. 0: the unit has reported that it is ready.
- * Example: a program loads for 15 s and then crashes because a package is missing. Its next trial lasts longer than 15 s.
+ * When (ms) a unit passes its trial after a switchover. 0 if it notifies systemd of readiness, which is proof enough.
+ * Example: a program crashes after 16 s of loading. Its next trial lasts at least 20 s, even if `trialSeconds` is less.
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
   if (unit.notifiesReady === true) return 0;

@@ -5,8 +5,8 @@ import type { PrimaryView, ReplicaView, ServerView } from '../observation.ts';
 import { mayDropWrites, serverOf } from './server-abilities.ts';
 
 /**
- * A primary sends its evictions to its replicas as deletions. A replica that evicts by itself
- * (`replica-ignore-maxmemory no`) loses keys that its primary keeps. Redis counts both kinds in one counter.
+ * A primary's evictions reach its replicas as deletions. A replica with `replica-ignore-maxmemory no` (`evictsAsReplica`)
+ * evicts keys that its primary keeps. INFO's `evicted_keys` counts both kinds, so `evictedAs` records the node's role.
  */
 type Evictions = Pick<Integrity, 'evictedKeys' | 'evictedAs'> & { readonly evictsAsReplica?: boolean };
 
@@ -26,8 +26,8 @@ function evictionsOf({ role, evictedKeys, evictsAsReplica }: ServerView): Evicti
 }
 
 /**
- * Returns what status stores for a new controller's `hasEvicted`. The counter of a primary or of a faulty replica is left
- * out, because it may grow all the time.
+ * Returns the eviction fields for status, from which a new controller tells old evictions from new ones. A primary or a
+ * faulty replica may evict all the time, so status gets only its role (`evictedAs`), not a counter that keeps changing.
  */
 function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'> {
   const { evictedKeys = 0, evictedAs, evictsAsReplica } = known;
@@ -40,9 +40,9 @@ function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'>
 export type KnownIntegrity = Integrity &
   Evictions & {
     readonly server?: ServerRecord | undefined;
-    /** The start of the replica's backlog at the last comparison. */
+    /** The first offset in the faulty replica's backlog when it was last linked. A full resync starts a new backlog. */
     readonly backlogStart?: number | undefined;
-    /** A replication ID that this process can get only by a full resync. */
+    /** The primary's replication ID, if the replica can get it only by a full resync. Having it later proves that resync. */
     readonly resyncsTo?: string | undefined;
   };
 
@@ -67,7 +67,7 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
   return server === undefined ? known : { runId: data.runId, errorReplies: 0, ...known, server };
 }
 
-/** Marks a restarted server `Unverified` if it could have dropped writes, since its final counters were never read. */
+/** A restart loses the last counters unread. So a server that could have dropped its primary's writes is `Unverified`. */
 function afterRestart(
   before: KnownIntegrity | undefined,
   { runId }: ServerView,
@@ -81,8 +81,8 @@ function afterRestart(
 }
 
 /**
- * A replica gets `RejectedWrites` when its error counter grows. Otherwise `keyFaultOf` decides. A full resync clears any
- * fault, so a faulty replica also keeps the values by which `wasResynced` detects one.
+ * Decides the fault: `RejectedWrites` if a replica's `unexpected_error_replies` has grown, or else what `keyFaultOf` says.
+ * A full resync clears any fault, so a faulty replica's record also keeps the values that `wasResynced` compares.
  */
 function faultAfter(
   before: KnownIntegrity | undefined,
@@ -166,8 +166,9 @@ function resyncTargetId(replica: ReplicaView, source: PrimaryView | undefined): 
 }
 
 /**
- * True if the replica has completed a full resync. The primary's `sync_full` also counts other replicas and backups, so the
- * replica must have been seen resyncing, or have a new backlog. A full backlog proves nothing: each write moves it.
+ * True if the replica has completed a full resync. Either it has reached `resyncsTo`, or the primary's `sync_full` has
+ * grown and the replica has a new backlog. `sync_full` alone is no proof, as other replicas and backups raise it too.
+ * The backlog counts as new if its start has moved before it is full. Once it is full, every write moves its start.
  */
 function wasResynced(
   { link, backlogStart, resyncsTo }: KnownIntegrity,

@@ -43,9 +43,9 @@ const copiesOnController = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[]
 type Group = Pick<GroupFacts, 'nodes' | 'now' | 'wall'>;
 
 /**
- * Whether a server has no data beyond this position (replication ID and offset), which was taken at time `at` (ms). If the
- * primary of that ID refuses writes, only PINGs have moved its offset since. A primary that accepts writes may always have
- * more data: without a replica its offset does not move.
+ * Whether a snapshot, taken at this replication ID and offset at time `at` (ms), has all of a server's data. A replica must
+ * not be past that offset. If the primary of that ID is closed, the server may be past it by replication PINGs alone.
+ * For a primary that accepts writes, the answer is always no: without a replica, its writes do not move its offset.
  */
 export function hasNoDataBeyond(
   { nodes, now }: Group,
@@ -149,7 +149,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
-  // Without an index, only a new snapshot (`all` has grown) shows that the host has deleted those marked `pruning`.
+  // A host without an index reports no deletions. Once a new snapshot appears, assume that those marked `pruning` are gone.
   const remaining =
     disk?.copies === undefined
       ? own

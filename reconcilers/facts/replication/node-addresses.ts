@@ -12,7 +12,7 @@ const pinTimeoutMs = 5_000;
 /** A loopback or link-local address, which leads somewhere else from each machine. */
 const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
 
-/** Returns the primary's IP to pin a replica to, if replicas have been seen to resolve names as the controller does. */
+/** Returns the primary's IP as the controller sees it, if some replica has resolved names alike and none differently. */
 export function sharedIp(
   { nodes = [] }: Status,
   { primary, replica = '' }: Readonly<Record<'primary' | 'replica', string | undefined>>,
@@ -40,7 +40,7 @@ export function failingPinNow(group: GroupFacts, node: NodeFacts): NodeFacts['me
     : { ip: replica.linkIp, since: group.now };
 }
 
-/** Whether the pinned IP keeps failing. False if it has worked and the primary still has it: that is a network fault. */
+/** Whether the pinned IP keeps failing. If it once worked and is still the primary's, the network is at fault instead. */
 export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   const { replica, memory, recorded } = node;
   const { ip, since = group.now } = memory.failingPin ?? {};

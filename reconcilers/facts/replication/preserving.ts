@@ -47,8 +47,8 @@ export interface ClosedData {
 }
 
 /**
- * Tracks a closed primary's replication IDs. It gets a new, unrelated one when its first replica connects. While closed,
- * both IDs stand for the same data.
+ * Tracks the data of a primary that refuses all writes, so that a snapshot of it stays recognizable. Redis takes a new,
+ * unrelated replication ID when its first replica connects. No write came in between, so both IDs name the same data.
  */
 export function closedNow(
   before: ClosedData | undefined,

@@ -33,7 +33,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
   return ledger === group.memory.ledger ? group : { ...group, memory: { ...group.memory, ledger } };
 }
 
-/** For how long (ms) the file sizes in status are compared with those after a restart. */
+/** After this long (ms), the AOF sizes in status count as too old (`isOld`) to compare with those after a restart. */
 const maxRecordAgeMs = 600_000;
 
 /** Estimates from status which data the node last had, for a controller that has not probed its Redis before. */
@@ -70,7 +70,7 @@ const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boo
 export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 
-/** Returns the furthest position among the node's replicas whose data is in no snapshot, and may be missing on the node. */
+/** The position of the node's furthest replica whose data is in no snapshot, and may be missing on the node itself. */
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
   const positions = group.nodes.flatMap(({ replica, follows, memory }) => {
     if (replica === undefined || follows !== name || replica.keys === 0) return [];

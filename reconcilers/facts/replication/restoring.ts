@@ -13,7 +13,7 @@ export const jobKey = ({ request, step, stepTime }: Restore): string => `${reque
 export const isCommitted = ({ history = [] }: Status, { startTime }: Restore): boolean =>
   history.some((record) => record.cause === Reason.Restored && record.startTime === startTime);
 
-/** True if the standby loads the backup while the primary serves. Once the old data is saved (`before`), writes are off. */
+/** True while a standby loads the backup and the primary still serves. Writes are off once its data is saved (`before`). */
 export const isLoadingAhead = (restore: Restore | undefined): boolean =>
   restore?.step === 'Load' && restore.before === undefined;
 
@@ -36,7 +36,7 @@ export const isSecondAttempt = ({ internal }: Status, { ahead, original }: Resto
 export const isSidelined = ({ internal }: Status, name: string): boolean =>
   internal?.sidelined?.some(({ node }) => node === name) === true;
 
-/** Whether a resync may overwrite a sidelined node: its data is in a backup, and it has accepted no write since. */
+/** Whether a resync may overwrite a sidelined node: it accepts no writes, and has no data that backups lack (`keeps`). */
 export function isExpendable({ internal }: Status, name: string, view: ServerView): boolean {
   const entry = internal?.sidelined?.find(({ node }) => node === name);
   if (entry === undefined || (entry.keeps === view.replicationId && view.keys > 0)) return false;

@@ -13,10 +13,8 @@ import { instantOf, offWall, pastInstantOf, stamp, type Wall } from '../time/wal
 import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
-/** A new snapshot waits at most this long (ms) for its node's resync and its comparison before it is reported. */
+/** A new snapshot is "pending" (not reported) while it awaits its comparison, up to this time and this many failures. */
 const maxPendingMs = 300_000;
-
-/** A snapshot is reported without a comparison after this many have failed. */
 const maxFailures = 3;
 
 /** Returns `status.preserved`: each snapshot with the result of its comparison, or the deadline for one (`pendingUntil`). */
@@ -50,8 +48,8 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
 }
 
 /**
- * True if the snapshot comes from a copy that has just finished. Any other snapshot that status lacks must not count as new:
- * status may have been lost after it had promised to keep that snapshot, and had recorded its lost writes.
+ * True if the snapshot comes from a copy that has just finished. Only such a one becomes pending, and so may be deleted.
+ * Any other that status lacks may have been reported, with a promise to keep it, in a status that has since been lost.
  */
 function isJustPreserved(
   group: GroupFacts,
@@ -90,7 +88,7 @@ export function lastRestoreAt({
 export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
   !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
-/** Whether the snapshot stays for good. A redundant one is compared again, unless this controller deletes it at once. */
+/** Whether the result is final. `Redundant` is not: unless the snapshot is deleted at once, it is compared again. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
@@ -147,7 +145,7 @@ function resultOf(
   // Never call a reported snapshot redundant: status has promised that it stays until it is dismissed.
   if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
-  // Without a key to restore, the snapshot can still be the only record of deletions that the primary has lost.
+  // The primary has extra keys. They are new writes, unless it lost their deletion, which only this snapshot would show.
   const mayLackWrites =
     content.isPrimaryUnchanged ||
     mayBeFromOlderFile(group, content) ||
@@ -157,8 +155,8 @@ function resultOf(
 }
 
 /**
- * True if the primary may have loaded older data than the snapshot's, from a file without a replication ID. Its extra keys
- * are known to be new only if it had as many keys as the snapshot after that start.
+ * True if the primary's extra keys may be old ones: it restarted from a file without a replication ID, which may predate
+ * the snapshot. They are known to be new writes only if the primary had as many keys as the snapshot after that start.
  */
 function mayBeFromOlderFile(group: GroupFacts, { keys }: SnapshotContent): boolean {
   const primary = primaryOf(group);
@@ -221,8 +219,8 @@ function mayHaveLost(record: TransitionRecord): boolean {
 }
 
 /**
- * True if the snapshot may belong to a change of primary that may have lost writes. A change that names no snapshot counts
- * if it is no older than this one, or if it is the latest change and moved the primary off the snapshot's node.
+ * True if the snapshot may belong to a change of primary that may have lost writes. A change that names no snapshot
+ * counts if it is no older than this one, or if it is the latest change and moved the primary off the snapshot's node.
  */
 function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: PreservedSnapshot): boolean {
   return history.some((record, at) => {

@@ -16,7 +16,7 @@ export function blackoutNow({ nodes, memory: { blackout }, now }: GroupFacts): B
   return isOngoing ? { ...blackout, to: now } : blackout;
 }
 
-/** The time (ms) since the blackout, less a grace period no longer than the blackout, so that a lost probe delays little. */
+/** How long (ms) nodes have had to return since the blackout, after a grace period. A short blackout earns a short grace. */
 export function pastBlackoutMs(group: Pick<GroupFacts, 'memory' | 'now' | 'absences'>): number {
   if (group.memory.blackout === undefined) return Number.POSITIVE_INFINITY;
   const { from, to = group.now } = group.memory.blackout;

@@ -44,7 +44,7 @@ export const instantOf = (wall: Wall, time: string): number =>
 export const restamp = (wall: Wall, time: string): string =>
   wall.pinned[time] === undefined ? time : stamp(wall, instantOf(wall, time));
 
-/** A time may be rounded up to a whole second. */
+/** A recorded time may lie this far (ms) in the future with a correct clock, because `stampSecond` rounds up. */
 export const roundingMs = 1_000;
 
 /** Whether a time, taken as it is written, lies after this reading (ms) of the wall clock. */
@@ -57,7 +57,7 @@ export function isInFuture({ now, wall }: Clocks, time: string): boolean {
   return (pin === undefined || pin.isAssumed === true) && isDatedAhead(time, onWall(wall, now), 0);
 }
 
-/** Like `instantOf`, but a future-dated time counts as long ago. Use it for events that delay something or bound a loss. */
+/** Like `instantOf`, but a future-dated event counts as long ago, so that it starts no cooldown and bounds no data loss. */
 export const pastInstantOf = (clocks: Clocks, time: string): number =>
   isInFuture(clocks, time) ? Number.NEGATIVE_INFINITY : instantOf(clocks.wall, time);
 
