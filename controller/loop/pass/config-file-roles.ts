@@ -5,7 +5,7 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { RoleAtStart } from '../../ports/host.ts';
 import { Jobs, type Lifetime } from './pollers/jobs.ts';
 
-const pollMs = 60_000;
+const configPollMs = 60_000;
 
 /**
  * Reads each node's redis.conf through its host, to learn the role in which Redis would restart. A person may have changed
@@ -34,15 +34,15 @@ export class ConfigFileRoles {
     // Set only if a read starts in this call: `every` runs its work at once, up to the first `await`.
     let reading: ConfigRead;
     if (file !== undefined && host?.roleAtStart !== undefined)
-      job.every(pollMs, async () => {
+      job.every(configPollMs, async () => {
         if (!this.#keepalives.has(name)) this.#keepalives.set(name, 'pending');
         reading = host.roleAtStart?.(file);
         const start = await reading;
         this.#keepalives.set(name, start?.keepalive);
         return start && { startsAs: start.replicaOf };
       });
-    const hasOldConfig = redis.state === 'answers' && isOfEarlierRelease(redis.config);
-    const ownKeepalive = hasOldConfig ? this.#keepalives.get(name) : undefined;
+    const hasLegacyKeepalive = redis.state === 'answers' && isOfEarlierRelease(redis.config);
+    const ownKeepalive = hasLegacyKeepalive ? this.#keepalives.get(name) : undefined;
     const view = this.#admissions.take(node, redis, reading);
     return { ...answer, ...(ownKeepalive && { ownKeepalive }), ...(view !== redis && { redis: view }) };
   }
@@ -63,7 +63,7 @@ interface AdmissionCheck {
   isNew: boolean;
 }
 
-/** Finds config or ACL files that enable a resync guard user. Such a file "admits" a replica to resync after a restart. */
+/** Finds a redis.conf or ACL file that enables a resync guard user: after a restart, its replica could resync unchecked. */
 class SavedAdmissions {
   readonly #checks: Jobs<AdmissionCheck>;
 
@@ -71,11 +71,11 @@ class SavedAdmissions {
     this.#checks = new Jobs(lifetime);
   }
 
-  /** Adds the last result to the view, and starts a check if one is due. `reading`: a read of redis.conf to reuse. */
+  /** Adds the last check's result as `guard.admittingFiles`, and starts a check if due. `reading`: a read that just began. */
   take(node: GroupNode, view: RedisView, reading: ConfigRead): RedisView {
     if (view.state !== 'answers' || view.guard === undefined || node.host === undefined) return view;
     const { guard, runId, configFile } = view;
-    // The files are about to be rewritten, so any result would be stale.
+    // Drop the check while the guard is off, or while a save is due: the files will be rewritten, so a result would be stale.
     if (!guard.isOn || guard.needsSave === true) {
       this.#checks.cancel(node.name);
       return view;
@@ -85,10 +85,10 @@ class SavedAdmissions {
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
-    // Request a save only for redis.conf. Other files may have edits that Redis has not loaded yet.
+    // Ask for a save once per result, and only for redis.conf. Other files may have edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const pollsFast = guard.hidesSaves === true || admitting.length > 0;
-    // Without an ACL file, the routine check runs only when redis.conf is being read anyway.
+    // Without an ACL file the users are in redis.conf, so check whenever that is being read anyway (0), and not otherwise.
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
     const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
     job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {
@@ -97,7 +97,7 @@ class SavedAdmissions {
       // The host is unreachable, perhaps only for a moment: keep the last result.
       return job.result ?? { found: 'unreadable', isNew: false };
     });
-    // Ignore unreadable files if Redis counts its saves.
+    // Add nothing if no file admits a replica. Unreadable files matter only on Redis 6.2, where nothing else reveals a save.
     if (found.length === 0 || (found === 'unreadable' && guard.hidesSaves !== true)) return view;
     return { ...view, guard: { ...guard, admittingFiles: found, ...(needsSave && { needsSave }) } };
   }

@@ -11,7 +11,7 @@ import {
 } from '../../ports/presence.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 
-/** How often we reset our connections' idle time, so they never look expired during a long action, backoff or interval. */
+/** Rivals judge us alive by our connections' idle time. We reset it this often, even during a long action or backoff. */
 const touchEveryMs = 2_500;
 /** We stop resetting the idle time if a pass is stuck for this long, so that another controller can take over. */
 const maxTouchMs = 60_000;
@@ -49,9 +49,9 @@ export class Ownership {
   readonly #probeMs: number;
   readonly #contactAt = new Map<string, number>();
   readonly #checkedAt = new Map<string, number>();
-  /** Newer controllers and when we first saw them, by address. */
+  /** When we first saw each live rival connection, by its address. `#findRival` yields to a newer one that stays. */
   #newcomers = new Map<string, number>();
-  /** Our last address at each node. After a reconnect, the server may list it for a moment. */
+  /** Our last address at each node. The server may still list it after a reconnect, and it must not count as a rival. */
   readonly #addresses = new Map<string, string>();
   #wait: Wait | undefined;
   #stopTouching: (() => void) | undefined;
@@ -80,7 +80,7 @@ export class Ownership {
     if (this.#wait !== undefined) this.#wait.isRecorded = true;
   }
 
-  /** Checks for a rival, between observing and acting. If `isWaiting` is true afterwards, disconnect and `poll`. */
+  /** Called before acting. False if a rival is not ruled out yet, or was found (then `isWaiting`: disconnect and `poll`). */
   async mayAct(answering: readonly Node[]): Promise<boolean> {
     this.stop();
     const nodes = answering.filter(({ presence }) => presence !== undefined);
@@ -91,21 +91,21 @@ export class Ownership {
     const outOfContact = nodes.filter((node) => isOlder(this.#contactAt, node, absenceMs));
     const isCheckDue =
       outOfContact.length > 0 || nodes.some((node) => isOlder(this.#checkedAt, node, recheckMs));
-    const isFirstContact = outOfContact.length === nodes.length;
-    const rival = isCheckDue ? await this.#findRival(nodes, isFirstContact) : undefined;
+    const hasJustConnected = outOfContact.length === nodes.length;
+    const rival = isCheckDue ? await this.#findRival(nodes, hasJustConnected) : undefined;
     if (rival !== undefined) {
       this.#wait = { since: now, until: now, rival, isConfirmed: false };
       this.#contactAt.clear();
       return false;
     }
     // If we have only just connected, do not act until at least one server has listed its controllers.
-    if (isFirstContact && this.#checkedAt.size === 0) return false;
+    if (hasJustConnected && this.#checkedAt.size === 0) return false;
     for (const { name } of nodes) this.#contactAt.set(name, now);
     this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
     return true;
   }
 
-  /** Ends the wait if the other controller has left. */
+  /** Ends the wait once no rival is live: at once if none was confirmed, or else `restartGraceMs` after its last activity. */
   async poll(nodes: readonly Node[]): Promise<void> {
     const wait = this.#wait;
     if (wait === undefined) return;
@@ -114,7 +114,7 @@ export class Ownership {
     const rival = lists.flatMap((list) => list ?? []).find(isLive);
     if (rival !== undefined) {
       wait.rival = rival;
-      // The margin covers the rounding of idle times.
+      // A dead process's connection would have expired by now. The extra second covers the rounding of idle times.
       wait.isConfirmed ||= now - wait.since > (expiredSeconds + 1) * 1_000;
       if (wait.isConfirmed) wait.until = now + restartGraceMs - rival.idleSeconds * 1_000;
     } else if (wait.isConfirmed && lists.every((list) => list === undefined)) {
@@ -129,25 +129,25 @@ export class Ownership {
   }
 
   /** Returns the controller to yield to: any live one if we have just connected, otherwise one that connected before us. */
-  async #findRival(nodes: readonly Node[], isFirstContact: boolean): Promise<Rival | undefined> {
+  async #findRival(nodes: readonly Node[], hasJustConnected: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
     this.#checkedAt.clear();
     const lists = await Promise.all(
-      nodes.map((node) => connectionsAt(node, node.presence?.list(isFirstContact))),
+      nodes.map((node) => connectionsAt(node, node.presence?.list(hasJustConnected))),
     );
     const connections = lists.flatMap((list) => list ?? []);
     const previousAddresses = [...this.#addresses.values()];
     for (const { node, address } of connections.filter(({ rank }) => rank === 'own'))
       this.#addresses.set(node, address);
     for (const [at, { name }] of nodes.entries()) if (lists[at] !== undefined) this.#checkedAt.set(name, now);
-    // Two nodes of the spec may lead to one server.
+    // Compare with our addresses at all nodes: if two nodes lead to one server, each lists our other connection.
     const ownAddresses = new Set([...previousAddresses, ...this.#addresses.values()]);
     const rivals = connections.filter((one) => isLive(one) && !ownAddresses.has(one.address));
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
     this.#newcomers = new Map(rivals.map((one) => [one.address, firstSeen(one)]));
     // Also yield to a newer connection that stays: it belongs to an older release, which never yields.
     return rivals.find(
-      (one) => isFirstContact || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5,
+      (one) => hasJustConnected || one.rank === 'older' || now - firstSeen(one) > recheckMs * 1.5,
     );
   }
 
@@ -213,7 +213,7 @@ export class GroupOwners {
     return rival && otherController(stored.group.metadata.name, rival);
   }
 
-  /** Returns the delay (ms) until the next `poll`. The jitter separates two controllers that yielded to each other. */
+  /** The delay (ms) until the next `poll`, short if a primary may be unmanaged. Jitter separates two that both yielded. */
   retryMs(stored: StoredGroup): number {
     const isUrgent = stored.status.currentPrimary !== undefined && this.of(stored).rival === undefined;
     return (isUrgent ? 50 : 1_000) + Math.random() * 300;

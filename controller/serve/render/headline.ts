@@ -14,7 +14,7 @@ export interface Headline {
   readonly text: Advice;
 }
 
-/** Builds the summary at the top of `status` and the web UI. Anything that keeps the controller from acting comes first. */
+/** The top of `status` and the web UI: a line per blocker (a pause, a controller or store problem), then the state. */
 export function headlines(health: GroupHealth, spec: FailoverGroupSpec, now: number): readonly Headline[] {
   const blockers = health.findings.filter(
     (one) => health.unrecorded.includes(one) || one.reason === Reason.Paused,
@@ -23,6 +23,7 @@ export function headlines(health: GroupHealth, spec: FailoverGroupSpec, now: num
   // Show at most two critical findings: enough for a fault and for what blocks its repair.
   const problem = problemOf(health, spec, now, critical.slice(0, 2));
   const summary = summaryOf(health, spec);
+  // undefined: the group is healthy. '': it is not, but the blockers already say why. Otherwise the reason to append.
   const caveat = blockers.length > 0 ? '' : caveatOf(health);
   const state: Headline =
     problem !== undefined
@@ -47,10 +48,11 @@ function problemOf(
   if (transition !== undefined) {
     const { kind, from, to, startTime } = transition;
     const change = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress, started ${formatAgo(startTime, now)}.`;
-    const blocker =
+    // Add the critical findings, or else a warning that is neither a condition's cause nor a past event (`until`).
+    const detail =
       faults ??
       findings.find(({ severity, condition, until }) => severity === 'warning' && !condition && !until);
-    return blocker === undefined ? say`${change}` : say`${change} ${blocker}`;
+    return detail === undefined ? say`${change}` : say`${change} ${detail}`;
   }
   const cause = faults ?? causeOf(health, 'Ready');
   if (primary === undefined || !isTrue(health, 'PrimaryAvailable')) return cause ?? say`No primary is known.`;
@@ -77,7 +79,7 @@ function summaryOf({ currentPrimary: primary, findings }: GroupHealth, spec: Fai
   return `${primary} is primary, ${sync}${units}.${vip}`;
 }
 
-/** Why a group that works is not called healthy. */
+/** Why a working group is not called healthy: it could not fail over, or it has warnings. undefined: it is healthy. */
 function caveatOf({ findings }: GroupHealth): Advice | undefined {
   // Ignore acknowledged findings, except a pending power-off: that node may go off at any moment.
   const open = findings.filter(

@@ -11,11 +11,11 @@ interface Starting {
 
 type Reply = Answer | 'late' | 'starting' | undefined;
 
-/** Keeps the script `understudy-node serve` running on one SSH channel, the held channel, to save a session per call. */
+/** Keeps `understudy-node serve` running on one SSH channel (the "held channel"), so that a call needs no new session. */
 export class HeldProgram {
   readonly #ssh: NodeSSH;
   #channel: QueryChannel | undefined;
-  /** Set until the script first replies in time: the deadline for its start, and the reply that is outstanding. */
+  /** Set until the script first replies in time. Until its `limit`, a timeout leaves the channel open for a slow start. */
   #starting: Starting | undefined;
   #mayKeepChannel = true;
   #isExecuting = false;
@@ -30,7 +30,7 @@ export class HeldProgram {
   }
 
   /**
-   * Sends a query; only one may be pending. `command` starts the script if needed. Returns undefined if it is unavailable.
+   * Sends a query, one at a time. `command` starts the script if it is not running. undefined: the script is unavailable.
    * `late`: timed out. The channel is closed, so that the reply cannot be mistaken for that of a later query.
    * `starting`: timed out while the script was still starting. The channel stays open, and the late reply is dropped.
    */
@@ -65,8 +65,8 @@ export class HeldProgram {
   }
 
   /**
-   * Sends a command once, and only if the script is already running. undefined: it was not sent. `cut`: the script exited
-   * without an answer, and may have run the command.
+   * Sends a command that must not run twice: unlike `ask`, this never starts the script or retries. undefined: it was not
+   * sent. `late` (timed out) and `cut` (the channel closed without an answer) both mean that it may have run.
    */
   async runCommand(command: string, deadline: Deadline): Promise<Answer | 'late' | 'cut' | undefined> {
     const channel = this.#channel;
@@ -78,7 +78,7 @@ export class HeldProgram {
     return answer ?? 'cut';
   }
 
-  /** Gives up the channel, because the host allows too few sessions. A running command finishes first. */
+  /** Frees this session for good, on a host that allows too few per connection. A running command finishes first. */
   makeRoom(): void {
     this.#mayKeepChannel = false;
     if (!this.#isExecuting) this.#channel?.close();

@@ -6,7 +6,7 @@ import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, timerView, unitView } from './unit-show.ts';
 
-/** A host's state, as `understudy-node observe` prints it. */
+/** A host's state, as `understudy-node observe` prints it. `HostView` and `LeaseView` explain each inherited field. */
 export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
   /** Seconds since boot, as the node itself counts. */
   readonly uptime: number;
@@ -25,26 +25,27 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
 
 /** Parses the output of `observe`. `names` lists the units, Redis's first. Returns undefined if the output is incomplete. */
 export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
-  const { facts, shown, jobs } = groupLines(lines);
-  const uptime = parseNumber(facts.get('uptime'), /^\d+(\.\d+)?$/);
-  const epoch = parseNumber(facts.get('epoch'), /^\d{1,15}$/);
-  const disk = parseNumber(facts.get('disk'), /^\d+$/);
-  const cpu = parseNumber(facts.get('cpu'), /^\d+$/);
-  const endedAt = parseNumber(facts.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
-  const [, from, until] = /^(\d+\.\d+) (\d+\.\d+)$/.exec(facts.get('refusal') ?? '') ?? [];
-  const bootId = facts.get('boot');
-  const leaving = facts.get('leaving');
-  const assignment = assignmentIn(facts.get('assignment'));
-  const journal = journalIn(facts.get('journal'));
-  const lease = parseLease(facts.get('lease'));
+  const { facts: byKey, shown: showBlocks, jobs } = groupLines(lines);
+  const uptime = parseNumber(byKey.get('uptime'), /^\d+(\.\d+)?$/);
+  const epoch = parseNumber(byKey.get('epoch'), /^\d{1,15}$/);
+  const disk = parseNumber(byKey.get('disk'), /^\d+$/);
+  const cpu = parseNumber(byKey.get('cpu'), /^\d+$/);
+  const endedAt = parseNumber(byKey.get('ended')?.split(' ')[0], /^\d+(\.\d+)?$/);
+  const [, from, until] = /^(\d+\.\d+) (\d+\.\d+)$/.exec(byKey.get('refusal') ?? '') ?? [];
+  const bootId = byKey.get('boot');
+  const leaving = byKey.get('leaving');
+  const assignment = assignmentIn(byKey.get('assignment'));
+  const journal = journalIn(byKey.get('journal'));
+  const lease = parseLease(byKey.get('lease'));
   if (uptime === undefined || epoch === undefined || lease === undefined) return undefined;
   if (bootId === undefined || !/^[0-9a-f-]{36}$/.test(bootId)) return undefined;
-  const notSetUpUnits = new Set(facts.get('not-set-up')?.split(' '));
-  const gates = parseGates(lines);
+  const notSetUpUnits = new Set(byKey.get('not-set-up')?.split(' '));
+  const gates = gatesByUnitIndex(lines);
   const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
   const views = names.map((name, index) => {
-    const [own = [], ...ofJobs] = [shown.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
-      block.filter((line) => !isQueuedStop(line, name, facts)),
+    // `programView` takes a systemd job (`Job=`) on a stopped unit for a queued start, so drop those that are stops.
+    const [own = [], ...ofJobs] = [showBlocks.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
+      block.filter((line) => !isQueuedStop(line, name, byKey)),
     );
     const view = isTimer(name)
       ? timerView(name, { lines: own, jobs: ofJobs, unguarded }, uptime)
@@ -65,35 +66,34 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     uptime,
     epoch,
     ...(disk === undefined ? {} : { freeDiskBytes: disk }),
-    ...parseCopies(lines, facts),
+    ...parseCopies(lines, byKey),
     ...(redis.state === 'unknownUnit' ? {} : { redisUnit: withCpu(redis, cpu) }),
     units: units.filter((view) => view !== undefined),
-    ...(facts.has('data-not-set-up') ? { dataNotSetUp: remoteText(facts.get('data-not-set-up') ?? '') } : {}),
+    ...(byKey.has('data-not-set-up') ? { dataNotSetUp: remoteText(byKey.get('data-not-set-up') ?? '') } : {}),
     ...(leaving === 'waits' || leaving === 'goes' ? { leaving } : {}),
-    ...(facts.has('address') ? { addressSetUp: remoteText(facts.get('address') ?? '') } : {}),
-    ...(facts.has('address-taken') ? { addressTaken: remoteText(facts.get('address-taken') ?? '') } : {}),
-    ...(facts.has('starts-with') && { startRecord: facts.get('starts-with'), hasStartHook: true }),
-    ...(facts.has('keeps-mark') && { keepsMark: true }),
+    ...(byKey.has('address') ? { addressSetUp: remoteText(byKey.get('address') ?? '') } : {}),
+    ...(byKey.has('address-taken') ? { addressTaken: remoteText(byKey.get('address-taken') ?? '') } : {}),
+    ...(byKey.has('starts-with') && { startRecord: byKey.get('starts-with'), hasStartHook: true }),
+    ...(byKey.has('keeps-mark') && { keepsMark: true }),
     ...(assignment && { assignment }),
     ...(journal && { journal }),
     ...(endedAt === undefined ? {} : { stoppedByWatchdogSeconds: Math.max(0, uptime - endedAt) }),
     ...(from !== undefined && { refusal: { from: Number(from), until: Number(until) } }),
-    ...(facts.has('stopped-redis') && { redisStoppedByWatchdog: true }),
+    ...(byKey.has('stopped-redis') && { redisStoppedByWatchdog: true }),
     lease,
   };
 }
 
-/** True if a `Job=` line is a queued stop. Older scripts do not say: assume so for a virtual IP while Redis stops. */
-function isQueuedStop(line: string, unit: string, facts: ReadonlyMap<string, string>): boolean {
+/** True if the `Job=ID` line is in `queued-stops`. Older scripts lack that list: assume so for a virtual IP at shutdown. */
+function isQueuedStop(line: string, unit: string, byKey: ReadonlyMap<string, string>): boolean {
   if (!line.startsWith('Job=')) return false;
-  const stops = facts.get('queued-stops')?.split(' ');
-  return stops?.includes(line.slice('Job='.length)) ?? (isAddressUnit(unit) && facts.has('leaving'));
+  const stops = byKey.get('queued-stops')?.split(' ');
+  return stops?.includes(line.slice('Job='.length)) ?? (isAddressUnit(unit) && byKey.has('leaving'));
 }
 
 const gateStates = ['closed', 'waiting', 'open', 'ignored'] as const;
 
-/** Parses the `gate INDEX STATE` lines. A gate is the FIFO at which a program waits while its node is a standby. */
-function parseGates(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
+function gatesByUnitIndex(lines: readonly string[]): ReadonlyMap<number, (typeof gateStates)[number]> {
   return new Map(
     lines.flatMap((line) => {
       const [, index, word] = /^gate (\d+) (\w+)$/.exec(line) ?? [];
@@ -103,30 +103,29 @@ function parseGates(lines: readonly string[]): ReadonlyMap<number, (typeof gateS
   );
 }
 
-/** Adds the unit's CPU time, which the node reports in hundredths of a second. */
-const withCpu = (unit: UnitView, cpu: number | undefined): UnitView =>
-  cpu === undefined ? unit : { ...unit, cpuSeconds: cpu / 100 };
+const withCpu = (unit: UnitView, centiseconds: number | undefined): UnitView =>
+  centiseconds === undefined ? unit : { ...unit, cpuSeconds: centiseconds / 100 };
 
 /** Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script prints none. */
 function parseCopies(
   lines: readonly string[],
-  facts: ReadonlyMap<string, string>,
+  byKey: ReadonlyMap<string, string>,
 ): Pick<NodeProbe, 'copies' | 'unlistedCopies' | 'copying'> {
   const copies = lines.flatMap((line) =>
     line.startsWith('copy ') ? (parseIndexLine(line.slice('copy '.length)) ?? []) : [],
   );
-  const [state, ...why] = (facts.get('copying') ?? '').split(' ');
-  const unlistedCopies = parseNumber(facts.get('unlisted-copies'), /^\d+$/);
+  const [state, ...why] = (byKey.get('copying') ?? '').split(' ');
+  const unlistedCopies = parseNumber(byKey.get('unlisted-copies'), /^\d+$/);
   return {
     // An older script lists every snapshot.
-    ...(facts.has('copies') ? listedCopies(copies) : {}),
+    ...(byKey.has('copies') ? listedCopies(copies) : {}),
     ...(unlistedCopies === undefined ? {} : { unlistedCopies }),
     ...(state === 'running' ? { copying: { state } } : {}),
     ...(state === 'failed' ? { copying: { state, message: remoteText(why.join(' ')) } } : {}),
   };
 }
 
-/** Splits the output into `facts` by first word, and `systemctl show` blocks of units (`shown`) and timer jobs by index. */
+/** `facts`: `KEY VALUE` lines. `shown`: each unit's `systemctl show` block. `jobs`: those of the services a timer runs. */
 function groupLines(lines: readonly string[]): {
   facts: ReadonlyMap<string, string>;
   shown: ReadonlyMap<number, readonly string[]>;
@@ -135,14 +134,14 @@ function groupLines(lines: readonly string[]): {
   const facts = new Map<string, string>();
   const shown = new Map<number, string[]>();
   const jobs = new Map<number, string[][]>();
-  let unit: string[] | undefined;
+  let block: string[] | undefined;
   for (const line of lines) {
     const [, kind, index] = /^(unit|job) (\d+)$/.exec(line) ?? [];
     if (index !== undefined) {
-      unit = [];
-      if (kind === 'unit') shown.set(Number(index), unit);
-      else jobs.set(Number(index), [...(jobs.get(Number(index)) ?? []), unit]);
-    } else if (unit !== undefined && line.includes('=')) unit.push(line);
+      block = [];
+      if (kind === 'unit') shown.set(Number(index), block);
+      else jobs.set(Number(index), [...(jobs.get(Number(index)) ?? []), block]);
+    } else if (block !== undefined && line.includes('=')) block.push(line);
     else {
       const [word = '', ...rest] = line.split(' ');
       if (word !== '') facts.set(word, rest.join(' '));
@@ -155,16 +154,16 @@ function parseNumber(text: string | undefined, shape: RegExp): number | undefine
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/** Parses `STATE UNTIL OPTIONS_HASH [wakes-fence] [stranded] [refuses-all] [stops-redis] [kills-after=SECONDS]`. */
+/** Parses `STATE UNTIL OPTIONS_HASH FLAG…`. Each flag sets a field that `LeaseView` explains. UNTIL is not used. */
 function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
-  const [word = '', , optionsHash, ...facts] = (text ?? '').split(' ');
+  const [word = '', , optionsHash, ...flags] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;
   if (state === undefined) return undefined;
-  const refusal = facts.includes('refuses-all') ? { refusesAll: true } : {};
-  const waking = facts.includes('wakes-fence') ? { wakesFence: true } : {};
-  const stranded = facts.includes('stranded') ? { isStranded: true } : {};
-  const stop = facts.includes('stops-redis') ? { stopsRedis: true } : {};
-  const seconds = /^kills-after=(\d+)$/.exec(facts.at(-1) ?? '')?.[1];
+  const refusal = flags.includes('refuses-all') ? { refusesAll: true } : {};
+  const waking = flags.includes('wakes-fence') ? { wakesFence: true } : {};
+  const stranded = flags.includes('stranded') ? { isStranded: true } : {};
+  const stop = flags.includes('stops-redis') ? { stopsRedis: true } : {};
+  const seconds = /^kills-after=(\d+)$/.exec(flags.at(-1) ?? '')?.[1];
   const kill = seconds === undefined ? {} : { killAfterSeconds: Number(seconds) };
   if (optionsHash === undefined || optionsHash === '-') return { state };
   return { state, optionsHash, ...waking, ...refusal, ...stranded, ...stop, ...kill };

@@ -40,9 +40,9 @@ export class NodeWitness {
   readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #clock = new NodeClock();
-  /** True if the last probe had `wakes-fence`. An older script lacks it, and refuses the argument that `holdsFence` adds. */
+  /** Whether the watchdog can activate the write fence, as of the last probe. Older scripts refuse `holdsFence`. */
   #wakesFence = false;
-  /** The options hash excludes the password, so each controller arms once. That does not restart the node's watchdog. */
+  /** Each controller arms once, since the options hash hides a changed password. That does not restart the watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
   /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
@@ -60,7 +60,7 @@ export class NodeWitness {
     this.#options = options;
   }
 
-  /** Filters out the units that `node install` has not set up, which the script would refuse to start or stop. */
+  /** Returns those of `units` that `node install` has set up. The script would refuse to start or stop the others. */
   setUp(units: readonly string[]): readonly string[] {
     return units.filter((name) => !this.#unitsNotSetUp.has(name));
   }
@@ -98,7 +98,7 @@ export class NodeWitness {
     const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
     if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
       const isArmed = await this.#armWithin(deadline, renewal, command);
-      // Until a probe reports the new watchdog, assume it is like the last, or the slowest kind if the options changed.
+      // This probe predates the arming. If the options changed, drop the fields that promise a fast fence or kill.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.optionsHash === command.optionsHash ? lease : slowest;
       return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
@@ -132,7 +132,7 @@ export class NodeWitness {
     this.#wakesFence = false;
     const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const pending = this.#commands.ask(call, deadline);
-    // Racing keeps the deadline counting. Await the call even after it expires, because a slow host gets extra time.
+    // The race only keeps the deadline counting. The call is awaited even after that, since a slow host gets extra time.
     const asked = (await deadline.race(pending, undefined)) ?? (await pending);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;

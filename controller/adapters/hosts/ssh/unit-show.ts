@@ -20,8 +20,7 @@ const bootStates = new Set(['enabled', 'enabled-runtime']);
 /** DefaultTimeoutStopSec= of systemd (s). */
 const defaultStopSeconds = 90;
 
-/** LoadState of units that cannot be started. */
-const unloadable = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
+const unstartableLoadStates = new Set(['not-found', 'masked', 'bad-setting', 'error', 'stub']);
 
 /**
  * Parses a unit's state from the `Key=Value` lines of `systemctl show`; undefined if they are incomplete. `name` is passed
@@ -31,8 +30,8 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   const values = new Map(lines.map((line) => splitAt(line, '=')));
   const [load, active] = [values.get('LoadState'), values.get('ActiveState')];
   if (load === undefined || active === undefined) return undefined;
-  const running = (Object.hasOwn(states, active) ? states[active] : undefined) ?? 'stopping';
-  const isDown = running === 'stopped' || running === 'failed';
+  const state = (Object.hasOwn(states, active) ? states[active] : undefined) ?? 'stopping';
+  const isDown = state === 'stopped' || state === 'failed';
   const common = {
     name,
     restarts: numberOf(values.get('NRestarts')) ?? 0,
@@ -41,16 +40,16 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
     ...mainPidOf(values),
     ...ageOf(values, uptime),
     ...lastExitOf(values),
-    ...(unloadable.has(load) ? {} : typeOf(values)),
+    ...(unstartableLoadStates.has(load) ? {} : typeOf(values)),
   };
   // KillMode=process leaves processes behind: a unit that still has some is not down.
-  const left = isDown && (numberOf(values.get('TasksCurrent')) ?? 0) > 0;
-  // A unit that still runs is reported even when its file is gone.
-  if (isDown && !left && unloadable.has(load))
+  const lingers = isDown && (numberOf(values.get('TasksCurrent')) ?? 0) > 0;
+  // A unit that cannot be started is `unknownUnit`, but only once it is down: it may still run after its file is gone.
+  if (isDown && !lingers && unstartableLoadStates.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
-  const view = { ...common, state: left ? 'stopping' : running, result: values.get('Result') ?? 'success' };
-  // Report the exit only if the script prints `Leftovers`. An older one would start the program beside those processes.
-  if (left && values.has('Leftovers')) return { ...view, endedAs: running };
+  const view = { ...common, state: lingers ? 'stopping' : state, result: values.get('Result') ?? 'success' };
+  // Only a script that prints `Leftovers` kills them before a start. An older one would start the program beside them.
+  if (lingers && values.has('Leftovers')) return { ...view, endedAs: state };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
@@ -62,7 +61,7 @@ function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastEx
   const start = numberOf(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
   const exit = numberOf(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
   const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
-  // A manual stop has a systemd job, and the program's own exit has none.
+  // `LastJob` is the systemd job at that exit. A requested stop has one; the program's own exit (`isOwn`) has none.
   if (lastResult !== undefined)
     return { lastExit: { result: lastResult, ...ran, isOwn: (numberOf(values.get('LastJob')) ?? 0) === 0 } };
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
@@ -126,13 +125,13 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
   const runningJobs = jobs.filter(mayRun);
   if (runningJobs.length === 0) return isStartable ? view : { ...view, state: 'unknownUnit' };
   const limits = runningJobs.flatMap(({ stopSeconds }) => stopSeconds ?? []);
-  // Without `stopSeconds`, the unit counts as one that still needs a stop command.
+  // The timer is down, but a job still runs. `stopSeconds` means "needs no stop command", so set it only if all are stopping.
   if (limits.length === runningJobs.length)
     return { ...view, state: 'stopping', stopSeconds: Math.max(...limits) };
   return { ...view, state: 'stopping', ...(isStartable ? { onlyJobRuns: true } : {}) };
 }
 
-/** Like `unitView`, but reports a queued start as `starting`. systemd shows it as inactive while it waits for Redis. */
+/** Like `unitView`, but a stopped unit with a queued systemd job (`Job=ID`) is `starting`, as when it waits for Redis. */
 export function programView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const view = unitView(name, lines, uptime);
   if (view === undefined || mayRun(view) || !/^[1-9]/.test(shownValue(lines, 'Job') ?? '')) return view;
