@@ -32,11 +32,11 @@ function showsLaterChange(node: NodeFacts, latest: NodeFacts): boolean {
   const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);
   if (epochsAhead > 0) return true;
   if (replica !== undefined) return false;
-  // Detect a manual `take-over` by its promotion, or by running programs: it does not promote a node that is primary.
+  // A manual `take-over` shows as a promotion in the journal or, if the node was primary already, as running programs.
   if (showsPromotion(host)) return true;
   if (runsPrograms(node) && !runsPrograms(latest)) return true;
   const role = assignmentOf(node)?.role;
   if (role === 'primary') return epochsAhead === 0;
-  // A replaced primary starts refusing writes. Any other primary has an unsaved promotion, or no start hook.
+  // The start hook closes a replaced primary. Any other may be newer: its promotion is unsaved, or it has no hook.
   return primary !== undefined && (role === undefined || !isClosedSinceStart(primary));
 }

@@ -28,7 +28,7 @@ export function lastingBlock(
   return block !== undefined && observedMs(group, block.since) >= seconds * 1000 ? block.cause : undefined;
 }
 
-/** A pause is stuck when it outlasts any handover, and the time for which a BUSY primary is tolerated. */
+/** A write pause is stuck once it outlasts both a switchover's catch-up and half of `failover.blockedAfterSeconds`. */
 export const stuckAfterSeconds = ({ spec }: Pick<GroupFacts, 'spec'>): number =>
   Math.max(spec.failover.blockedAfterSeconds / 2, spec.switchover.catchUpTimeoutSeconds);
 

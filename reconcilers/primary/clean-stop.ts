@@ -1,5 +1,4 @@
 /** Blocks a failover to a standby that lacks writes which the primary saved at a clean stop (docs/design/failover.md). */
-
 import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
@@ -20,7 +19,7 @@ import { verdictOn } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
 import type { Candidacy } from './enough-data.ts';
 
-/** Computes `status.internal.cleanStop`: where the primary's stream ended at its shutdown. Kept until a primary is back. */
+/** Computes `status.internal.cleanStop`: the offset that the primary saved at a clean stop. Kept until a primary is back. */
 export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { status } = group;
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
@@ -30,15 +29,15 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { name, data, memory } = node;
   const { replicationId } = seen;
   const recorded = status.internal?.cleanStop;
-  const known = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
+  const onRecord = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
   // Keep the record for a restarted pod, which returns as a replica and has yet to be promoted.
   if (data?.role === 'replica')
-    return hasOnlyItsDisk(data) && data.runId !== known?.runId ? known : undefined;
+    return hasOnlyItsDisk(data) && data.runId !== onRecord?.runId ? onRecord : undefined;
   const runId = memory.run?.runId;
   const stop = { node: name, replicationId, ...(runId === undefined ? {} : { runId }) };
-  if (data !== undefined) return isAboutToStop(node, known) && isPersistent(data) ? stop : undefined;
+  if (data !== undefined) return isAboutToStop(node, onRecord) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
-  if (journaled === undefined && !seemsCleanlyStopped(group, node, known)) return undefined;
+  if (journaled === undefined && !seemsCleanlyStopped(group, node, onRecord)) return undefined;
   // Replicas that were connected until the end show the final offset, which makes the record complete.
   const replicaOffsets = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&
@@ -48,16 +47,16 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
       : [],
   );
   return {
-    ...(known ?? stop),
-    offset: Math.max(seen.offset, known?.offset ?? 0, journaled ?? 0, ...replicaOffsets),
+    ...(onRecord ?? stop),
+    offset: Math.max(seen.offset, onRecord?.offset ?? 0, journaled ?? 0, ...replicaOffsets),
     ...(replicaOffsets.length > 0 && { isComplete: true }),
   };
 }
 
-/** True if a Redis that still answers is shutting down. Without a host report the record decides: sshd may exit first. */
-function isAboutToStop({ isLeaving, host, data }: NodeFacts, known: CleanStop | undefined): boolean {
+/** True if a Redis that still answers is shutting down. If sshd has exited first, the stop on record decides. */
+function isAboutToStop({ isLeaving, host, data }: NodeFacts, onRecord: CleanStop | undefined): boolean {
   const evidence = processEvidence(host);
-  return isLeaving || evidence === 'stopping' || (evidence === undefined && known?.runId === data?.runId);
+  return isLeaving || evidence === 'stopping' || (evidence === undefined && onRecord?.runId === data?.runId);
 }
 
 /** The offset of a clean stop in the node's journal, which outlasts a reboot and a failed start. */
@@ -70,9 +69,9 @@ function journaledOffset({ host }: NodeFacts, replicationId: string): number | u
 function seemsCleanlyStopped(
   { nodes }: GroupFacts,
   { host, memory }: NodeFacts,
-  known: CleanStop | undefined,
+  onRecord: CleanStop | undefined,
 ): boolean {
-  if (known !== undefined) return processEvidence(host) !== 'crashed';
+  if (onRecord !== undefined) return processEvidence(host) !== 'crashed';
   // Use the remembered report, because a host that shuts down may report the stop only once.
   const { hostHeardAt = 0, redisHeardAt = 0 } = memory;
   const evidence = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
@@ -111,7 +110,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   };
 };
 
-/** Whether the old primary has restarted with its data. An AOF has no replication ID, so there it is an estimate. */
+/** True if the old primary is back with its data; only then is it waited for. After an AOF load, this is an estimate. */
 function isBackWithData(group: GroupFacts, data: ServerView, seen: LastSeen): boolean {
   const { kind, by } = verdictOn(ledgerOf(group), data, seen);
   return (

@@ -38,7 +38,7 @@ import { whyUnverified } from './stale-primary.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
-  /** The recorded primary; undefined when none can be determined. */
+  /** The node that should be primary now (expected-primary.ts), alive or not. undefined: none can be determined. */
   readonly current?: string;
   /** True if `current` is alive and answers as the primary, so programs and replicas can be pointed at it. */
   readonly settled: boolean;
@@ -70,7 +70,7 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
       { remedy: firstStart(group) },
     );
   const current = nodeOf(group, expected.node);
-  const isAsked = wouldMeetRequest(group, current);
+  const isAsked = wouldFailOverToRequestedNode(group, current);
   const analysis = withMessage(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
   const base = withFields<PrimaryVerdict>(
     { current: current.name, analysis, settled: false },
@@ -132,7 +132,7 @@ function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis):
   const { reason } = analysis;
   const unverified = whyUnverified(group, current);
   if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
-  // A primary that has only fenced itself comes back with all its writes, so its start does not wait for the grace period.
+  // A Redis that its own watchdog stopped comes back with all its writes, so it is started below without a grace period.
   if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current))
     return withFields<VerdictPart>(
       { blocked: { reason, ...say`${analysis}${adviceIfExited(group, current, analysis)}` } },
@@ -212,7 +212,7 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis):
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
   // safeguard: becomes-failover
   const becomesFailover = continues && isPlanned(open) && analysis.reason !== Reason.PrimaryDemoted;
-  // Without a recorded change, a demoted primary that becomes primary again is no failover: nothing has moved.
+  // If the demoted primary is itself the best candidate, nothing moves, so its promotion is recorded as an adoption.
   const kind = continues && !becomesFailover ? open.kind : best.name === from.name ? 'Adoption' : 'Failover';
   const change: Change = {
     kind,
@@ -232,8 +232,7 @@ function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof choose
   return chooseSuccessor(group, from, asked);
 }
 
-/** Whether a failover from `from` would promote the node that an operator asks for instead. */
-function wouldMeetRequest(group: GroupFacts, from: NodeFacts): boolean {
+function wouldFailOverToRequestedNode(group: GroupFacts, from: NodeFacts): boolean {
   const asked = requestedPrimary(group, from.name);
   if (asked === undefined) return false;
   const best = successor(group, from);
@@ -276,7 +275,7 @@ function requestToVacate(group: GroupFacts, from: NodeFacts): Request | undefine
   if (cause === undefined) return undefined;
   const attempt = group.status.failedAttempt;
   const successors = successorsOf(group, from);
-  // Skip a target whose failed attempt needs an operator. In a drain, also skip those before it: they have had their turn.
+  // Skip a target whose failed attempt needs an operator. A drain tries targets in order, so it skips earlier ones too.
   const failedTarget = attempt !== undefined && waitsForPerson(attempt) ? attempt.to : undefined;
   const failedIndex = successors.findIndex(({ name }) => name === failedTarget);
   const untried = successors.filter((_, at) =>

@@ -23,7 +23,7 @@ export interface Succession {
   readonly from: NodeFacts;
   /** True for a switchover, in which `from` is alive. False for a failover. */
   readonly planned: boolean;
-  /** The switchover waits for what the node lacks, so its lag is no obstacle. */
+  /** True if the switchover will wait for the node to catch up, so that its present lag is no obstacle. */
   readonly catchesUp?: boolean;
   readonly despiteDrain?: boolean;
 }
@@ -49,21 +49,21 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   // A node that still has what the old primary lost takes over, whatever the old one has written since its return.
   if (accepted || rescues || candidacy.catchesUp === true) return undefined;
   if (node.name === from.name) return whyLacksOwnData(group, node, data);
-  // The recorded primary came back as a replica of a node that does not answer now.
+  // The candidate is the recorded primary, restarted as a replica of `from`. First check that it kept its own data.
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);
   const finding = hasReturned ? whyLacksOwnData(group, node, data) : undefined;
   if (finding !== undefined) return finding;
-  const liveData = dataIfContinuous(group, from);
+  const fromData = dataIfNotReplaced(group, from);
   const reference =
-    liveData ??
+    fromData ??
     latestObservation(group, from.name, from.lastSeen) ??
     lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
   // `by: 'history'` means that replication IDs link the two data sets. Otherwise their offsets cannot be compared.
   if (verdict.by !== 'history') {
-    // The old primary was demoted by hand and replicates from a node whose replication ID is not recorded.
-    if (liveData !== undefined && !planned && !lacksMostOf(pastOf(group), data, liveData)) return undefined;
+    // Allow it in a failover if `from` still answers, as after a demotion by hand, and the node has most of its keys.
+    if (fromData !== undefined && !planned && !lacksMostOf(pastOf(group), data, fromData)) return undefined;
     return withGiveUpAdvice(candidacy, {
       reason: Reason.CandidateHistoryUnknown,
       message: `Nothing shows that ${node.name} has the writes of ${from.name}: its data may be an older copy, or unrelated.`,
@@ -77,8 +77,8 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   });
 };
 
-/** The old primary's present data; undefined when it came back as a replica with other data than before. */
-function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | undefined {
+/** Returns the node's data, unless it has restarted as a replica and no replication ID links that to what it had. */
+function dataIfNotReplaced(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
   const lastSeen = lastSeenOf(group.status, node);
   if (data?.role !== 'replica' || lastSeen === undefined) return data;
@@ -87,7 +87,7 @@ function dataIfContinuous(group: GroupFacts, node: NodeFacts): ServerView | unde
     : data;
 }
 
-/** Rejects an old primary that restarted as a replica with too little data: its last snapshot may be old. */
+/** Compares a primary that restarted as a replica with its own last probe, since it may have loaded an old snapshot. */
 function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const ownLastSeen = lastSeenOf(group.status, node);
@@ -97,9 +97,9 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   const lacks = by === 'history' && bytes > group.spec.failover.maxLagBytes;
   // Trust a restart from an AOF only if it has keys: the last probe may be from a time without data.
   const hasWholeAof = kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
-  // The node died right after a switchover to it, and the primary before it still has the data.
+  // The node died right after a switchover to it, and came back with less than half of the keys that it was handed.
   const lostHandover = lastSeen !== ownLastSeen && hasMoreKeys(lastSeen, data, 2);
-  const isAsBefore = hasWholeAof || dataIfContinuous(group, node) !== undefined;
+  const isAsBefore = hasWholeAof || dataIfNotReplaced(group, node) !== undefined;
   if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
   const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
   return {
@@ -109,7 +109,7 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   };
 }
 
-/** True if the node restarted after its demotion in a switchover, and its successor may have taken writes for too long. */
+/** True if a switchover demoted the node, it restarted, and its successor may have accepted writes for too long since. */
 function hasHandedOverLongAgo(
   { status, spec, now, wall }: GroupFacts,
   name: string,
@@ -120,14 +120,14 @@ function hasHandedOverLongAgo(
   return hasOnlyItsDisk(data) && now - instantOf(wall, open.startTime) > toleratedMs(spec);
 }
 
-/** For how long (ms) the old primary may have accepted writes that the new one did not get. */
+/** The longest period (ms) of unreplicated writes that a promotion may give up without `accept-data-of`. */
 const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (maxUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
 /** Adds the advice to run `accept-data-of`, unless the primary is alive with its data: then the replica will catch up. */
 export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
   const { group, node, from } = candidacy;
-  if (dataIfContinuous(group, from) !== undefined && !candidacy.isStale) return finding;
+  if (dataIfNotReplaced(group, from) !== undefined && !candidacy.isStale) return finding;
   const command = acceptDataOf(group, node.name);
   const advice =
     from.data === undefined
@@ -155,7 +155,7 @@ export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted
 export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   const { group, node, from, data, accepted } = candidacy;
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
-  // A dead primary may have been filled since it was last seen empty.
+  // It passes only if the primary answers and has no keys to lose. A dead one may have been filled since its last probe.
   if (from.data !== undefined && !lacksMostOf(pastOf(group), data, from.data)) return undefined;
   return withGiveUpAdvice(candidacy, {
     reason: Reason.CandidateDataIncomplete,

@@ -22,7 +22,7 @@ import { assignedEpoch, assignedPrimary, runsPrograms } from './assigned-primary
 import { byPreference } from './choose-successor.ts';
 import { followsOlderData } from './stale-primary.ts';
 
-/** `adopted` is set if the node was chosen anew (`first`), or was promoted without the controller (`byHand`). */
+/** `adopted` is set if the choice does not come from status. `byHand`: promoted without the controller. Else `first`. */
 export type ExpectedPrimary =
   | { readonly kind: 'node'; readonly node: string; readonly adopted?: 'first' | 'byHand' }
   | { readonly kind: 'none'; readonly finding: Finding };
@@ -33,24 +33,24 @@ export type ExpectedPrimary =
  */
 export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
   const { transition, currentPrimary } = group.status;
-  if (transition !== undefined && isTargetPrimary(group, transition))
+  if (transition !== undefined && hasTargetTakenOver(group, transition))
     return { kind: 'node', node: transition.to };
   const recorded = group.nodes.find(({ name }) => name === currentPrimary);
-  if (recorded === undefined) return firstPrimary(group);
-  const later = laterPrimary(group, recorded);
+  if (recorded === undefined) return primaryWithoutStatus(group);
+  const later = primaryOfNewerEpoch(group, recorded);
   if (later !== undefined) return { kind: 'node', node: later.name, adopted: 'first' };
   return recorded.replica === undefined
     ? (afterTakeover(group, recorded) ?? { kind: 'node', node: recorded.name })
     : afterDemotion(group, recorded, recorded.replica);
 }
 
-/** Handles a standby that was promoted and written to while the recorded primary was away. undefined: there is none. */
+/** Handles a standby that was promoted by hand and written to while the recorded primary was away. undefined: none. */
 function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // True if it refused writes while away. A refusal that the controller has set since proves nothing about that time.
+  // True if it cannot have accepted writes while away. A closing by the controller came later, so it does not count.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
@@ -62,7 +62,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const [first, second] = branches;
   if (first === undefined) return undefined;
   const { node, writers } = first;
-  // `branch`: only the promoted standby has accepted writes, so adopting it loses nothing.
+  // Adopt the standby only if it alone has accepted writes (`branch`). Otherwise wait for a comparison or an operator.
   if (writers === 'branch' && second === undefined)
     return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
   const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
@@ -71,14 +71,14 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
 }
 
 /** Returns the real primary if the hosts know a newer epoch than status, as when status comes from an old backup. */
-function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undefined {
+function primaryOfNewerEpoch(group: GroupFacts, recorded: NodeFacts): NodeFacts | undefined {
   if (recorded.replica !== undefined || highestEpoch(group) <= epochOf(group.status)) return undefined;
   const assigned = assignedPrimary(group);
   if (assigned !== undefined && assigned !== recorded && assignedEpoch(assigned) > epochOf(group.status)) {
-    // A node that was away when status was lost keeps its epoch, which the new status may not have reached.
+    // The higher epoch may predate a loss of status, so keep a writable recorded primary unless only the other is in use.
     const isWritable = recorded.primary !== undefined && !refusesAll(recorded.primary);
     if (isWritable && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
-    const remembered = rememberedPrimary(group, assigned);
+    const remembered = assignedOrItsReplica(group, assigned);
     if (remembered !== undefined) return remembered;
   }
   // The stored roles are inconclusive, but the hosts have seen a newer epoch, so the primary has changed since. If the
@@ -89,12 +89,12 @@ function laterPrimary(group: GroupFacts, recorded: NodeFacts): NodeFacts | undef
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;
 }
 
-function isTargetPrimary(group: GroupFacts, transition: Transition): boolean {
+function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);
   const oldRemains = transition.from !== undefined && nodeOf(group, transition.from).primary !== undefined;
   const to = nodeOf(group, transition.to);
-  // In a switchover, both nodes can be primary only if the target has restarted. That is no promotion.
+  // If the old primary of a switchover is still a primary, the target was not promoted: it has restarted in that role.
   if (to.primary !== undefined) return !(planned && oldRemains);
   // safeguard: handed-over
   if (planned) return !oldRemains && progress?.handedOver === true;
@@ -120,15 +120,15 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older backup,
   // which predates that change.
   const hasPrimary = group.nodes.some(({ primary }) => primary !== undefined);
-  return hasPrimary ? firstPrimary(group) : { kind: 'node', node: recorded.name };
+  return hasPrimary ? primaryWithoutStatus(group) : { kind: 'node', node: recorded.name };
 }
 
-/** True if a stale config file made it a replica: it has had no link since its start, and its outdated source is down. */
+/** True if an old config file made the node a replica: it has not connected since its start, and its source is down. */
 const followsByOldConfig = ({ redis }: NodeFacts, { link, linkDownSeconds }: ReplicaView): boolean =>
   redis.state === 'refused' && link === 'down' && linkDownSeconds === undefined;
 
 /** The node that a replica replicates from. Found by its address or, if that is spelled differently, by replication ID. */
-function primaryOf(
+function sourceOf(
   nodes: readonly NodeFacts[],
   node: NodeFacts,
   { replicationId }: ReplicaView,
@@ -140,14 +140,14 @@ function primaryOf(
   );
 }
 
-/** Like `primaryOf`, but follows one more hop if the source is itself a replica of a primary. */
+/** Like `sourceOf`, but follows one more hop if the source is itself a replica of a primary. */
 function upstreamOf(
   nodes: readonly NodeFacts[],
   node: NodeFacts,
   replica: ReplicaView,
 ): NodeFacts | undefined {
-  const source = primaryOf(nodes, node, replica);
-  const next = source?.replica === undefined ? undefined : primaryOf(nodes, source, source.replica);
+  const source = sourceOf(nodes, node, replica);
+  const next = source?.replica === undefined ? undefined : sourceOf(nodes, source, source.replica);
   return next?.primary === undefined ? source : next;
 }
 
@@ -186,7 +186,7 @@ function operatorChoice(group: GroupFacts): ExpectedPrimary | undefined {
     : undefined;
 }
 
-/** True if `accept-data-of` names a replica of a primary that has everybody's data, so there is nothing to choose. */
+/** True if `accept-data-of` names a connected replica of a primary that has all data, so there is nothing to choose. */
 function isChoiceNeedless(group: GroupFacts): boolean {
   const { follows, replica } = nodeOf(group, group.overrides.acceptDataOf?.node ?? '');
   const source = group.nodes.find(({ name, primary }) => name === follows && primary !== undefined);
@@ -194,21 +194,21 @@ function isChoiceNeedless(group: GroupFacts): boolean {
 }
 
 /** Chooses a primary without status: by `accept-data-of`, then by the hosts' stored roles, then by the data. */
-function firstPrimary(group: GroupFacts): ExpectedPrimary {
+function primaryWithoutStatus(group: GroupFacts): ExpectedPrimary {
   const { nodes } = group;
   const answer = operatorChoice(group);
-  // A needless annotation is a leftover: only the lost status knew that it had expired.
+  // Ignore a needless `accept-data-of`: it is left from an earlier decision, whose expiry was lost with the status.
   if (answer !== undefined && !isChoiceNeedless(group)) return answer;
   for (const node of nodes)
     if (
       node.replica !== undefined &&
       node.follows !== node.name &&
-      primaryOf(nodes, node, node.replica) === undefined
+      sourceOf(nodes, node, node.replica) === undefined
     )
       return { kind: 'none', finding: followsUnknownServer(group, node.name, node.replica) };
   const assigned = assignedPrimary(group);
   const choice =
-    (assigned && rememberedPrimary(group, assigned)) ?? nodeWithAllData(group) ?? restartedPod(group);
+    (assigned && assignedOrItsReplica(group, assigned)) ?? nodeWithAllData(group) ?? restartedPod(group);
   if (choice !== undefined) return { kind: 'node', node: choice.name, adopted: 'first' };
   const unreachable = nodes.filter(({ data }) => data === undefined);
   return {
@@ -227,8 +227,8 @@ function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
 }
 
 /**
- * Returns the only node that replicates from itself, as a restarted primary pod does. This decides where replication IDs
- * cannot, as after a start from an AOF. The others may not sync (`isGuarded`) until their data is compared or preserved.
+ * Returns the only node that replicates from itself, as a restarted primary pod does, for when replication IDs cannot
+ * decide (after a start from an AOF). All others must be replicas behind the resync guard, which protects their data.
  */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);
@@ -239,21 +239,22 @@ function restartedPod(group: GroupFacts): NodeFacts | undefined {
   return othersThan(group.nodes, pod).every(wasStandby) ? pod : undefined;
 }
 
-/** Returns the assigned primary, or its replica if that has data which it lost. undefined: another node may have more. */
-function rememberedPrimary(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
+/** Returns whichever of the assigned primary and its replicas has all their data. undefined: another may have more. */
+function assignedOrItsReplica(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
   const cohort = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
   const choice = nodeWithAllData({ ...group, nodes: cohort });
   const own = choice?.data;
   if (own === undefined) return undefined;
   const isUsed = isInUse(group, assigned);
-  const mayBeBetter = (node: NodeFacts): boolean => {
+  const mayHaveMore = (node: NodeFacts): boolean => {
     const { data } = node;
-    // An unreachable node may have replaced the assigned one, or have what that has lost in a restart.
+    // An unreachable node may have replaced the assigned one, or have data that it lost in a restart. Wait for it if the
+    // choice is empty. Otherwise trust a primary in use, or one that kept its data if that node's stored role is known.
     if (data === undefined)
       return own.keys === 0 || !(isUsed || (assignmentOf(node) !== undefined && hasKeptItsData(assigned)));
     return lacksMostOf(pastOf(group), own, data) || (isAheadOf(pastOf(group), data, own) && !isUsed);
   };
-  return group.nodes.some((node) => !cohort.includes(node) && mayBeBetter(node)) ? undefined : choice;
+  return group.nodes.some((node) => !cohort.includes(node) && mayHaveMore(node)) ? undefined : choice;
 }
 
 /** True if the node accepts writes, and has programs or a replica in sync. A replaced primary has neither. */
@@ -306,7 +307,7 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/** False for a down link to a non-primary: old config files can point two nodes at each other, and either may have more. */
+/** A down link counts only if it points at a primary: old config files can make two nodes replicas of each other. */
 const replicatesFrom = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 

@@ -25,12 +25,14 @@ export interface HungProgram {
   /** The time of its last heartbeat (ms). */
   readonly since: number;
   readonly record: HungUnit | undefined;
-  /** `move`: switch over. `stay`: no other node would do better. `doubt`: no heartbeat was ever seen, so it may be fine. */
+  /**
+   * `move`: switch over. `stay`: no other node would do better. `wait`: a restart is not due or not possible yet.
+   * `report`: restarts are used up, and a switchover is not allowed or was tried. `doubt`: no heartbeat was ever seen.
+   */
   readonly next: 'restart' | 'move' | 'wait' | 'report' | 'stay' | 'doubt';
 }
 
-/** Restarts in place before the primary moves. */
-const maxRestarts = 2;
+const maxRestartsBeforeMove = 2;
 
 interface MonitoredProgram {
   readonly name: string;
@@ -57,8 +59,8 @@ function monitoredPrograms(group: GroupFacts, primary: NodeFacts): MonitoredProg
 }
 
 /**
- * True if the heartbeat had not changed (`movedAt`) for too long at the last successful read (`goodAt`). Anything later is
- * unknown. A program that writes less often than the spec says gets 1.5 times its usual interval.
+ * True if the heartbeat had been unchanged (since `movedAt`) for too long at the last successful read (`goodAt`). The
+ * limit is `staleAfterSeconds`, or 1.5 times the program's usual interval if that is longer, multiplied by `times`.
  */
 const isOverdue = ({ known, spec }: MonitoredProgram, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
@@ -80,7 +82,7 @@ export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram
       const since = isSameHang ? instantOf(group.wall, record.since) : known.movedAt;
       const hung = { name, since, record, next: nextStep({ group, primary, all }, program, record) };
       const stays =
-        hung.next === 'move' && betterNodes(group, primary, asHang(group, primary, hung)).length === 0;
+        hung.next === 'move' && helpfulTargets(group, primary, asHang(group, primary, hung)).length === 0;
       return stays ? { ...hung, next: 'stay' } : hung;
     });
 }
@@ -102,17 +104,17 @@ function nextStep(
     (one) => one.name === name && one.source === sourceHash(spec),
   );
   if (hasEverBeaten !== true) return 'doubt';
-  if (record?.moved === true && record.restarts >= maxRestarts) return 'report';
+  if (record?.moved === true && record.restarts >= maxRestartsBeforeMove) return 'report';
   // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
   const isSourceSuspect = shared.length > 1 && shared.every((one) => isOverdue(one));
   if (isSourceSuspect && !isOverdue(program, 2)) return 'wait';
   const { restarts = 0, lastStep } = record ?? {};
-  // Backoff: the second restart comes as soon as the startup time is over, and the next step later.
+  // After a step, wait for the startup time, plus `staleAfterSeconds` for each restart so far.
   const pauseMs = (startupSeconds + restarts * staleAfterSeconds) * 1000;
   if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pauseMs) return 'wait';
-  if (restarts < maxRestarts)
-    // The program could not start again until it is proved stopped on every other node.
+  if (restarts < maxRestartsBeforeMove)
+    // Wait until the programs are proved stopped on every other node. Without that proof, this one could not start again.
     return proofsElsewhere(group, primary, []).unproved.length === 0 ? 'restart' : 'wait';
   return group.spec.failover.mode === 'Automatic' && !isSourceSuspect ? 'move' : 'report';
 }
@@ -120,7 +122,7 @@ function nextStep(
 /** A program that is missing on the primary's host, does not start there or keeps exiting. */
 export interface FailedProgram extends UnitFailure {
   readonly name: string;
-  /** As in `HungProgram`, but restarts have been tried already. Every value except `move` is a reason not to switch over. */
+  /** `move`: switch over. Any other value says why not, such as `stay` (no better node) or `moved` (tried already). */
   readonly next: 'move' | 'stay' | 'moved' | 'untried' | 'manual' | 'turnedOff';
 }
 
@@ -133,17 +135,17 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
     if (primary.memory.untriedUnits?.includes(name)) return 'untried';
     if (spec.failover.mode !== 'Automatic') return 'manual';
     if (!isRepairOn(spec, 'failedPrograms')) return 'turnedOff';
-    return betterNodes(group, primary, asFailure(group, primary, program)).length === 0 ? 'stay' : 'move';
+    return helpfulTargets(group, primary, asFailure(group, primary, program)).length === 0 ? 'stay' : 'move';
   };
   return failingPrograms(primary, now).map((program) => ({ ...program, next: nextFor(program) }));
 }
 
 type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 
-/** A program that crashes sooner than this (ms) cannot start. A later crash may come from its work. */
+/** A crash within this time (ms) means that the program cannot start. A later one may be caused by its workload. */
 const minRunMs = 3_000;
 
-const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
+const areOtherProgramsDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
   programsOf(group.spec).every(
     ({ name }) =>
       name === unit ||
@@ -154,21 +156,21 @@ const areOthersDown = (group: GroupFacts, node: NodeFacts, unit: string): boolea
 function asFailure(group: GroupFacts, node: NodeFacts, { name, since }: Failing): ProgramProblem {
   const run = node.memory.unitRuns?.[name];
   const isRefused = node.memory.unitStarts?.refusal !== undefined;
-  // A worker with an empty queue exits at once on any node.
+  // A quick exit is no proof that it cannot start: a worker with an empty queue exits at once on any node.
   const cannotStart = (isRefused || (run?.lastedMs ?? 0) < minRunMs) && !hasQuickExit(run);
-  return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
+  return { name, since, isNothingWorking: cannotStart && areOtherProgramsDown(group, node, name) };
 }
 
 function asHang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {
   // The hang began before the last restart or move, so the program has written no heartbeat since that start.
   const cannotStart = since < instantOf(group.wall, record?.lastStep ?? '');
-  return { name, since, isNothingWorking: cannotStart && areOthersDown(group, node, name) };
+  return { name, since, isNothingWorking: cannotStart && areOtherProgramsDown(group, node, name) };
 }
 
-const betterNodes = (group: GroupFacts, from: NodeFacts, problem: ProgramProblem): NodeFacts[] =>
+const helpfulTargets = (group: GroupFacts, from: NodeFacts, problem: ProgramProblem): NodeFacts[] =>
   successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, problem }));
 
-/** Since when (ms) restarts have not helped a program. Its check is then due on every node, to compare the nodes. */
+/** When (ms) the problem began, for a program with no better node yet (`stay`). Its check is then due on every node. */
 export function problemSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
   const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
@@ -186,7 +188,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   const hung = hungPrograms(group, from).filter(({ next }) => next === 'move');
   if (hung.length > 0)
     return moveTo(
-      hung.flatMap((program) => betterNodes(group, from, asHang(group, from, program))),
+      hung.flatMap((program) => helpfulTargets(group, from, asHang(group, from, program))),
       Reason.ProgramHung,
     );
   // A rollout may be bringing the fix.
@@ -194,7 +196,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
   const standbys = failedPrograms(group, from)
     // Move only if this very probe found the program failing, since its latest start may work.
     .filter(({ next, at }) => next === 'move' && at === group.now)
-    .flatMap((program) => betterNodes(group, from, asFailure(group, from, program)));
+    .flatMap((program) => helpfulTargets(group, from, asFailure(group, from, program)));
   return moveTo(
     standbys.filter((node) => !isKnownToFail(group, node)),
     Reason.ProgramFailed,

@@ -19,7 +19,7 @@ interface Comparison {
   readonly problem: ProgramProblem;
 }
 
-/** How long (ms) files must differ. They are hashed every 30 s, and a deployment may be on its way to the other node. */
+/** Files must differ for this long (ms) to count: they are hashed every 30 s, and a deployment may be under way. */
 const deploymentMs = 60_000;
 
 const specOf = ({ group, problem }: Comparison) => group.spec.units.find(({ name }) => name === problem.name);
@@ -55,7 +55,7 @@ function beganWithFailover({ group, to, problem }: Comparison): boolean {
   return afterMs >= 0 && afterMs < retriedWithinMs;
 }
 
-/** Something must tell the nodes apart: a bad deployment, a poison job or a dead third party would follow the program. */
+/** Signs that this node is at fault. Without one, the cause (bad code, a poison job) would move with the program. */
 const nodeDifferences: readonly ((comparison: Comparison) => boolean)[] = [
   isMissingHere,
   checkFailsOnlyHere,

@@ -26,13 +26,13 @@ export function recordVerdict(
     verdict.settled && verdict.current !== undefined
       ? settledStatus(group, probed, { verdict, current: nodeOf(probed, verdict.current) })
       : unsettledStatus(probed, verdict);
-  const recorded = withoutOldSaves(withStatus(probed, status), probed.status);
+  const recorded = withUnsavedRoles(withStatus(probed, status), probed.status);
   // A superseded change still belongs in `status.history`.
   return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
 
-/** Marks the files of `configNotSaved` as outdated in memory too, since those roles may have changed without us. */
-function withoutOldSaves(group: GroupFacts, before: Status): GroupFacts {
+/** Forgets that the nodes in `configNotSaved` had saved their roles, since those may have been changed by hand. */
+function withUnsavedRoles(group: GroupFacts, before: Status): GroupFacts {
   if (group.status.configNotSaved === before.configNotSaved) return group;
   const { memory, status } = group;
   return withMemory(
@@ -93,9 +93,10 @@ function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, curren
   status = withSeenEpoch(before, status);
   status = withReplicationId(status, current);
   const isReached = transition !== undefined && transition.to === name && isPlanned(transition);
-  // Leave `lastRequestedPrimary` alone after a move that nobody requested, or the old request would be carried out again.
-  const fulfilled = isReached && switchoverCause(transition.cause).request === 'answers';
-  if (spec.primary === name || fulfilled) return withRequested(status, name);
+  // `spec.primary` is a request while it differs from `lastRequestedPrimary`. A move that nobody requested leaves that
+  // field alone, or the old request would be carried out again.
+  const answersRequest = isReached && switchoverCause(transition.cause).request === 'answers';
+  if (spec.primary === name || answersRequest) return withRequested(status, name);
   // An adopted primary stays where it was found, as after a loss of status. Only an edit of `spec.primary` moves it.
   return verdict.adopted === undefined ? status : withRequested(status, spec.primary);
 }
@@ -110,7 +111,7 @@ function withRestartLoss(group: GroupFacts, current: NodeFacts, dropped?: Transi
   return loss === undefined ? status : { ...status, ...withRecord(status, loss) };
 }
 
-/** Records the primary's `master_replid`, and flags its config file if that may still make it a replica. */
+/** Records the primary's `master_replid`. If it was a replica meanwhile, its config file is marked to be saved again. */
 function withReplicationId(status: Status, { name, primary }: NodeFacts): Status {
   const { replicationId, previousReplicationId } = primary ?? {};
   const { primaryReplicationId: own, configNotSaved = [], transition } = status;

@@ -39,7 +39,7 @@ export function redisToStart(
   primary: NodeFacts,
   others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Remedy | undefined {
-  const down = [primary, ...others].filter((node) => hasFailed(node) || isOursToStart({ status }, node));
+  const down = [primary, ...others].filter((node) => hasUnitFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),
   );
@@ -48,14 +48,13 @@ export function redisToStart(
   return { kind: 'startRedis', node: node.name };
 }
 
-/** True if a stale config file made the last primary a replica of `name`, whose start would overwrite its newer data. */
+/** True if the last primary has data but is now a replica of `name`, so starting `name` would overwrite that data. */
 const wouldOverwrite = (name: string, { data, follows }: NodeFacts): boolean =>
   data !== undefined && data.keys > 0 && follows === name;
 
-/** Whether its Redis has crashed, and nothing is starting it. */
 function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: NodeFacts): boolean {
-  if (!hasFailed(node)) return false;
-  // An operator's slow stop also ends as `timeout`. So a timeout counts as a crash only after a start of ours.
+  if (!hasUnitFailed(node)) return false;
+  // Not every failure is a crash: an operator's slow stop ends as `timeout`. That counts only after a start of ours.
   const isTimeout = node.host.state === 'answers' && node.host.redisUnit?.result === 'timeout';
   return !isTimeout || recentRepair(group, { kind: 'crashedRedis', node: node.name }) !== undefined;
 }
@@ -78,11 +77,12 @@ function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advic
   if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
     return say`The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}. Start it yourself.`;
   const start = howToStart(node);
-  if (start === undefined || hasFailed(node)) return start;
+  if (start === undefined || hasUnitFailed(node)) return start;
   return say`It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped. ${start}`;
 }
 
-function hasFailed({ redis, host }: NodeFacts): boolean {
+/** True if Redis has exited with an error or a timeout, and systemd is not restarting it. A clean stop is no failure. */
+function hasUnitFailed({ redis, host }: NodeFacts): boolean {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   // Its host can report a crash even while its port is unreachable.
   const hasExited = redis.state === 'refused' || (redis.state === 'silent' && unit?.state === 'failed');
@@ -107,7 +107,7 @@ const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
 function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
-  // A replica is safe if it needs our permission to sync (the resync guard). An unreachable one may still replicate.
+  // A replica behind the resync guard is safe. An unreachable one that was in sync is at risk: it may still be running.
   return others.some(({ data, follows, redis, off, recorded }) => {
     if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
@@ -125,18 +125,18 @@ export function startAdvice(
   const willAct = whyIdle === undefined;
   const isRisky = mayWipeReplica(status, primary, others);
   const { redisStarts, redisHeardAt = 0 } = primary.memory;
-  if (willAct && !isRisky && hasFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
+  if (willAct && !isRisky && hasUnitFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
     return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;
   if (willAct && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
   const start = howToStart(primary);
   const risk =
-    isRisky && hasFailed(primary)
+    isRisky && hasUnitFailed(primary)
       ? `A start may give up the writes since its last snapshot, because a replica may copy its data. `
       : '';
   return start && say`\n${risk}${start}`;
 }
 
-/** The command with which a person starts a Redis that has exited, or nothing. It may come back with old data. */
+/** Tells the operator how to start a Redis that has exited. It does not check whether the data on its disk is old. */
 export function howToStart(node: NodeFacts): Advice | undefined {
   const { name, spec } = node;
   const unit = endedUnit(node);

@@ -42,7 +42,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   return othersThan(group.nodes, node).some((other) => {
     const { data, follows } = other;
     if (data === undefined || (!isCurrent && isOnOldStream(group, data, primary))) return false;
-    if (isCurrent && follows === name && isChosenInstead(group, other)) return true;
+    if (isCurrent && follows === name && isChosenOverPrimary(group, other)) return true;
     const wasItsReplica =
       data.role === 'replica'
         ? follows === name
@@ -52,7 +52,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/** Returns the key counts shown to the operator if a replica that may not resync has more keys than its primary. */
+/** Returns both key counts if a replica has more keys than its primary, so that the operator can choose its data. */
 export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | undefined): Fault['offer'] {
   const { name, replica, follows } = node;
   const source = group.nodes.find((one) => one.name === primary)?.primary;
@@ -64,7 +64,7 @@ export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | 
 }
 
 /** True if the operator ran `accept-data-of` for this replica's `dataOffer`. Only then may it replace a live primary. */
-function isChosenInstead(group: GroupFacts, { name, replica }: NodeFacts): boolean {
+function isChosenOverPrimary(group: GroupFacts, { name, replica }: NodeFacts): boolean {
   if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
   const { transition } = group.status;
   const isBegun = transition?.to === name && transition.cause === Reason.PrimaryRestartedStale;
@@ -77,13 +77,13 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   const source = group.nodes.find((other) => other.name === follows);
   if (group.status.currentPrimary !== name || replica === undefined || replica.link === 'up') return false;
   if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
-  // In a deliberate swap, the source continues the recorded stream or lets this node sync, and the guard stays on if it can.
+  // Exempt a deliberate swap: the source was promoted from this node or admits it, and the guard is on where possible.
   const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
   if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/** True if `view` is still on the stream from before the running failover. More data there is no loss by a restart. */
+/** True if `view` still has the replication ID from before this failover. Its lead then does not come from a restart. */
 function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
@@ -94,7 +94,7 @@ const comparisonWaitMs = 2_000;
 /** How long (s) to wait for an unreachable standby, by whether the restarted primary has lost writes (`whole`: none). */
 const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 
-/** Returns why a restarted primary is not trusted yet: a standby may have newer data. Waits count from its first reply. */
+/** Returns why a restarted primary is not trusted yet, or undefined once it is. All waits begin at its first reply. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
   const { status } = group;
   const { name, primary, replica, memory } = node;
@@ -102,7 +102,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
-  // A pod starts as a replica of itself. A standby without a running Redis has only its disk, too.
+  // A restarted pod is a replica of itself. It does not wait for a standby whose Redis is down, and so has only its disk.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
     const unreachable = others.find(
       (other) => other.redis.state !== 'refused' && mayBeAhead(group, other, replica),
@@ -110,8 +110,8 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
     return unreachable && waitAdvice(unreachable, group, { name, data: replica, waitedMs });
   }
   if (primary === undefined) return undefined;
-  const { primaryReplicationId: own = primary.replicationId } = status;
-  if (own === primary.replicationId) return undefined;
+  const { primaryReplicationId: recordedId = primary.replicationId } = status;
+  if (recordedId === primary.replicationId) return undefined;
   // Wait for a comparison only if the replica needs our permission to sync (`isGuarded`), or it would resync meanwhile.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
@@ -119,7 +119,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
     return { message: 'Its host is checking which files it has loaded.' };
   const awaited = others.find((other) => mayBeAhead(group, other, primary));
-  // A replica that has the data takes over, whoever else is away.
+  // Do not wait if a reachable replica has the lost data (`isStale`): that replica takes over at once.
   if (awaited === undefined || isStale(group, node)) return undefined;
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
@@ -152,7 +152,7 @@ function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): bo
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** Whether the restart lost writes. Status may be old, so only a clean stop or a probe at the very end rules it out. */
+/** Says whether the restart lost writes. A probe in status may be hours old, so matching it alone is not `whole`. */
 function verdictAtRestart(
   group: GroupFacts,
   name: string,

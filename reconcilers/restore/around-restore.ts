@@ -62,7 +62,7 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   if (!isServing) return planFor(withoutSidelined(group), verdict);
   if (open === undefined || !isLoadingAhead(open))
     return withExpectedStart(group, withUnsavedConfig(group, planFor(group, verdict)));
-  // A standby loads the backup while the primary still serves, so plan as if that standby were gone.
+  // A standby loads the backup while the primary serves. Plan as if it were gone, also from the primary's replica list.
   const others = withoutSidelined(group);
   const { name, primary } = nodeOf(group, open.original.node);
   const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
@@ -77,7 +77,7 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** Lets the only copy accept writes, but does not save that or its role to disk, because it may restart with older data. */
+/** Opens the only copy in memory, but saves neither that nor its role to disk, because it may restart with older data. */
 function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;

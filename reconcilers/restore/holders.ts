@@ -32,7 +32,7 @@ export function jobOf(
   const supplier = overrides.restore?.time === restore.request ? overrides.restore.supplier : undefined;
   if (supplier === undefined) return undefined;
   const job = supplier.job?.key === key ? supplier.job : undefined;
-  // Compare durations, not times, because the CLI and the controller have different clocks.
+  // The CLI's clock differs from ours. So compare its time from request to last heartbeat with our time since the start.
   const aliveMs = Date.parse(supplier.time) - Date.parse(restore.request);
   if (now - instantOf(wall, restore.startTime) - aliveMs <= supplierTimeoutMs) return job;
   const message = 'The command that supplied the backups has exited. Run it again.';

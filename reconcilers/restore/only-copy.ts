@@ -8,11 +8,11 @@ import { hasReached } from '../lineage/compare.ts';
 import { branchOf, endOfHistory, entryOf, hasOnlyItsDisk } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 
-/** Records the original primary as the only copy while its standby is used to restore. `upTo` is its last position. */
+/** Returns the `onlyCopy` record for the original primary of a running restore. `upTo` is its last known position. */
 export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | undefined {
   const recordedCopy = group.status.internal?.onlyCopy;
   const { original, ahead, directory } = restore;
-  // `ahead` is the backup of the current data that is taken before the standby begins to load.
+  // Without `ahead`, the backup of the current data from Prepare, no standby loads while the primary serves.
   if (ahead === undefined) return recordedCopy;
   const { node, replicationId } = original;
   const probes = [
@@ -33,7 +33,7 @@ const positionOf = (probe: UpTo): UpTo =>
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;
 
-/** True if the node still has the data. Restored data is not trusted after a restart: any disk may hold the old data. */
+/** True if the node still has the data. After a restart, only original data counts: any disk may hold the replaced data. */
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
@@ -47,7 +47,7 @@ export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   return kind === 'whole' || (kind === 'unknown' && (hasItsAof || upTo.keys === 0));
 }
 
-/** True if an ordinary failover can use this node. After a resync from a restarted primary, its replication ID differs. */
+/** True if the node has the original data up to `upTo`, apart from tolerated lag, so an ordinary failover can use it. */
 function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo): boolean {
   const { name, data, replica } = node;
   if (data === undefined || isSidelined(status, name) || (replica && node.isNeverPromoted)) return false;

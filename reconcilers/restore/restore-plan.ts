@@ -64,7 +64,7 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   if (spec.paused) return { actions: [] };
   const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
   if (restore === undefined) {
-    // A restore left the primary without a replica, and it has failed. Stop all writes and programs, and save what is left.
+    // No restore is active, so the only copy is lost (only-copy.ts). Stop all writes and programs, and save what is left.
     const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
       actions: [...nodes.flatMap(refuseWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
@@ -75,7 +75,7 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
 }
 
-/** Returns the next actions to snapshot writes that the backup may lack. undefined: not needed, done or impossible. */
+/** Snapshots a sidelined node's writes that no backup has. []: wait for it. undefined: not needed, done or impossible. */
 function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
   const unsavedId = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
@@ -85,7 +85,7 @@ function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined
   return action === undefined ? [] : [action];
 }
 
-/** Starts Redis. It may load old data, so its host is first told to keep it from accepting writes, controller or not. */
+/** Starts a failed Redis. It may load old data, so a previous primary's host is first told to start it as a standby. */
 const redisStarts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => standbyAssignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 

@@ -29,8 +29,7 @@ import { supplierFault } from './supplier-fault.ts';
 
 const maxPrepareSeconds = 3_600;
 const maxStepSeconds = 120;
-/** Delay between attempts to load the previous data, in ms. */
-const retryMs = 30_000;
+const rollbackRetryMs = 30_000;
 
 /** Go to the `next` step, `end` the restore, record the loaded node as primary ('commit'), or keep waiting (undefined). */
 type StepResult = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
@@ -95,7 +94,7 @@ const abortable =
   };
 
 function lostNode(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
-  // If `before` is set this early, an earlier restore has lost the primary, so there is none to check.
+  // If `before` is set this early, the restore is a retry after an earlier one lost the primary, so none is checked.
   if (restore.before === undefined) {
     const { node, state } = holderOf(group, { original: restore.original });
     if (state === 'lost' || node.isLeaving || group.status.transition !== undefined)
@@ -200,9 +199,10 @@ const loadWhileStopped: Step = (group, restore) => {
   const failure = jobOf(group, restore)?.failure ?? failedLoad(group, restore) ?? timedOut(group, restore);
   if (failure === undefined) return undefined;
   if (!isRollback) return rollBack(restore, failure);
+  // The rollback's own load has failed. Try again after a delay, unless an operator has chosen a node's data.
   return (
     operatorChoice(group, restore) ??
-    (elapsedMs(group, restore) < retryMs ? undefined : rollBack(restore, failure))
+    (elapsedMs(group, restore) < rollbackRetryMs ? undefined : rollBack(restore, failure))
   );
 };
 
@@ -217,11 +217,11 @@ function operatorChoice(group: GroupFacts, restore: Restore): StepResult {
 }
 
 /** The Replicate step before the commit: waits until the loaded node is promoted and its role saved, or rolls back. */
-const promote: Step = (group, restore) => {
+const awaitPromotion: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const { node, state } = holderOf(group, restore);
   if (restore.loaded === undefined) {
-    // This is a rollback. If the restore was a retry after a lost primary, end it: the replaced data must not return.
+    // This is a rollback, which ends if the original is intact. A retry ends too: the replaced data must not return.
     if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
     return state === 'lost' ? reloadOldData(group, restore) : undefined;
   }
@@ -259,5 +259,5 @@ const steps: Readonly<Record<Restore['step'], Step>> = {
   StopPrograms: abortable(stopPrograms),
   SaveCurrent: abortable(saveCurrent),
   Replicate: (group, restore) =>
-    (isCommitted(group.status, restore) ? awaitReplicas : promote)(group, restore),
+    (isCommitted(group.status, restore) ? awaitReplicas : awaitPromotion)(group, restore),
 };

@@ -1,5 +1,4 @@
 /** Writes a restore's outcome to status. Nodes left with the wrong data are "sidelined": unused until they resync. */
-
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -73,14 +72,13 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
   if (sidelinesNone) return ended;
   const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
   const staleNodes = [...members, ...sidelinedIn(status)].filter(
-    ({ node }) => node !== original.node && !isUntouched(nodeOf(group, node), restore),
+    ({ node }) => node !== original.node && !isSameReplicaAsBefore(nodeOf(group, node), restore),
   );
   // Raise the epoch, so that the nodes refuse a late command to load or to promote.
   return withSidelined({ ...ended, epoch: highestEpoch(group) + 1 }, staleNodes, onlyCopy);
 }
 
-/** Whether the node is still the replica that it was before the restore. */
-const isUntouched = ({ replica, follows }: NodeFacts, { original }: Restore): boolean =>
+const isSameReplicaAsBefore = ({ replica, follows }: NodeFacts, { original }: Restore): boolean =>
   follows === original.node &&
   replica?.replicationId === original.replicationId &&
   replica.link !== 'syncing' &&

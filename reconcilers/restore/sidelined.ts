@@ -30,7 +30,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
   if (activeRestore(status) !== undefined || isLoadingAhead(status.restores?.open)) return status;
   const primary = nodeOf(group, status.currentPrimary ?? '');
   const isLost = lostCopy(group) !== undefined;
-  // The restored replication ID proves a complete resync: after a failed one, a replica keeps its own, different ID.
+  // With restored data, only its replication ID proves a complete resync: after a failed one, a replica keeps its old ID.
   const hasResynced = ({ replica, inSyncWith }: NodeFacts): boolean =>
     onlyCopy === undefined || isOriginal(onlyCopy)
       ? inSyncWith === primary.name && !isLost
@@ -41,17 +41,17 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const remaining = sidelinedIn(status).flatMap((entry) => {
     const node = nodes.find(({ name }) => name === entry.node);
     if (node === undefined || node === primary || isReleased(node)) return [];
-    // An unfenced primary accepts writes that no backup has. Note its ID in `keeps` now: a later fence would hide that.
+    // An unfenced primary may get writes that no backup has. `keeps` asks for a snapshot, even if it is fenced later.
     return node.primary === undefined || refusesAlone(node.primary)
       ? entry
       : { ...entry, keeps: node.primary.replicationId };
   });
   const isAccepted = primary.data !== undefined && isDataAccepted(group, primary.name);
-  const isGivenUp = isOriginal(onlyCopy) && isLost && isAccepted;
+  const isLossAccepted = isOriginal(onlyCopy) && isLost && isAccepted;
   // `onlyCopy` ends if the primary has moved, its lost data is given up, or another node has resynced or been chosen.
   const hasOnlyCopyEnded =
     onlyCopy?.node !== primary.name ||
-    isGivenUp ||
+    isLossAccepted ||
     nodes.some((node) => node !== primary && isReleased(node));
   if (hasOnlyCopyEnded || onlyCopy === undefined) return withSidelined(status, remaining, undefined);
   // Keep a trusted copy's IDs current: a restarted Redis may change its replication ID when its first replica connects.

@@ -2,7 +2,7 @@ import type { Restore, RestoreFailure, RestoreJob } from '../../crd/requests/res
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { failedRestore } from './undo.ts';
 
-/** Returns why a restore must be refused when an older CLI, rather than the controller, serves the backup (`supplied`). */
+/** Refuses what an older CLI would get wrong. It applies only if the CLI serves the backups itself (`supplied`). */
 export function supplierFault(
   { spec, status }: GroupFacts,
   { supplied, backup: wanted, before }: Restore,
@@ -16,7 +16,7 @@ export function supplierFault(
     const message = `The last restore failed, and ${backup?.id} would undo an earlier one. If you want that data, restore it by its ID.`;
     return { kind: 'Refused', message };
   }
-  // Only an older CLI has no backup of the current data (`ahead` or `before`) by now, and it lacks TLS support.
+  // A current CLI has backed up the current data by now (`ahead` or `before`). An older one has not, and cannot use TLS.
   if (spec.redis.tls !== undefined && before === undefined && ahead === undefined) {
     const message = "This command cannot serve a backup over TLS. Upgrade it to the controller's version.";
     return { kind: 'Unsupported', message };

@@ -13,7 +13,7 @@ export function failedRestore({ last, failed }: Restores = {}): RestoreResult | 
   return last.failure === undefined ? undefined : last;
 }
 
-/** Replaces the running restore with the result `last`. If that request never began, `failed` keeps an earlier failure. */
+/** Stores `last` and clears `open`. If that request never began, `failed` keeps the earlier failure for `--undo`. */
 export function withResult(restores: Restores | undefined, last: RestoreResult): Restores {
   const { open: _ended, failed: _earlier, ...known } = restores ?? {};
   const failed = wasBegun(last) ? undefined : failedRestore(restores);

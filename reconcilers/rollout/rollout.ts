@@ -74,7 +74,7 @@ function endRollout({ open, ...rollouts }: Running, ending: Ending, { now, wall 
 /** Time limit of a step in ms, on top of the time that the spec gives it. */
 const stepTimeoutMs = 300_000;
 
-/** `waitsFor` ends the sentence "Timed out waiting for …". */
+/** A step is done, ends the whole rollout, or still waits. `waitsFor` completes "Timed out waiting for …". */
 type Progress = 'done' | Ending | { readonly waitsFor: string };
 
 interface Step {
@@ -85,7 +85,7 @@ interface Step {
 const waitForAll = (programs: readonly string[], goal: string): Progress =>
   programs.length === 0 ? 'done' : { waitsFor: `${programs.join(', ')} ${goal}.` };
 
-/** True if the program exited while loading. An exit between probes shows no crash, so a second failed start counts too. */
+/** True if the program exited while loading. Probes can miss a crash, so a unit that fails after two starts counts too. */
 function hasExited({ memory }: NodeFacts, { name, state }: UnitView): boolean {
   return (
     (memory.unitRuns?.[name]?.crashes ?? 0) > 0 || (state === 'failed' && (memory.warmUps?.count ?? 0) > 1)
