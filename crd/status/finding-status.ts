@@ -25,10 +25,7 @@ const findingSchema = z
     subject: z.string().describe('What it is about: group, a node, a unit, a sink, or NODE/DETAIL'),
     message: z.string().describe('The fact, the reason, and what to do next'),
     remedies: remediesSchema,
-    cause: z
-      .string()
-      .optional()
-      .describe('REASON/SUBJECT of the finding that it follows from, which has the advice'),
+    cause: z.string().optional().describe('REASON/SUBJECT of the finding that causes it and has the advice'),
     condition: z.string().optional().describe('The condition that it keeps from being True'),
     until: utcTime.optional().describe('For a past event: ignore it after this time'),
     backup: z.string().optional().describe('The backup that it offers, which is retained meanwhile'),

@@ -31,7 +31,7 @@ const faultSchema = z
 const remindersSchema = z
   .strictObject({
     sinks: listOf('One sink', { name: z.string().describe('Name of the sink'), time: utcTime }).describe(
-      'When each sink was last reminded, or else got its first problem',
+      'When each sink was last reminded. Before its first reminder: when its first problem was recorded',
     ),
     findings: listOf('One finding', { id: z.string().describe('REASON/SUBJECT'), since: utcTime })
       .optional()
@@ -102,7 +102,7 @@ export const internalSchema = z
       owner: z.string().describe('The group for which it is reserved'),
     })
       .optional()
-      .describe('Who has the names by which clients would ask for this group'),
+      .describe('Which group owns each name by which clients would ask for this group'),
     cleanStop: cleanStopSchema.optional(),
     vacated: z
       .array(z.string().describe('Name of the node'))
@@ -135,7 +135,7 @@ export const internalSchema = z
           .describe('What has happened, apart from changes of primary'),
       })
       .optional()
-      .describe('The rest of notices.incident'),
+      .describe('Further fields of the incident in notices.incident'),
     reminders: remindersSchema.optional(),
     snapshotQuestion: snapshotQuestionSchema.optional(),
     ...restoreBookkeeping,

@@ -1,3 +1,14 @@
+/**
+ * The stored state of notifications. A notice is one queued message. An alert is one problem, tracked from its first
+ * finding until it is resolved. An incident spans the events and alerts of one failure, and ends with a summary.
+ * A group has many alerts, but at most one incident. An alert about a failed node or program opens the incident or joins
+ * it (`ofIncident`). An alert about a mere risk, such as a missing backup, stays outside. An alert has three stages:
+ * 1. Pending: `as` is absent. The grace period counts from `reasonSince`, and pauses while `wellSince` is set.
+ * 2. Firing: `as` is the last notification, `toldReason` its findings, and `told` the sinks that know of the alert.
+ *    `reasonSince` now equals `since`. When the findings change, it is set to that time, and an update waits from then.
+ * 3. Clearing: the findings are gone, so `reason` is ''. `wellSince` is set once no related finding keeps the alert open.
+ *    After 30 s more it is resolved and deleted. An alert of the incident waits for the summary, for up to 3 minutes.
+ */
 import { z } from 'zod';
 import { listOf, utcTime as time } from '../field-formats.ts';
 import { noticeKinds } from '../spec/notify-spec.ts';
@@ -26,10 +37,7 @@ const noticeSchema = z
     title,
     text,
     alert,
-    replaces: z
-      .strictObject({ kind, severity, alert })
-      .optional()
-      .describe('The notification that it updates'),
+    replaces: z.strictObject({ kind, severity, alert }).optional().describe('The notification it updates'),
     time,
     to: z.array(sinkName).describe('Sinks that have not accepted it yet'),
   })
@@ -38,27 +46,27 @@ const noticeSchema = z
 const alertSchema = z
   .strictObject({
     subject: z.string().describe('Identifies the problem'),
-    reason: z.string().describe('Reason of the finding that is its cause. Empty once that is gone'),
-    since: time,
-    reasonSince: time,
-    wellSince: time.optional().describe('When it was resolved. If it recurs soon, the durations add up'),
-    toldReason: z.string().optional().describe('The findings in the last notification, the cause first'),
-    told: z.array(sinkName).optional().describe('Sinks that were notified'),
-    ofIncident: z.boolean().optional().describe('It is resolved with the summary of the incident'),
-    summarised: z.array(sinkName).optional().describe('Sinks that got it with the summary of an incident'),
+    reason: z.string().describe('Reason of the finding that causes it. Empty while a sent alert is clearing'),
+    since: time.describe('When the problem began. Until it is sent, a long gap moves this time forward'),
+    reasonSince: time.describe('Start of the grace period before the first notification, or an update'),
+    wellSince: time.optional().describe('Since when the problem has been gone. Removed if it returns'),
+    toldReason: z.string().optional().describe('REASON/SUBJECT of each finding last sent, the cause first'),
+    told: z.array(sinkName).optional().describe('Sinks that were notified, and so get its resolution'),
+    ofIncident: z.boolean().optional().describe('It reported a failure, so the incident summary resolves it'),
+    summarised: z.array(sinkName).optional().describe('Sinks that got it in an incident summary instead'),
     as: z
       .strictObject({ kind, severity, title, text, alert })
       .optional()
-      .describe('The notification that they received'),
+      .describe('The last firing notification. Absent until the first one is queued'),
   })
-  .describe('An active problem. Sinks are notified if it persists');
+  .describe('An alert: a problem that sinks are notified of if it lasts, and again when it is resolved');
 
 const incidentSchema = z
   .strictObject({
-    since: time,
-    wellSince: time.optional().describe('Since when everything has worked again'),
-    lastTime: time.describe('Its latest notification'),
-    happened: z.array(title).describe('What its summary lists'),
+    since: time.describe('When the failure began'),
+    wellSince: time.optional().describe('Since when everything has worked again. The summary waits on this'),
+    lastTime: time.describe('When people were last notified of it'),
+    happened: z.array(title).describe('Titles of its first events, for the summary'),
     outages: listOf('An outage', {
       startTime: time,
       cause: z.string().optional().describe('Its cause in words'),
@@ -85,12 +93,11 @@ const failingSinkSchema = z
   })
   .describe('A sink whose deliveries fail');
 
-/** The pending notifications, and the state that is needed to send each only once. */
 export const noticesSchema = z
   .strictObject({
     last: z.int().min(0).describe('ID of the newest notification'),
     outbox: z.array(noticeSchema).optional().describe('Notifications not yet delivered to every sink'),
-    troubles: z.array(alertSchema).optional().describe('Active problems. Webhooks have entries of their own'),
+    troubles: z.array(alertSchema).optional().describe('The alerts. Webhooks have separate entries'),
     incident: incidentSchema.optional(),
     failing: z.array(failingSinkSchema).optional().describe('Sinks whose deliveries fail'),
   })

@@ -1,8 +1,8 @@
-/** Links findings to the findings that cause them. A check sees only its own subject, so its advice may be wrong then. */
+/** Links a finding to the one that causes it. A check sees only its own symptom, so only the cause keeps its advice. */
 import { type Finding, Reason } from '../reasons.ts';
 import { type Found, findingId } from './reported.ts';
 
-/** A finding with one of the `reasons` is a consequence of any finding for which `follows` is true. */
+/** A finding with one of the `reasons` is a consequence of another if `follows(other, its own subject)` is true. */
 interface Rule {
   readonly reasons: readonly Reason[];
   readonly follows: (cause: Found, subject: string) => boolean;
@@ -97,5 +97,6 @@ const redundantWith: Partial<Record<Reason, Rule['follows']>> = {
   OldPrimaryHostSilent: onSameNode(Reason.HostUnusable),
 };
 
+/** Drops a finding altogether if another on the same node implies it. `withCauses` only drops advice. */
 export const withoutRedundant = (all: readonly Finding[]): Finding[] =>
   all.filter(({ reason, subject = '' }) => !all.some((cause) => redundantWith[reason]?.(cause, subject)));

@@ -5,7 +5,7 @@ import { type Finding, Reason } from '../reasons.ts';
 
 const warnAheadMs = 14 * 86_400_000;
 
-/** When the warning begins: late enough for short-lived certificates, usually renewed with a third of their life left. */
+/** Warns in the last fifth of the lifetime, at most 14 days ahead. Renewal usually comes earlier, with a third left. */
 const warnsAt = ({ from, to }: Validity): number => to - Math.min(warnAheadMs, (to - from) / 5);
 
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);

@@ -5,7 +5,7 @@ import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isSameFinding, sortedFindings } from './reported.ts';
 
-/** Returns the findings in status that have not expired. An expiry is not worth a status write, so readers filter. */
+/** Returns the unexpired findings. Status is not rewritten just for an expiry, so it may still list expired ones. */
 export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
@@ -13,7 +13,7 @@ export const recordedFindings = ({ findings = [] }: Status, now: number, wall: W
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
   const findings = recordedFindings(recorded, now, agreedWall);
-  // One probe has no memory and may see the network differently. So it only adds new problems to a stale record.
+  // The command's single probe knows less than the controller. It only adds problems, and only if status lags behind.
   if (!isRecordStale(recorded, probed)) return { ...recorded, findings };
   const isWorse = (observed: Condition): boolean =>
     !isHealthy(observed) &&

@@ -27,7 +27,7 @@ import type { Found, Pass } from './reported.ts';
 export function preservedSnapshots(group: GroupFacts): Finding[] {
   const all = comparedSnapshots(group);
   const settled = all.filter((copy) => !isPending(copy) && !isDamagedFiles(copy));
-  // A later snapshot must not hide one that matters more.
+  // Each node reports only its first snapshot in this order, so that a newer one cannot hide one that matters more.
   const ranked = [...settled.filter(isLargerDataSet), ...settled.filter(holdsLostWrites), ...settled];
   const snapshots = firstOfEachNode(ranked).map(
     (snapshot): Finding => ({
@@ -103,6 +103,7 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
   return [...newFindings, ...earlier];
 }
 
+/** True if the actions make `node` resync from `source`, which may destroy writes that no preserved snapshot holds. */
 function isOverwritten(
   group: GroupFacts,
   node: NodeFacts,

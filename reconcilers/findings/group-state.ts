@@ -75,7 +75,7 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 /** Reports each second primary, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  // An old primary normally refuses all writes after a restart ("closed"), which is no split brain.
+  // A primary that refuses all writes is no split brain if it has done so since its start, or as part of a restore.
   const isPartOfRestore = (name: string): boolean =>
     isSidelined(status, name) || activeRestore(status) !== undefined;
   const extra = extraPrimaries(nodes, primary.name).filter(

@@ -15,13 +15,13 @@ import { Reason } from '../reasons.ts';
 import { type Found, isAcknowledged } from './reported.ts';
 
 const maxListedMs = 86_400_000;
-/** Clients may write new keys at once, so the finding stays this long (ms) beyond the delay of the slowest sink. */
+/** The finding stays at least this long (ms) plus the longest `afterSeconds`, so it is sent even if new keys come. */
 const minListedMs = 120_000;
 
 /** Updates the key counts in memory, and keeps a detected collapse there until status has it. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
-  // Only one probe shows a collapse, and that pass may not write status.
+  // Only the first probe after a collapse shows the drop, and that pass may not write status, so memory holds it.
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
@@ -82,7 +82,7 @@ export function keysCollapsed(group: GroupFacts): Found | undefined {
       : say`To copy the missing keys back from ${backup}, the newest known copy from before, run: ${restore}`;
   return {
     reason,
-    // Only a warning can be acknowledged, and for a cache it is no more than that.
+    // A critical finding cannot be acknowledged. So an entry in spec.acknowledge, as for a cache, lowers it to a warning.
     severity: isAcknowledged(group.spec, { reason }) ? 'warning' : 'critical',
     until,
     ...say`${fact} to FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it. If that is normal here, add ${reason} to spec.acknowledge. ${remedy}`,

@@ -78,7 +78,7 @@ function adviceIfUndone(
     return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
   if (kind === 'start' && nodeActions.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
     return say`${name} was started on the standby ${node}, and the controller stopped it at ${at}. To move the programs there, run: ${switchover}`;
-  // The watchdog changes a transient setting too.
+  // A transient setting is ignored: the watchdog also changes it, so a difference proves no manual change.
   const resetsSetting = (one: Effect) =>
     one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
   if (kind === 'set' && nodeActions.some(resetsSetting)) {
@@ -119,7 +119,7 @@ const subjectOf = (node: string, changed: string): string => `${node}/${changed}
 /** True if the operator has got what they wanted: the node is primary now, or `understudy hold` has stopped the unit. */
 function isAdviceObsolete({ spec, status, held, wall }: GroupFacts, { subject, until = '' }: Found): boolean {
   const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;
-  // `until` less `listedMs` is when the change was undone. If the primary has moved to that node since, all units count.
+  // The change was undone at `until - listedMs`. If its node became primary later, advice on any unit there is obsolete.
   const hasMovedSince = instantOf(wall, transition?.startTime ?? '') > instantOf(wall, until) - listedMs;
   const units = (hasMovedSince && transition?.to === primary ? spec.units : held).map(({ name }) => name);
   return ['role', ...units].some((name) => subject === subjectOf(primary, name));

@@ -20,7 +20,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   const newFindings = othersThan(nodes, primary).flatMap((node): Found[] => {
     const stoppedAt = lateStopAt(group, node);
     const units = primaryUnits.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
-    // Report a node only once per change of primary. `until` is in whole seconds, hence the extra second.
+    // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the rounding.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>
         subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,
@@ -34,7 +34,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   return [...newFindings, ...earlier.map((one) => ({ ...one, reason }))];
 }
 
-/** When (ms) the watchdog of a replaced primary stopped its programs, if they had started elsewhere by then. */
+/** When (ms) an old primary's watchdog stopped its programs. Undefined unless that was after they started elsewhere. */
 function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
   const { status, wall } = group;
   const unitsStartTime = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;

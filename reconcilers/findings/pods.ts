@@ -1,4 +1,4 @@
-/** Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, status is trusted. */
+/** Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, recorded findings stay. */
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import { joined, runOn, say, theController } from '../facts/advice.ts';
@@ -8,9 +8,9 @@ import { chartPodOf, domainIn, isDataOnPrimary, podNamedBy } from '../facts/pods
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
-/** How long (ms) a pod with an address may be unreachable. DNS may return its predecessor's address for 30 s. */
+/** A pod with an address is lost once unreachable this long (ms). DNS may return its predecessor's address for 30 s. */
 const unreachableMs = 60_000;
-/** How long (ms) a pod may have no address. A restart may have to wait for a new node, a volume and an image. */
+/** A pod without an address is lost after this long (ms). A restart may wait for a new node, a volume and an image. */
 const absentMs = 300_000;
 
 export const podFindings = (pass: Pass): Finding[] =>
@@ -51,7 +51,7 @@ function wrongDomainAdvice({ reports }: GroupFacts, unresolved: readonly NodeFac
   return undefined;
 }
 
-/** Advice for when the cluster's domain is unknown. It waits until DNS must have learnt of a pod with an address. */
+/** Advice if the cluster's domain is unknown and no pod's name resolves. DNS first gets `unreachableMs` to catch up. */
 function unknownDomainAdvice({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
   const placedNode = nodes.find(({ name, memory }) => {
     const place = reports.pods?.[name];
@@ -85,8 +85,8 @@ function lostPodFinding({ group, verdict, primary }: Pass, node: NodeFacts): Fin
   const pod = loss && chartPodOf(node);
   if (loss === undefined || pod === undefined) return undefined;
   const isSteady = verdict.settled && group.status.transition === undefined;
-  const isRedundant = isSteady && primary !== undefined && isDataOnPrimary(group, node, primary);
-  const volumeAdvice = isRedundant
+  const isDataSafe = isSteady && primary !== undefined && isDataOnPrimary(group, node, primary);
+  const volumeAdvice = isDataSafe
     ? say`Only if its volume was on a lost machine's own disk, give that volume up, with any unreplicated writes and preserved snapshots on it: ${kubectl('-n', pod.namespace, 'delete', 'pvc', pod.claim)}\nThen delete the pending pod, so that it gets a new volume and resyncs: ${kubectl('-n', pod.namespace, 'delete', 'pod', pod.name)}`
     : say`Keep the claim ${pod.claim}: it may hold the only or the newest copy of the data.`;
   const fact =
@@ -112,7 +112,7 @@ function sharedMachines(group: GroupFacts): Finding | undefined {
   const { reports, nodes, now } = group;
   const reason = Reason.PodsShareNode;
   const recorded = group.status.findings?.find((one) => one.reason === reason);
-  // A pod that restarts usually returns to its node.
+  // Keep the finding while a pod restarts, because the pod usually returns to the same Kubernetes node.
   const isRestarting = ({ name, memory }: NodeFacts): boolean =>
     reports.pods?.[name]?.state === 'absent' && now - (memory.redisDownSince ?? now) < absentMs;
   if (recorded !== undefined && (reports.pods === undefined || nodes.some(isRestarting)))

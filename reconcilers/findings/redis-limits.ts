@@ -54,7 +54,7 @@ export function lastGrowth(
   return before !== undefined && (data?.[counter] ?? 0) > (before[counter] ?? 0) ? now : undefined;
 }
 
-/** Whether `at` is within the last 30 s. A finding this brief notifies nobody by default, unless the event recurs. */
+/** True if `at` is within the last 30 s. That is below a sink's default delay, so only a recurring event is notified. */
 export const isRecent = (at: number | undefined, now: number): boolean =>
   at !== undefined && now - at < 30_000;
 
@@ -125,7 +125,7 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
 const addressOf = (at: { readonly host: string; readonly port: number } | undefined): string =>
   `${at?.host}:${at?.port}`;
 
-/** Reports replicas that are certainly not in `spec.nodes`. Fencing must assume the worst, and uses `hasOutsideReplica`. */
+/** Reports replicas that are certainly not in `spec.nodes`. Fencing uses `hasOutsideReplica`, which assumes the worst. */
 function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, primary, replica } = node;
   // A backup announces no port, like redis-cli --rdb.
@@ -142,7 +142,7 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   const maybeAliased = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
-    // The connection of a node that has just left lingers, but an outage of a standby must not resolve the finding.
+    // To raise the finding, even a node that just left counts, as its link lingers. To clear it, the link must be up.
     return wasListed(group.status, reason, name)
       ? mayFollow && other.replica?.link === 'up'
       : mayFollow || primary !== undefined;

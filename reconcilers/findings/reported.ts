@@ -25,7 +25,7 @@ export interface Found extends Finding, Pick<ReportedFinding, 'cause' | 'conditi
   readonly isUncertain?: boolean;
   /** True if the Ready condition names this finding even while the primary is down. */
   readonly overrides?: boolean;
-  /** Listed in place of a message that quotes other findings. */
+  /** A shorter message that `status.findings` gets instead, if the full one quotes other findings. */
   readonly summary?: Advice;
 }
 
@@ -79,7 +79,7 @@ export function toReportedFinding(spec: Acknowledging, found: Found): ReportedFi
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
-/** Repeats a recorded fault that this pass cannot check. `fact` is the message if `status.findings` has none. */
+/** Keeps reporting a recorded fault that this pass cannot check, with its earlier message, or else with `fact`. */
 export function carriedOver(
   status: Status,
   subject: string,
@@ -108,7 +108,7 @@ export const causeIn = <T extends Identity>(
   { cause }: Pick<ReportedFinding, 'cause'>,
 ): T | undefined => (cause === undefined ? undefined : findings.find((one) => findingId(one) === cause));
 
-/** Sorts for display: each cause, then its consequences, at the position of the first of them. */
+/** Sorts for display: a cause is followed by its consequences. The set goes where its first member stood. */
 export const underCauses = (findings: readonly ReportedFinding[]): ReportedFinding[] =>
   [...Map.groupBy(findings, (one) => causeIn(findings, one) ?? one)].flatMap(([cause, all]) => [
     cause,

@@ -14,7 +14,7 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
   const { unwritable, saved } = node.memory;
   if (unwritable !== undefined)
     return { reason: Reason.ConfigFileNotWritten, ...say`${notWrittenAdvice(node, unwritable)}` };
-  // A controller that has just started has not tried yet, so the previous controller's finding still counts.
+  // A new controller has not tried to save the file yet, so it repeats the previous controller's finding.
   // Only the first unsaved node inherits it, because the fallback below, FailoverReady, has the message of just one node.
   if (saved === true || status.configNotSaved?.[0] !== node.name) return undefined;
   const reason = Reason.ConfigFileNotWritten;
@@ -64,7 +64,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
   });
 }
 
-/** Reports settings not yet applied, to delay a generation's first Ready: Helm and Flux take Ready for success. */
+/** Keeps a new generation from being Ready until Redis has accepted its settings. Helm and Flux take Ready for success. */
 export function pendingSetting({ group, plan }: Pass): Finding | undefined {
   const ready = conditionOf(group.status, 'Ready');
   // A Ready that was already reported for this generation is never revoked.

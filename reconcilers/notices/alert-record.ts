@@ -1,10 +1,7 @@
 /**
- * Runs the life cycle of alerts. They are stored in `status.notices.troubles`, where `as` is the last notification sent,
- * `told` the sinks that got it, and `wellSince` the time when the findings cleared. Each pass takes one step per alert:
- * - It has findings (`firingStep`): it is sent after a grace period, and again if it changes.
- * - Its findings cleared before it was sent (`unsentStep`): it is remembered for a while, then dropped.
- * - They cleared after it was sent (`resolvingStep`): its `reason` is '', and it is resolved unless they return soon.
- * `reasonSince` starts the grace period. Once the alert is sent, it equals `since` until the findings change.
+ * Decides when an alert fires, is updated and is resolved. crd/status/notice-status.ts explains the stored fields.
+ * Each pass takes one step per alert: `firingStep` while it has findings. Once they are gone, `unsentStep` if no sink
+ * was notified, and otherwise `resolvingStep`. A step returns the record to keep, a notification to queue, or both.
  */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
@@ -43,7 +40,7 @@ export interface Context extends Clocks {
   readonly recipients: readonly Recipient[];
   /** The command that lists the group's findings. */
   readonly statusCommand: string;
-  /** When the outage began that nothing has announced yet. The programs' grace period counts from then. */
+  /** When the programs went down, if no other notification covers that. Their alert's grace period counts from then. */
   readonly programsDownSince?: string;
   readonly incident?: Incident | undefined;
 }
@@ -88,7 +85,7 @@ function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step
     : { alert: { ...known, wellSince } };
 }
 
-/** Opens an alert, or resumes one whose findings are back. */
+/** Returns the record of an alert that has findings in this pass: a new one, or the known one without `wellSince`. */
 function activeRecord(
   known: AlertRecord | undefined,
   subject: string,
@@ -99,7 +96,7 @@ function activeRecord(
   const { wellSince, ...entry } = known;
   if (known.as !== undefined)
     return { ...entry, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
-  // Time without findings does not count towards the grace period. It counts towards the alert's duration only if brief.
+  // The grace period pauses while the findings are gone. The alert's duration pauses too, unless the gap is brief.
   const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
   const afterGap = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
   const since = gap < calmMs ? known.since : afterGap(known.since);
@@ -118,7 +115,7 @@ const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boo
 const notifiedCause = ({ subject, toldReason = '' }: AlertRecord): string[] =>
   (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
 
-/** Fires at each sink after its grace period. A new cause, severity or finding updates all that were notified. */
+/** Notifies each sink once its grace period is over. A new cause, severity or finding is sent to all as an update. */
 function firingStep(
   known: AlertRecord,
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
@@ -180,7 +177,7 @@ function firingStep(
   };
 }
 
-/** These findings offer the operator a command, but also end without one. */
+/** These findings offer the operator a command, but can also end by themselves, so they do not need a person. */
 const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLease, Reason.WaitingForReplica];
 
 const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
@@ -188,7 +185,7 @@ const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.ResyncFailing ||
   (!waits.includes(reason) && remedies.some(isOperatorAnswer));
 
-/** True if the alert can wait, because the sink knows of the incident and these findings are only its next stage. */
+/** True if the alert waits up to `maxDelayMs` for sink `name`, which knows of the incident that it is a stage of. */
 function isDeferred(
   known: AlertRecord,
   findings: readonly ReportedFinding[],
@@ -206,7 +203,7 @@ function isDeferred(
   const isStage = (one: ReportedFinding): boolean =>
     (isDisruption(one) || one.cause !== undefined) && !needsPerson(one);
   if (!findings.some(isDisruption) || !unsent.every(isStage)) return false;
-  // An outage is never held back, unless the sink has an alert about this very one.
+  // A critical alert waits only if this sink was sent it as critical after writes last stopped, and so knows of that.
   const isOutage = findings.some(
     (one) => one.severity === 'critical' && one.reason !== Reason.PeerControllerMissing,
   );
@@ -238,7 +235,7 @@ const maskingReasons: readonly string[] = [
   Reason.OldPrimaryHostSilent,
 ];
 
-/** True if `finding` keeps open an alert whose own findings are gone: it hides them, replaces them, or is worse. */
+/** True if the alert must stay open although its own findings are gone, since `finding` may hide or continue them. */
 function keepsAlertOpen(
   finding: ReportedFinding,
   entry: AlertRecord,
@@ -246,7 +243,7 @@ function keepsAlertOpen(
   { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
-  // After a failover or a restore, no request is waiting.
+  // A primary that a failover or a restore has moved is no waiting request, so it must not keep that alert open.
   if (acknowledged === true || hasMoved(reason)) return false;
   const topic = topicOf(finding);
   const isCritical = severity === 'critical' && !isLatent(finding);
@@ -261,14 +258,14 @@ function keepsAlertOpen(
   if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
   if (maskingReasons.includes(reason)) return isRelated || about.includes(wholeGroup);
-  // Otherwise only a related finding counts whose own alert began at about the time when this one cleared, or later.
+  // A finding about the same node or unit continues this alert if its own began after this one cleared, or just before.
   const [subject] = [...active].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
   const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, entry.reasonSince) - calmMs;
   return isRelated && subject !== undefined && isNew;
 }
 
-/** Resolves a sent alert once its findings, and any that continue it, have been gone for a while. */
+/** Resolves a sent alert after `calmMs` without findings. An incident's alert waits longer, for the summary. */
 function resolvingStep(
   known: AlertRecord,
   sent: NonNullable<AlertRecord['as']>,

@@ -8,16 +8,16 @@ export interface Topic {
   /** The topic covers the findings that have one of these reasons, or this condition. */
   readonly reasons?: readonly string[];
   readonly condition?: ConditionType;
-  /** Its findings form one alert with this subject, which is public. Absent: each is an alert, REASON/SUBJECT. */
+  /** All its findings form one alert with this public key. Absent: each finding is its own alert, REASON/SUBJECT. */
   readonly subject?: string;
-  /** While one of these alerts is open, its findings are consequences, and are sent with that one. */
+  /** Subjects of other alerts. While one of those has findings, this topic's findings join it as consequences. */
   readonly partOf?: readonly string[];
   readonly kind: NoticeKind;
   /** How long (ms) an alert is pending before it fires. The default depends on its severity. */
   readonly graceMs?: number;
   /** The alert's title, unless the reason of its cause has one. */
   readonly title: string;
-  /** The reasons that prove an outage rather than a risk, one that disproves it, and the title that says so. */
+  /** This title is used if the cause has one of `reasons`, which prove an outage, and no other finding is `unless`. */
   readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
   readonly resolvedTitle?: string;
 }
@@ -120,7 +120,7 @@ const topics: readonly Topic[] = [
     resolvedTitle: 'Protected again: a failover would succeed now',
   },
   {
-    // A hypervisor is often lost with its node.
+    // A fence often fails because the hypervisor was lost with its node, so it joins the alert about that node.
     reasons: [Reason.FenceFailed, Reason.FenceFailing],
     partOf: ['primary', 'units', 'protection'],
     kind: 'ActionNeeded',
@@ -166,7 +166,7 @@ const topics: readonly Topic[] = [
     condition: 'NotificationsDelivered',
     subject: 'sinks',
     kind: 'ActionNeeded',
-    // Most services are back by then.
+    // Most notification services recover within these ten minutes.
     graceMs: 600_000,
     title: 'Some messages do not arrive',
     resolvedTitle: 'Messages arrive everywhere again',
@@ -230,7 +230,7 @@ type AlertFindings = Map<string, ReportedFinding[]>;
 export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   groupByAlert(findings, alertOfCause);
 
-/** Like `alertsIn`, but a finding that is listed under its cause also gets the alert that it would have alone. */
+/** For webhooks: like `alertsIn`, but a finding that `cause` puts in another alert also gets its own alert. */
 export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   new Map([...groupByAlert(findings), ...alertsIn(findings)]);
 
@@ -251,7 +251,7 @@ function groupByAlert(findings: readonly ReportedFinding[], placeOf?: typeof ale
       alerts.set(subject, [...(alerts.get(subject) ?? []), finding]);
     }
   }
-  // An expected state, such as a cooldown or a drain, may be why nobody replaces the primary.
+  // An expected state, such as a cooldown or a drain, raises no alert. It is added as it may explain a missing failover.
   alerts
     .get('primary')
     ?.push(...findings.filter((one) => one.condition === 'PrimaryAvailable' && !isAlarming(one)));

@@ -8,13 +8,13 @@ export interface Alerts {
   readonly drafts: readonly Draft[];
 }
 
-/** Narrows the sinks and alert records to one audience. A record of an earlier release may belong to both. */
+/** Keeps only the sinks and alert records of webhooks, or of people. A record of an earlier release may serve both. */
 function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isInAudience = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
   const alerts = (status.notices?.troubles ?? []).flatMap((alert) => {
-    // `told` lists the notified sinks. Before the first notification it is absent for people, and empty for webhooks.
+    // The sinks in `told` give a record's audience. Until it is sent, `told` is absent for people and [] for webhooks.
     if (alert.told === undefined) return isWebhook ? [] : [alert];
     if (alert.told.length === 0) return isWebhook ? [alert] : [];
     const notified = alert.told.filter(isInAudience);

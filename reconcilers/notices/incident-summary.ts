@@ -39,7 +39,7 @@ export function summaryOf(
     ...(hasLostWrites && !followUps.some((one) => isAftermath(one) && !isOverlap(one))
       ? ['No snapshot has the lost writes. Check whether your programs must repeat them.']
       : []),
-    // These come early, because a long text is truncated.
+    // The other problems come before the follow-ups, because a long text is truncated at its end.
     ...(others === undefined ? [] : [others]),
     ...followUps.map(({ message }) => message),
   ];
@@ -84,7 +84,7 @@ function durationText({ since, wellSince = since, atLeast }: Incident, { wall }:
 function overviewOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
   const { since, happened } = incident;
   const { outage } = context.status;
-  // The title of a change names its cause.
+  // If a change of primary had the same cause as the outage, its title in `happened` already names that cause.
   const isCauseNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
   const why =
     outage?.startTime === since && !isCauseNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
@@ -110,7 +110,7 @@ function eventsOf(
     const { title, downtime } = describeChange(change);
     const endedOutage = outages.find(({ startTime }) => startTime === change.outage?.startTime);
     const ownDowntime = endedOutage?.downtime ?? sentences(downtime);
-    // Changes within one outage share its downtime, which follows the last of them.
+    // Several changes within one outage share its downtime, so only the last of them shows it.
     const [first = change, ...later] = changesIn(change.outage?.startTime);
     const sharedDowntime =
       later.at(-1) === change && ownDowntime !== ''

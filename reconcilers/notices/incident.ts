@@ -1,5 +1,4 @@
-/** Merges a failure's notifications into an incident: its start, updates and a summary (docs/design/status.md#incidents). */
-
+/** Merges one failure's notifications for people into a start, updates and a summary (docs/design/status.md#incidents). */
 import type { Incident } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
@@ -27,7 +26,7 @@ const maxListed = 5;
 /** Returns this pass's notifications, alert records (`troubles`) and incident. `news` are its one-time events. */
 export function notificationsOf(news: readonly News[], context: Context): PassNotifications {
   const { status, recipients } = context;
-  // An outage that no controller saw is over before its incident begins.
+  // A recovery can be the first event, if no controller saw the outage. The incident then dates from the outage's start.
   const since = news.some(({ part }) => part === 'recovery') ? status.outage?.startTime : undefined;
   let incident: Incident | undefined = status.notices?.incident && {
     ...status.notices.incident,
@@ -36,12 +35,11 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
-  // `part` is the event's role in an incident. An event without one is sent on its own.
   for (const { part, variant = '', ...one } of news) {
     const id = `${one.subject}/${variant}`;
     const subscribed = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     const draft: Draft = { ...one, state: 'news', to: subscribed };
-    // A drill has a summary of its own.
+    // A loss or an aftermath opens no incident. Nor does an event during a drill, which has a summary of its own.
     const standsAlone =
       incident === undefined &&
       (part === 'aftermath' || part === 'loss' || status.drills?.open !== undefined);
@@ -49,7 +47,7 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
       drafts.push(draft);
       continue;
     }
-    const { wellSince: _disturbed, ...open } = incident ?? newIncident(context, since);
+    const { wellSince: _healthySince, ...open } = incident ?? newIncident(context, since);
     const to = subscribed.filter((name) => !isPerson(name) || isSentNow({ part, id }, name, open, context));
     const isEvent = part === 'change' || part === 'fault' || part === 'consequence';
     incident = withDraft(
@@ -73,7 +71,7 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
     const entry = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
     const [cause] = (alertsIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
     if (entry === undefined || cause === undefined) continue;
-    // An outage names its own cause.
+    // The summary quotes the alert that opened the incident as its cause, unless an outage supplies the cause.
     const namesCause = incident === undefined && !hasOutage(status);
     const title = `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})`;
     const event = namesCause ? { id: alert.subject, title, isChange: false } : undefined;
@@ -97,7 +95,7 @@ const isStillDisrupted = (status: Status, { outages }: Pick<Incident, 'outages'>
     (one) => isDisruption(one) && (one.until === undefined || outages.length === 0),
   );
 
-/** Whether the group has been healthy for long enough. Open alerts triple the wait, as when programs still load. */
+/** True after `calmMs` of health. Alerts that are not yet clear for as long triple that, as when programs still load. */
 function canClose({ wellSince }: Incident, { status, now, wall }: Context): boolean {
   const isHealthyFor = (since: string | undefined, ms: number): boolean =>
     since !== undefined && now - instantOf(wall, since) >= ms;
@@ -142,7 +140,7 @@ function isSentNow(
   if (part === 'fault') return sent === 0 || !incident.faults?.some((one) => one.id === id);
   if (part === 'loss') return sent < 2;
   if (part !== 'recovery') return sent === 0;
-  // A node may stay away for days, and an outage meanwhile must not wait for its return.
+  // A recovery is normally left to the summary. But a lost node can delay that for days, so it may be sent earlier.
   return (
     isStillDisrupted(status, incident) &&
     (sent === 0 || orderOf(wall, status.outage?.startTime) > orderOf(wall, incident.lastTime))
@@ -199,7 +197,7 @@ function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }
   };
 }
 
-/** Ends the incident with its summary. That resolves a person's open alert; other sinks get it as a one-time event. */
+/** Ends the incident. The summary is sent as the resolution of a sink's alert, or as an event if the sink has none. */
 function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): PassNotifications {
   const people = forPeople(context);
   const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
@@ -237,7 +235,7 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
   return { incident: undefined, troubles: alerts.troubles, drafts: [...earlier, ...alerts.drafts, ...news] };
 }
 
-/** Marks the alerts that the summary covers, such as preserved data, so that they need no notification of their own. */
+/** Marks aftermath alerts, such as preserved data, as sent with the summary. PagerDuty and Alertmanager still get them. */
 function withSummarised({ sinks }: Incident, { status, recipients }: Context): Status {
   const { notices } = status;
   const summarised = recipients

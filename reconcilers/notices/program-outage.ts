@@ -12,7 +12,7 @@ import { isAlarming, topicOf } from './alerts.ts';
 /** Outages with these causes have notifications of their own. */
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
 
-/** Whether the outage is expected, as part of a switchover, a drill or a rollout, or another alert reports it. */
+/** True if the outage needs no alert from here: a switchover, drill or rollout explains it, or it is reported already. */
 function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   const { transition, lastTransition, drills, rollouts, notices } = status;
   const switchover = lastTransition && isPlanned(lastTransition) ? lastTransition : undefined;
@@ -27,7 +27,10 @@ function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   return isPlannedNow || wasPlanned || hasAlert || announced.includes(outage.cause);
 }
 
-/** Adds the outage's start, and a finding for programs that still start or load. That is no fault, so status has none. */
+/**
+ * Lets the programs' alert count from the start of an outage in which Redis accepts writes. A program that still starts
+ * or loads has no alarming finding, so one is made up here. It only raises the alert, and is not stored in `findings`.
+ */
 export function withProgramOutage(context: Context): Context {
   const { status, statusCommand } = context;
   const { findings = [], currentPrimary = '', outage } = status;
@@ -36,7 +39,7 @@ export function withProgramOutage(context: Context): Context {
   if (!isWaitingForStop && isAnnounced(outage, context)) return context;
   const withDownSince = { ...context, programsDownSince: outage.startTime };
   const unitFindings = findings.filter((one) => ['units', 'programs'].includes(topicOf(one).subject ?? ''));
-  // A program that has kept running may only be between two heartbeats.
+  // Only a program that was started counts. One that has kept running may just be between two heartbeats.
   const isStarting =
     outage.unitsStartTime !== undefined || unitFindings.some(({ reason }) => reason === Reason.UnitsStarting);
   if (!isStarting || unitFindings.some(isAlarming)) return withDownSince;

@@ -1,5 +1,4 @@
 /** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
-
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Reminders } from '../../crd/status/internal-status.ts';
@@ -37,7 +36,7 @@ interface DueReminders {
   readonly drafts: readonly Draft[];
 }
 
-/** The reminders that are due, and their new record. `entries`: the recorded alerts after this pass. */
+/** Returns the due reminders and the new schedule, given this pass's alerts. One due problem brings all others along. */
 export function remindersOf(entries: readonly AlertRecord[], context: Context): DueReminders {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
@@ -52,7 +51,7 @@ export function remindersOf(entries: readonly AlertRecord[], context: Context): 
       ({ told, summarised }) => told?.includes(name) || summarised?.includes(name),
     );
     if (sentAlerts.length === 0 && findings.length === 0) return [];
-    // Without a record the period begins now, so a store that drops the record causes no flood.
+    // A sink without a recorded time starts its period now, so a store that drops the record causes no flood.
     const time = before.find((sink) => sink.name === name)?.time ?? stamp(wall, now);
     const problems = [...alertedProblems(sentAlerts, status), ...unalerted].filter(({ kind }) =>
       kinds.includes(kind),
@@ -120,7 +119,7 @@ function draftsFor(
   problems: readonly Problem[],
   context: Context,
 ): Draft[] {
-  // PagerDuty and Alertmanager get each alert again under its key, which reopens only one that was closed by hand.
+  // PagerDuty and Alertmanager get each alert again under its own key. That reopens it if somebody closed it by hand.
   const alerts = problems.flatMap((problem): Draft[] => {
     const { as: sent, subject = '' } = problem.alert ?? {};
     if (!keepsAlerts || sent === undefined) return [];

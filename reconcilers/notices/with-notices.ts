@@ -19,10 +19,7 @@ import { remindersOf } from './reminders.ts';
 export const maxOutboxLength = 100;
 const maxTextLength = 2_000;
 
-/**
- * Queues the notifications for the new status `after` in its `notices.outbox`. They are stored in the same write as what
- * they report, so none is lost when the controller exits: the next one sends them.
- */
+/** Queues this pass's notifications in `after`. One write stores them with their events, so a crash loses none. */
 export function withNotices(
   situation: Target & Pick<Situation, 'status' | 'now' | 'wall'>,
   after: Status,
@@ -93,7 +90,7 @@ export function afterDeliveries(
   const record = status.notices;
   if (notify.length === 0 || record === undefined) return status;
   const names = sinkNames(notify);
-  // Only a sink that was tried is given up: after a long outage of the controller, all messages are old.
+  // Old messages are dropped only if this process has failed to deliver to the sink. The controller may have been down.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
     sinks[name]?.failing !== undefined && now - instantOf(wall, time) > maxRetryMs;
   const { outbox: queued = [], failing: failed = [] } = record;
