@@ -60,7 +60,7 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
   return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
 }
 
-/** Clears the state that a reply from the node disproves, and a power-off command that can no longer take effect. */
+/** Drops a power-off that has expired or preceded a boot. If the node is alive, disputes an "off" and drops the proof. */
 const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const hasExpired = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
@@ -95,7 +95,7 @@ const withAnswer: Step = (fence, node, group) => {
     : noted;
 };
 
-/** Tracks the power state of an unreachable node's machine, before and after a power-off command. */
+/** Tracks who powered an unreachable machine off. `offByOrder` is true for the controller, and false for anything else. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const reply = reports.fences?.[node.name];
   const { answer, order, unreachableSince, endedAt = 0 } = fence;
@@ -187,7 +187,7 @@ const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/** Turns an undisputed "off" into a proof. After our power-off even a misdirected fence counts, since a drill retests it. */
+/** Turns an undisputed `claim` into `off`. After our power-off even a misdirected fence counts, as a drill retests it. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;

@@ -26,11 +26,11 @@ export const isPowerOff = (action: Action): action is PowerOff =>
 export const withoutPowerOff = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
-/** Whether our command is why the machine is off. A saved VM is off too, and would resume its programs if powered on. */
+/** True if our command is why the machine is off. Otherwise it may be a saved VM, whose programs resume at power-on. */
 export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
-/** Sets `wasOn` if the machine was still on after the failure. That matters if the outcome of the power-off is lost. */
+/** Sets `order.wasOn` if the machine is seen to be on, for `hasPowerOffActed` in case the command never reports back. */
 export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
   const { order, isOnWhileUnreachable } = fence;
   if (order === undefined || order.wasOn !== undefined) return fence;
@@ -39,7 +39,7 @@ export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory 
   return wasOn ? { ...fence, order: { ...order, wasOn } } : fence;
 }
 
-/** Updates memory with this plan's power-offs, and with a drill that has just passed. `before` is the stored status. */
+/** Records the power-offs that this plan adds or drops, and a drill that has just passed. `before` is the stored status. */
 export function fencesAfter(group: GroupFacts, planned: readonly Effect[], before: Status): Memory {
   return group.nodes.reduce((memory, node) => {
     if (node.powerFence === undefined) return memory;

@@ -45,7 +45,7 @@ export function renewals(
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from that probe.
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
-    // If Redis rejects connections, no promotion relies on its dormant fence, and nobody could lift it once active.
+    // Also hold the fence dormant if Redis rejects connections: no promotion relies on it, and nobody could lift it.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     optionsByNode.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
@@ -63,7 +63,7 @@ const mayArmWatchdog = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boole
 const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string): boolean =>
   (currentPrimary ?? name) === name || transition?.to === name;
 
-/** Returns the lease to record in status: normally the one that the host reports. */
+/** Returns the lease to record in status: the host's report, except for an idle standby that is shutting down. */
 export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeFacts): LeaseView | undefined {
   const { name, host } = node;
   if (host.state !== 'answers') return undefined;
@@ -136,7 +136,7 @@ export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: N
   );
 }
 
-/** The options that an unreachable node's watchdog may have: those in status, or longer times that were sent to it last. */
+/** The options to assume for an unreachable watchdog: those in status or of the last renewal, whichever are longer. */
 function watchdogOf(node: NodeFacts): Watchdog {
   const { recorded } = node;
   const { lastRenewal } = node.memory;
@@ -152,13 +152,13 @@ function watchdogOf(node: NodeFacts): Watchdog {
 function extendedUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
   const { hostHeardAt, leaseSent } = node.memory;
-  // The lease lasts at least from the last probe that renewed it. Nothing is known of one that another process renewed.
+  // The earliest time at which the last renewal can expire. It is 0 if this process does not know of a renewal.
   const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
   return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }
 
-/** The last time (ms) that a replica may have heard the node, by its own report or by its offset. */
+/** The last time (ms) that a replica may have heard the node: the later of contact and reception (replica-contact.ts). */
 const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
@@ -205,7 +205,7 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
 /** Time (ms) until the lease has expired and the watchdog has stopped the units. undefined: waiting does not help. */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
   const at = renewalExpiresAt(node);
-  // While any node is still its replica, that replica may reconnect and extend the lease.
+  // `aloneSince` is unset while any node may still be its replica, which could reconnect and extend the lease.
   const { aloneSince } = node.memory;
   // safeguard: alone-first
   if (at === undefined || aloneSince === undefined) return undefined;

@@ -1,6 +1,10 @@
 /**
- * Tracks until when a primary may have had a replica, since a replica keeps it accepting writes and extends its lease. There
- * are two measures: "contact" uses `master_last_io_seconds_ago`, and "reception" uses the replica's offset.
+ * Tracks until when an unreachable primary may have had a replica, which satisfies its `min-replicas-to-write` and
+ * extends its lease. There are two measures, each kept per peer and updated at every probe (`…Now`):
+ * - Contact is the replica's own report, `master_last_io_seconds_ago`. It depends on that node's wall clock, and ends
+ *   with the link. It times the write fence (plan/fence-old-primary.ts) and lost writes (unreplicated-writes.ts).
+ * - Reception is the last probe at which the replica's offset may have moved. It needs no clock on the node, and the
+ *   watchdog extends the lease on the same event. So lease expiry must count from the later of the two (lease.ts).
  */
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Reception, ReplicaContact } from '../facts/memory.ts';
@@ -10,7 +14,6 @@ import type { History } from '../lineage/history.ts';
 /** A replica that heard its primary less than this long ago (ms) may still acknowledge writes. */
 const recentMs = 2_000;
 
-/** Until when each other node may have acknowledged what `node` writes. */
 export function replicaContactNow(
   node: NodeFacts,
   others: readonly NodeFacts[],
@@ -30,11 +33,11 @@ function contactWith(
 ): ReplicaContact[string] {
   const heardAt = mayHearUntil(other, node, now);
   if (heardAt !== undefined) return { until: heardAt, isOver: now - heardAt >= recentMs };
-  // A link that was alive at the last probe may have lasted until now, however long ago that probe was.
+  // It is not the node's replica now. Unless the contact was already over at the last probe, it may have lasted until now.
   return { until: known?.isOver === true ? known.until : now, isOver: true };
 }
 
-/** Until when (ms) a replica may have acknowledged the node's writes, satisfying `min-replicas-to-write` and watchdog. */
+/** Contact: the last time (ms) that any replica may have acknowledged the node's writes. `now` if nothing is known. */
 export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
   latestOf(memory.replicaContact, now);
 
@@ -55,18 +58,17 @@ function mayRunUnseen(node: NodeFacts): boolean {
   return node.data === undefined && endedUnit(node) === undefined && node.off === undefined;
 }
 
-/** An unreachable node that may still be a replica, and so keep its primary accepting writes; undefined if there is none. */
+/** Names an unreachable node that may still be a replica. Safe for proofs: only its host or a power-off rules it out. */
 export function missingNode(others: readonly NodeFacts[]): string | undefined {
   return others.find(mayRunUnseen)?.name;
 }
 
-/** Like `missingNode`, for BestEffort: a closed port counts as a Redis that has exited. */
+/** A weaker `missingNode`, only for `fencing: BestEffort`: it also takes a refused connection to mean that Redis exited. */
 export const unreachedNode = (others: readonly NodeFacts[]): string | undefined =>
   missingNode(others.filter(({ redis }) => redis.state !== 'refused'));
 
 type Known = Reception[string];
 
-/** Returns until when each other node may have received the replication stream of `node`. */
 export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now: number): Reception {
   const reception: Record<string, Known> = {};
   for (const other of others)
@@ -82,21 +84,20 @@ function receptionBy(other: NodeFacts, source: string, known: Known | undefined,
     data !== undefined && other.follows === source
       ? { replicationId: data.replicationId, offset: data.offset }
       : undefined;
-  // An unchanged offset is proof. The replica's count of idle seconds depends on its wall clock, and ends with its link.
   const until = known !== undefined && isUnmoved(known.position, data, position) ? known.until : redisAt;
   return position === undefined ? { until } : { until, position };
 }
 
-/** True if the other node's position shows that it has received nothing from the source since the previous probe. */
-function isUnmoved(before: Known['position'], data: History | undefined, now: History | undefined): boolean {
-  if (before === undefined) return now === undefined;
-  if (before === 'unknown' || data === undefined) return false;
-  if (data.replicationId === before.replicationId) return data.offset === before.offset;
+/** True if the peer has received nothing from the source between two probes. No position: it was not its replica then. */
+function isUnmoved(last: Known['position'], data: History | undefined, next: History | undefined): boolean {
+  if (last === undefined) return next === undefined;
+  if (last === 'unknown' || data === undefined) return false;
+  if (data.replicationId === last.replicationId) return data.offset === last.offset;
   // It was promoted or repointed: its new replication ID begins at the offset where the old one had stopped.
   const branchedThere =
-    data.previousReplicationId === before.replicationId && data.previousEndOffset === before.offset + 1;
-  return now === undefined && branchedThere;
+    data.previousReplicationId === last.replicationId && data.previousEndOffset === last.offset + 1;
+  return next === undefined && branchedThere;
 }
 
-/** The last time (ms) that any other node may have received something from the node. */
+/** Reception: the last time (ms) that any other node's offset may have advanced in this node's replication stream. */
 export const lastReception = ({ memory }: NodeFacts, now: number): number => latestOf(memory.reception, now);

@@ -36,8 +36,8 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
 }
 
 /**
- * Returns when (ms) the old primary's writes had ended, by its replicas' `master_link_down_since_seconds`. That is right
- * however late they are probed, but depends on their wall clocks. So it may choose a node, but is no fencing proof.
+ * Like `wroteUntil`, but also trusts `master_link_down_since_seconds`, which is right however late a replica is probed.
+ * That depends on the replica's wall clock, so the result may qualify a node for promotion, but is no fencing proof.
  */
 export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   const { now } = group;
@@ -54,13 +54,13 @@ export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   return Math.min(refusedSince(from, group, aloneSince) ?? now, Math.max(exitedAt, aloneSince));
 }
 
-/** Whether the node was linked to the old primary until that stopped. Then a clean stop has sent it everything. */
+/** True if `node` was linked until `from` stopped accepting writes. After a clean stop, it then has every write. */
 export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   if (node.data === undefined) return false;
   return receivedUntil(node, node.data, from, group) >= wroteUntil(from, group) - roundingMs;
 }
 
-/** Whether the replica was still linked when the old primary was last known to run. Its final save may have taken long. */
+/** Like `heardToTheEnd`, but only up to when `from` was last known to run, since its final save may have taken long. */
 export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   const { replica } = node;
   const inMemory = from.memory.lastSeen;
@@ -74,7 +74,7 @@ export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Gro
   return receivedUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
 }
 
-/** Until when (ms) the node has certainly received everything that its primary wrote. */
+/** Until when (ms) `node` has certainly received everything that `from` wrote. -Infinity: no such time is known. */
 function receivedUntil(
   node: NodeFacts,
   view: ServerView,
@@ -92,12 +92,12 @@ function receivedUntil(
   const { heard, redisUnreachableAt } = node.memory;
   const heardAt = heard?.of === addressOf(view) ? heard.at : undefined;
   const missedProbe = lastSeenAheadOf(status, from.name, view);
-  // An earlier probe, or a recorded write that never arrived, shows that the link had already stalled. Then it is only a
-  // coincidence that the process exited at this moment.
+  // If the primary's exit closed a working link, the replica has everything up to then. That does not hold if the link had
+  // stalled earlier, as shown by when the replica last heard the primary, or by a write in status that never arrived.
   const stalledSince = heardAt ?? (missedProbe && pastInstantOf({ now, wall }, missedProbe.time));
   const wasStalled = stalledSince !== undefined && stalledSince < lostAt - probeGapMs;
   if (!wasStalled && wasLostByExit(from, lostAt, now)) return lostAt;
-  // The replica may have hung until just now, without checking its link.
+  // A replica that hung notices a lost link only when it resumes, so `lostAt` may be far too late.
   const mayHaveHung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
   if (mayHaveHung) return heardAt ?? Number.NEGATIVE_INFINITY;
   // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
@@ -131,7 +131,7 @@ function lastSeenAt({ lastSeen }: NodeFacts, clocks: Clocks): number {
   return lastSeen === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(clocks, lastSeen.time);
 }
 
-/** Until when (ms) a previous primary may have accepted writes. That is now, if nothing shows that it stopped. */
+/** Until when (ms) `from` may have accepted writes: its exit, power-off, fencing or reload, whichever is first, or now. */
 export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   const { now, wall } = clocks;
   const ends = [

@@ -8,7 +8,7 @@ import { isDependable } from '../facts/power-fence.ts';
 export const leaseTimes = {
   /** The node's clock may be slower by this much during a lease. */
   slackMs: 1_000,
-  /** A replica's acknowledgement extends a lease of up to `heardMs` by this much. */
+  /** A replica's acknowledgement extends a short lease, one no longer than `heardMs`, by this much. */
   shortExtensionMs: 5_000,
   /** A replica or a controller that was heard this long ago may count as connected. */
   heardMs: 7_000,
@@ -53,13 +53,13 @@ export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, 
   return outlivedLease ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
 }
 
-/** How long (ms) a unit can outlive the lease. */
+/** How long (ms) after the lease expires a program may still run, until the watchdog has stopped or killed it. */
 export function endingMs({ killAfterSeconds }: Watchdog): number {
   const { pollMs, stopDeadlineMs, killMs } = leaseTimes;
   return (killAfterSeconds === undefined ? pollMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
 }
 
-/** How long (ms) Redis can accept writes after the lease. */
+/** How long (ms) after the lease expires Redis may still accept writes. It is longer if the watchdog may have to stop it. */
 export const closingMs = (watchdog: Watchdog): number =>
   Math.max(endingMs(watchdog), watchdog.closing === undefined ? 0 : leaseTimes.redisStopMs);
 

@@ -26,7 +26,7 @@ export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): numb
 
 const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
 
-/** Compares offsets, or else adds up the losses of restarts back to the probe's ID. Being empty does not relate two IDs. */
+/** Compares offsets. If the IDs are unrelated, it steps back over each restart behind `holder`, adding what that lost. */
 function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
   if (relation.kind !== 'unknown') return withoutPings(probe, extraBytesOf(relation));
@@ -60,7 +60,7 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/** Returns 0 if the missing `bytes` are only PINGs. `idleFrom` is a probed offset, so it may include one PING. */
+/** Returns 0 if the missing `bytes` are only PINGs: all that follows `idleFrom`, and perhaps one PING just before it. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
@@ -93,7 +93,7 @@ export function appendOnlySurplus(
   return isKnown ? surplus(before, restart.aofBytes, replica, now - instantOf(before.time)) : undefined;
 }
 
-/** The restart that ended the replica's replication ID, unless a later one has lost data. */
+/** Walks back through the primary's restarts to the one that ended the replica's ID. undefined if a later one lost data. */
 function restartFrom(ledger: Ledger, primary: History, replica: Server): LineageEntry['restart'] {
   let history = primary;
   for (const _ of ledger) {
@@ -108,10 +108,10 @@ function restartFrom(ledger: Ledger, primary: History, replica: Server): Lineage
 /** The offset up to which the server has that replication ID. Writes accepted after a manual promotion do not count. */
 function offsetUnder(
   { replicationId, offset, previousReplicationId, previousEndOffset = 1 }: Server,
-  history: string,
+  id: string,
 ): number | undefined {
-  if (replicationId === history) return offset;
-  return previousReplicationId === history ? previousEndOffset - 1 : undefined;
+  if (replicationId === id) return offset;
+  return previousReplicationId === id ? previousEndOffset - 1 : undefined;
 }
 
 /** Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica received. */

@@ -26,7 +26,7 @@ const vanishedHashes = (before: Counts, after: Counts): number =>
 const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: LoadedCounts): boolean =>
   keys === 0 && aofBytes === 0 && expiredFields === 0 && offset <= noOffset;
 
-/** Counts the keys without a TTL after a restart (`left`), and the nearest count that expiry explains (`expected`). */
+/** Counts the keys without a TTL that a restart `left`, and how many are `expected` after allowing for expired hashes. */
 export function nonTtlKeys(before: Counts, after: LoadedCounts): { expected: number; left: number } {
   const maxKeys = keysWithoutTtl(before);
   // A probe recorded by an earlier release has no `persistentKeys`, so compare all keys.
@@ -59,7 +59,7 @@ export function lacksNonTtlKeys(server: Counted, other: Counts, content: Content
 export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean =>
   keysWithTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
 
-/** Whether no write shows since the start. Only `loaded` is proof: FLUSHALL and DEBUG RELOAD reset the count unnoticed. */
+/** True if no write shows since the start. Only `loaded` is proof: FLUSHALL and DEBUG RELOAD reset `unsavedChanges`. */
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
   loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
 

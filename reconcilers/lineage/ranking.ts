@@ -77,7 +77,7 @@ export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boole
 const atLastWrite = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 
-/** Whether `one` has better data than `other`, as a candidate for promotion. */
+/** Ranks two candidates for promotion. Offsets decide; else estimated losses, then being empty, then the recorded ID. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
@@ -90,7 +90,7 @@ export function holdsMore(past: Past, one: Server, other: Server): boolean {
   return hasRecordedId(past, one) && !hasRecordedId(past, other);
 }
 
-/** Whether the standby has data that the primary had before its restart. */
+/** Detects a stale primary: true if it has restarted under a new ID, and the standby has data that the restart lost. */
 export function holdsLostData(past: Past, standby: Standby, primary: Server): boolean {
   const data = standby.data && atLastWrite(past, standby.data);
   if (past.recordedId === undefined || data === undefined) return false;
@@ -105,7 +105,7 @@ export function holdsLostData(past: Past, standby: Standby, primary: Server): bo
   return mayLoseData(ledger, data, primary) && !hasBranchedEarlier(past, data, primary);
 }
 
-/** Whether a promotion of the standby would save anything that a stale primary lacks. */
+/** For a primary already known to be stale: true if promoting this standby may save any data that the primary lacks. */
 export const canRescue = (past: Past, standby: Standby, primary: Server): boolean =>
   standby.data !== undefined &&
   (mayLoseData(past.ledger, standby.data, primary) || holdsLostData(past, standby, primary));
@@ -138,7 +138,7 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
   if (isUnrelated) return hasExtraKeys;
-  // The primary has restarted more than once from an RDB, and offsets continue through those.
+  // Several restarts from an RDB hide the old ID, but offsets continue. So the primary seems to have loaded enough.
   // safeguard: further-offset
   if (branchOf(primary).offset >= data.offset) return false;
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
@@ -155,7 +155,7 @@ type DataSet = History & Counted & Pick<LastSeen, 'aofBytes'>;
 const lastProbe = ({ ledger, recordedId = '', recorded }: Past): LastSeen | undefined =>
   entryOf(ledger, recordedId)?.last ?? recorded;
 
-/** An estimate of how much the data lacks of what the recorded primary last had. */
+/** Estimates how many bytes the data lacks of the recorded primary's last probe. undefined: nothing relates the two. */
 function bytesBehind(past: Past, data: DataSet): number | undefined {
   const seen = lastProbe(past);
   return seen && missingBytes(past.ledger, seen, data);
@@ -185,7 +185,7 @@ export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): 
   return isRanked(own) && all.every(({ data }) => isRanked(data) && leadInBytes(past, own, data) >= 0);
 }
 
-/** The recorded primary, after a restart or behind a fence. */
+/** The primary that status names, when it finds that a standby was promoted while it was down or fenced. */
 export interface Incumbent {
   readonly data: Server;
   readonly run: Run | undefined;
@@ -226,7 +226,7 @@ function mayHaveWritten({ data, run, isFenced }: Incumbent, content: ContentResu
 export const isAheadOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
   verdictOn(ledger, one, other).kind === 'whole' && mayLoseData(ledger, one, other);
 
-/** Whether the primary has evidently restarted with less than its replica has. It needs no record of what it had. */
+/** Like `holdsLostData`, but from the two servers alone: the replica is provably ahead, or has over twice the keys. */
 export const hasOutlasted = (past: Past, replica: Server, primary: Server): boolean =>
   isAheadOf(past, replica, primary) ||
   (lacksMostOf(past, primary, replica) && mayLoseData(past.ledger, replica, primary));

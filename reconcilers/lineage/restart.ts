@@ -41,7 +41,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
-  // Its RDB may be of a replication ID that began after that probe.
+  // After an old probe, the replica may have loaded an RDB of a later replication ID. Offsets continue, so compare those.
   if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))
     return Math.max(0, before.offset - server.offset);
   // Redis 6.2 ignores the replication ID in an RDB when it starts as a primary. Any other server started without a file.
@@ -49,7 +49,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
 }
 
-/** Bytes lost, by AOF size: it only grows between rewrites. At equal size the keys decide, as appends may have failed. */
+/** The bytes by which the AOF shrank in the restart. At equal size the keys decide, as appends may have failed. */
 function lostFromFile(before: BeforeRestart, server: Server): number | undefined {
   if (before.aofBytes === undefined || server.aofBytes === undefined) return undefined;
   if (before.isOld === true) return 0;

@@ -19,7 +19,7 @@ export function mayLoseData(ledger: Ledger, node: Server, source: Server): boole
   return node.role === 'primary' || extraBytesOf(relation) !== pingBytes;
 }
 
-/** Whether the node was emptied by deletions that `other` lacks, and not by a restart, a resync or its own clients. */
+/** True if the node is empty because it replicated deletions that `other` lacks, so that being empty is the newer data. */
 export function holdsDeletions(ledger: Ledger, node: Server, other: Server): boolean {
   if (node.keys > 0 || other.keys === 0 || node.replicationId === other.replicationId) return false;
   const hasOwnWrites = node.role === 'primary' && node.offset > branchOf(node).offset;

@@ -43,7 +43,7 @@ function withEntry(
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
   withEntry(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
-/** Adds the promotions and starts in the node's journal that led to this ID. Others would only push newer entries out. */
+/** Adds the journal's promotions and starts that led to this ID. Others would push newer entries out of the ledger. */
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
   let ledger = before;
   let id: string | undefined = replicationId;
@@ -100,7 +100,7 @@ export function ledgerAfter(
   return ledger;
 }
 
-/** Marks the node's last replication ID as a primary as ended, unless it continues or Redis has merely changed the ID. */
+/** Records how the node's last stream as a primary ended, unless it continues or Redis has merely changed its ID. */
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
   const continues = server.role === 'primary' && server.replicationId === entry.replicationId;
   if (continues || entry.endedBy !== undefined) return entry;
@@ -142,7 +142,7 @@ const beforeRestart = ({
     hadBacklog: hasNoBacklog !== true,
   };
 
-/** Records the previous ID at its highest known offset: a replica names where it reconnected, maybe before the branch. */
+/** Records where the ID branched from its parent. The highest offset wins: a replica shows only where it reconnected. */
 function withParent(entry: LineageEntry, server: History): LineageEntry {
   const { previousReplicationId: replicationId, previousEndOffset: end } = server;
   if (replicationId === undefined || end === undefined) return entry;

@@ -26,7 +26,7 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
-/** True if the server seems behind, but may have caught up between its last probe and a restart that shows no loss. */
+/** True if an estimated loss may be false: the server was last probed behind, but may have caught up before it restarted. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);
   if (kind !== 'lacksWrites' || by !== 'files') return false;
@@ -75,11 +75,11 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
       ? lostAsReplica
       : bytesLacking({ replicationId, offset, keys: returned.keys });
   const ofBothProcesses = Math.max(bytesLacking(lastSeen), lostInRdb) + writtenSinceStart(returned, run);
-  return { bytes: Math.max(ofBothProcesses, bytesLacking(inAof(lastSeen, returned))), isExact: false };
+  return { bytes: Math.max(ofBothProcesses, bytesLacking(advanceByAof(lastSeen, returned))), isExact: false };
 }
 
-/** Advances the last probe's offset by the AOF's growth since, unless deletions of expired keys may explain the growth. */
-function inAof(lastSeen: LastSeen, returned: Server): DataSet {
+/** Returns the last probe, advanced by the AOF's growth since. Growth that expired keys may explain is not counted. */
+function advanceByAof(lastSeen: LastSeen, returned: Server): DataSet {
   const { aofBytes = 0 } = returned;
   const { offset, aofBytes: before = aofBytes } = lastSeen;
   if (aofBytes <= before || mayHaveAppendedExpiry(lastSeen, returned)) return lastSeen;

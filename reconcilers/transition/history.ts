@@ -19,7 +19,7 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
   return time === undefined || isInFuture(clocks, time) ? undefined : secondsSince(clocks, time);
 }
 
-/** Clocks of a node and of the controller may drift apart by this much (ms), and by a thousandth of the time since. */
+/** A host reports a stop's age, so its computed time drifts. Times match within this (ms), plus 1 ms per second of age. */
 const maxDriftMs = 10_000;
 
 export const isWatchdogStop = ({ cause }: TransitionRecord): boolean => cause === Reason.StoppedByWatch;
@@ -54,7 +54,7 @@ export function withWatchdogStops({
       cause: Reason.StoppedByWatch,
       ...time,
     } as const;
-    // The last change of primary stays at the head: its losses may still be counted.
+    // The record is no real adoption, so it goes second: `recountLosses` expects the last change of primary at the head.
     const head = status.lastTransition === undefined ? 0 : 1;
     history = history.toSpliced(head, 0, record).slice(0, historyLength);
   }

@@ -13,7 +13,7 @@ import { totalUnreplicated } from './loss-bound.ts';
 type Loss = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
 type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
 
-/** Returns what a failover is known to have lost. A lower bound only grows, and an exact count replaces it. */
+/** Recounts what a failover lost. The recorded figure is replaced only by a higher one, or by the first exact one. */
 function knownLoss(group: GroupFacts, change: Failover): Loss {
   const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
   const recordedLoss = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
@@ -61,7 +61,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** Returns the loss if `accept-data-of` chose unrelated data. An AOF has no replication ID, so it may still be related. */
+/** The loss if `accept-data-of` chose data with an unrelated ID: the whole stream, or an estimate if it came from an AOF. */
 function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
@@ -73,7 +73,7 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? branchPoint(open, data) : undefined);
   const seen = lastSeen === undefined ? {} : { lastSeen };
   if (!isPlanned(open)) {
-    // With neither a probe nor a bound, a zero would be made up.
+    // The branch point always shows a loss of 0, so count from it only if `unreplicatedSeconds` bounds the rest.
     const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
     const loss = knownLoss(group, { ...open, lastSeen: probe });
     return { ...seen, ...totalUnreplicated(group, open), ...loss, lostBytesKnown: true };

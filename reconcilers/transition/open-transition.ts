@@ -24,7 +24,7 @@ export function isUnderWay(group: GroupFacts, change: Change): boolean {
   return isSame && group.progress !== undefined && !isRefused && !isJustAccepted(group, change);
 }
 
-/** True if `accept-data-of` names the target in this epoch. That allows one change, which continues in the next epoch. */
+/** True if `accept-data-of` names the target in the transition's epoch. The change is then stored again, in a new epoch. */
 function isJustAccepted(
   { overrides, status }: Pick<GroupFacts, 'overrides' | 'status'>,
   change: Change,
@@ -69,7 +69,7 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
   };
 }
 
-/** Flags a failover that only re-promotes the recorded primary after a restart: `from` was never seen as a primary. */
+/** Flags a mere re-promotion of the recorded primary, which restarted as a replica. `from` was never seen as primary. */
 function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'isRestart'> {
   const { transition: open, currentPrimary, primaryReplicationId } = group.status;
   if (open?.to === to) return open.isRestart === true && open.from === from ? { isRestart: true } : {};
@@ -102,9 +102,8 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
 }
 
 /**
- * Takes over a change that another controller process began: returns status with a new epoch, or else undefined. That
- * process's commands can take effect until the nodes know the new epoch, so it is announced first and the next probe
- * decides.
+ * Returns status with a new epoch if another controller process began the open transition, or else undefined. Its
+ * commands can take effect until the nodes know that epoch, so this pass only announces it and the next probe decides.
  */
 export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;

@@ -25,7 +25,7 @@ export function noteProgress(
   // The group's epoch may have risen since the change was recorded; it goes on under the newer one.
   // safeguard: overtaken-epoch
   if (progress === undefined || epoch < progress.epoch) return memory;
-  // No step depends on a power fence, so its failures are not those of the change.
+  // A failed power check, power-on or power-off does not count as a failure of the change, since no step depends on it.
   if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return memory;
   if (isPowerOff(action) && outcome.kind !== 'done') return memory;
   return { ...memory, progress: advance(progress, action, outcome, endedAt) };

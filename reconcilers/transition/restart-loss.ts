@@ -47,12 +47,12 @@ export function lossFound(
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
 }
 
-/** Returns the positions seen on the node's replicas, except the old primary's stream, which the failover already counts. */
+/** Returns the positions seen on the node's replicas. It omits the old primary's own stream, which the failover counts. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const onReplicas = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
-  // Exclude nothing if this node may have restarted: its own lost stream also branched from `lastSeen`.
+  // Omit nothing if this node may have restarted since its promotion: the stream that it lost also branched from `lastSeen`.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
   const { data, recorded } = nodeOf(group, from);
   return onReplicas.filter(
@@ -79,7 +79,7 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
  */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
-  // The file of a restored node has the offset of the backup, which says nothing about the stream since the restore.
+  // A restored node's file has the backup's offset, which inflates the estimate. Cap it at the stream since the restore.
   if (
     by === 'files' &&
     group.status.lastTransition?.cause === Reason.Restored &&

@@ -68,12 +68,12 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
 
 type TrialFacts = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
 
-/** The programs that could not run on the old primary either. Going back for them would only stop the others again. */
+/** Lists the programs that were failing on the old primary too. A revert for them would only stop the others again. */
 function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: TrialFacts): string[] {
   if (transition === undefined || switchoverCause(transition.cause).triesAllPrograms) return [];
   const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
-  const isMovedFor = (unit: string): boolean =>
+  const isReasonToMove = (unit: string): boolean =>
     transition.cause === Reason.ProgramFailed &&
     hungUnits.some(
       ({ name, moved, lastStep = '' }) =>
@@ -81,7 +81,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
     );
   return spec.units
     .map(({ name }) => name)
-    .filter((name) => isMovedFor(name) || (failures?.[name]?.at ?? 0) > startedAt - retriedWithinMs);
+    .filter((name) => isReasonToMove(name) || (failures?.[name]?.at ?? 0) > startedAt - retriedWithinMs);
 }
 
 /** Returns the units that must stay up: not those that are missing, run once, are under `hold` or were failing already. */
