@@ -21,9 +21,8 @@ import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isPermanent } from './transition/failed-attempt.ts';
 import { type CompletedStep, isAliveThere, noteProgress, withProgress } from './transition/progress.ts';
 
-/** The adapter's reason (controller/adapters/redis/refusals.ts) for a value that the server does not accept. */
+// Refusals from controller/adapters/redis/refusals.ts: Redis rejects a value, or a snapshot is still being written.
 const invalidSetting = 'InvalidSetting';
-/** The adapter's reason for a snapshot that is still being written. */
 const saveBusy = 'SaveBusy';
 
 /** Updates the planner's memory with the outcome of one executed action, for what the next probe cannot show. */
@@ -54,7 +53,7 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
   return { ...memory, ledger: withPromotion(memory.ledger ?? [], node, outcome.promoted) };
 }
 
-/** Records in memory what an action may have done, whatever its outcome will be. */
+/** Assumes that an action took effect where that is the safe assumption. Also called while its outcome is pending. */
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
   if (isPowerOff(action)) return notePowerOffSent(memory, action.node);
@@ -123,9 +122,9 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, now: numbe
         ? note({ integrity: { ...known.integrity, resyncsTo: action.replicationId } })
         : memory;
     case 'endScript':
-      // Do not try to kill the script again: whatever the reason was, that would only make the outage longer.
+      // If the Lua script was not killed, do not try again: whatever the reason, that would only make the outage longer.
       return isDone ? memory : note({ scriptStays: true });
-    // These are repeated after a while, whatever their outcome.
+    // For these, note the attempt whatever its outcome, so that the planner waits before it repeats them.
     case 'startRedis':
       return note({ redisStarts: nextStart(known.redisStarts, now, 300_000) });
     case 'warmUp':
@@ -184,12 +183,12 @@ type Preserve = EffectOf<'preserve'>;
 
 const stepUnderWay = { hold: 'held', save: 'saving', copy: 'copying', pull: 'copying' } as const;
 
-/** Records a step towards a snapshot of diverged data. "Hold" means pausing writes. A `path` means that it is complete. */
+/** Records a step of preserving diverged data: pause writes (`hold`), save, copy or pull. A `path` means it is done. */
 function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: number): Memory {
   const before = preservingOf(memory, action, now);
   if (outcome.kind === 'unknown') return memory;
   if (outcome.kind === 'refused') {
-    // Another save began after ours. The file is complete again when that one has ended too.
+    // This is no failure: another save began after ours, and the file can be copied once that one has ended.
     if (action.step === 'copy' && outcome.reason === saveBusy) return memory;
     return withNodeMemory(memory, action.node, { preserving: asFailedCopy(before, outcome.message, now) });
   }
@@ -212,7 +211,7 @@ function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: n
   return withNodeMemory(memory, action.node, { preserving: { ...preserving, failures: 0 }, preserved });
 }
 
-/** The copy in progress of the same data, or a fresh start. */
+/** Returns the recorded progress if it belongs to the same Redis process and replication ID. Otherwise starts over. */
 function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Preserving {
   const before = nodeMemory(memory, node).preserving;
   const isSame = before?.runId === data.runId && before.replicationId === data.replicationId;
@@ -229,14 +228,14 @@ function runsAfterStart(
   now: number,
 ): NonNullable<NodeMemory['unitRuns']> {
   const { unitRuns = {}, unitStarts } = nodeMemory(memory, node);
-  // Units that we started a short while ago have crashed since: systemd does not restart them, we do.
+  // If the controller's last start succeeded only recently, the units have crashed since, so keep their crash count.
   const isRestart =
     unitStarts?.refusal === undefined && nextStart(unitStarts, now, retriedWithinMs).count > 1;
   const begun = (unit: string) => (isRestart ? runRetried : runAfterStart)(unitRuns[unit], now);
   return { ...unitRuns, ...Object.fromEntries(units.map((unit) => [unit, begun(unit)])) };
 }
 
-/** Counts starts in a row. After `withinMs` the count begins again: what was started has then ended for another reason. */
+/** Counts consecutive starts, for the backoff. A start more than `withinMs` after the last is no retry, and counts as 1. */
 const nextStart = (before: Attempts | undefined, now: number, withinMs: number): Attempts => ({
   count: before === undefined || now - before.at > withinMs ? 1 : before.count + 1,
   at: now,

@@ -143,7 +143,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     cpu: cpuNow(before.cpu, node, begunAt),
     unitStarts: unitStartsNow(node, bootId),
     bootId,
-    // A rollout brings new code, so earlier starts cause no backoff.
+    // A rollout brings new code, so it resets the backoff for starting warm programs.
     warmUps: isStoppedByRollout(group, node.name) ? undefined : before.warmUps,
     heard: heardNow(node, begunAt),
     inSyncSince: isSynced ? (before.inSyncSince ?? now) : undefined,
@@ -197,10 +197,10 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
   return data.keys > 0 || (before === true && overrides.acceptDataOf?.node === name);
 }
 
-/** How long (ms) an old role in the config file is left alone after the file was written for it. */
+/** A config file that still holds an old role is marked for another rewrite at most this often (ms). */
 const roleRecheckMs = 600_000;
 
-/** Notes the node's role, and whether its config file may lack it: after a change by hand, or if an old file is back. */
+/** Notes the node's role. Marks its config file for a rewrite if the role has changed, or the file holds an old one. */
 function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: number): ConfigMemory {
   const { knownRole, isRoleWritten, saved, oldRoleFoundAt } = memory;
   if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };
@@ -226,7 +226,7 @@ function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): numb
 /** Redis says BUSY once a script has run for this long (ms; redis.conf: busy-reply-threshold). */
 const busyAfterMs = 5_000;
 
-/** When the blocking script began. Redis may have been unreachable for longer, which says nothing about the script. */
+/** When (ms) the blocking script began: when Redis stopped answering, but at most `busyAfterMs` before its first BUSY. */
 function busySince({ memory, redis }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state !== 'busy') return undefined;
   return memory.busySince ?? Math.max(memory.redisDownSince ?? begunAt, begunAt - busyAfterMs);
@@ -237,9 +237,9 @@ function reportedBusyAt({ memory, redis, data }: NodeFacts, begunAt: number): nu
   return data === undefined ? memory.reportedBusyAt : undefined;
 }
 
-/** Since when (ms) Redis counts as down. A timeout counts from the last reply, less any long pause between probes. */
+/** When (ms) Redis went down. A timeout is dated back to the last reply, but by at most the usual gap between probes. */
 function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begunAt: number): number {
-  // Only the controller's own delay makes a probe last over 2.5 s, and its login may have reached Redis meanwhile.
+  // Count at most 2.5 s of a probe: more is the controller's own delay, and its login may have reached Redis meanwhile.
   const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
   if (redis.state !== 'silent' || redisHeardAt === undefined) return askedAt;
   return Math.max(redisHeardAt, askedAt - maxProbeGapMs);
@@ -273,7 +273,7 @@ function unitStartsNow(
   { memory, isLeaving, replica }: NodeFacts,
   bootId: string | undefined,
 ): NodeMemory['unitStarts'] {
-  // Programs that stop with their machine have not failed. And an old backoff must not delay their return, maybe fixed.
+  // A stop with the machine is no failure. And after a demotion, an old backoff must not delay programs that may be fixed.
   const shouldReset = isLeaving || replica !== undefined || bootId !== (memory.bootId ?? bootId);
   return shouldReset ? undefined : memory.unitStarts;
 }

@@ -71,7 +71,7 @@ export function reconcile(situation: Situation): Decision {
   const verdict = verdictOf(facts);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
   const plan = planOf(group, verdict);
-  const changed = withStatus(group, plan.opened ?? statusAfter(situation, { group, verdict, plan }));
+  const changed = withStatus(group, plan.opened ?? closeIfDone(situation, { group, verdict, plan }));
   const outcome = withSnapshotQuestion(changed, { verdict, plan, asked: situation.overrides });
   const withFences = withMemory(group, fencesAfter(group, plan.actions, situation.status));
   const counted = withMemory(withFences, repetitionsAfter(withFences, plan, epochOf(outcome)));
@@ -124,7 +124,7 @@ function buildDecision(
     hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const duePlan = withoutBackedOff(group, plan);
   const lookAgainInMs = nextProbe(group, verdict, duePlan, defersWrite);
-  // If lifting the write fence (`min-replicas-to-write`) risks a split brain, first write status to prove that we lead.
+  // If lifting the write fence risks a split brain, first write status, even unchanged, to prove this controller leads.
   const needsStore =
     situation.isElected === true && duePlan.actions.some((action) => isRiskyLift(group, action));
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
@@ -176,7 +176,7 @@ export function takeOver(situation: Situation): Decision | undefined {
 const withProbe = (group: GroupFacts): GroupFacts => withMemory(group, noteProbe(group));
 
 /** Closes the change of primary in status if it has finished. While the group is paused, it stays open. */
-function statusAfter({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {
+function closeIfDone({ observation }: Situation, { group, verdict, plan }: Omit<Planned, 'outcome'>): Status {
   const mayClose = !group.spec.paused && verdict.change === undefined && observation.isPlacingUnits !== true;
   return mayClose && isFinished(group, plan.actions) ? closeTransition(group) : group.status;
 }
@@ -187,7 +187,7 @@ function recordAction(before: Status, status: Status): Action {
   return { kind: 'record', status, ...(opens ? { opens } : {}) };
 }
 
-/** Starts to track the remaining steps of a change that another controller began, once its target is the primary. */
+/** Returns the next memory. It tracks the open change, even another controller's, once the target is the primary. */
 function memoryAfter(
   { status, memory, now }: Pick<GroupFacts, 'status' | 'memory' | 'now'>,
   verdict: PrimaryVerdict,

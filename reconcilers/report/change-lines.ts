@@ -156,7 +156,7 @@ export function stoppedSeconds(outage: Outage | undefined): number | undefined {
     : earlierStopSeconds + secondsBetween(stop, resume);
 }
 
-/** True if the outage's writes resumed only after this change began. */
+/** True if this change ended its outage's write stop, as a failover does: writes resumed only after the change began. */
 const resumesWrites = ({ outage, startTime }: TransitionRecord): boolean =>
   (outage?.writesResumeTime ?? '') >= startTime;
 
@@ -165,7 +165,7 @@ const writeGap = (change: TransitionRecord): number | undefined =>
   resumesWrites(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
 
 export interface DrillDowntime {
-  /** For each outage, the time to the programs' first heartbeat. */
+  /** For each outage during the drill, the seconds from its start to the programs' first heartbeat. */
   readonly gapSeconds: readonly number[];
   /** The last outage still waits for a heartbeat. */
   readonly isOpen: boolean;
@@ -223,8 +223,8 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const at = (time: string | undefined) => secondsInto(outage, time);
   const decided = at(startTime) ?? detectSeconds;
   const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
-  // `fenceSeconds` and `promoteSeconds` count from `base`. Find it by counting back from when writes resumed, because a
-  // controller that takes over a change times its steps from the takeover.
+  // `fenceSeconds` and `promoteSeconds` count from `base`: the decision, or the takeover if another controller finished
+  // the change. So for a failover, derive `base` from the promotion, which is when writes resumed.
   const resumed =
     kind === 'Failover' && (outage?.writesStopTime ?? '') <= record.completionTime
       ? at(outage?.writesResumeTime)
@@ -269,7 +269,7 @@ function missedTexts({ disconnectedSubscribers: count }: TransitionRecord): stri
   return [`${who} had to reconnect, and may have missed messages`];
 }
 
-/** Words the loss by its certainty: exact, or else a lower bound. In a failover without `lostBytesKnown`, an estimate. */
+/** Describes the loss as exact or as a lower bound. An inexact failover count without `lostBytesKnown` is an estimate. */
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
   const bytes = `${countText(lostBytes, 'byte')} of writes`;

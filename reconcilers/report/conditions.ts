@@ -43,8 +43,8 @@ const mergeFindings = (findings: readonly [Found, ...Found[]]): Found => ({
 });
 
 /**
- * An old CRD refuses a whole status because of a condition type that it does not know. It also drops the field
- * primaryLastSeen, so the newer types are used once the API server has returned that field.
+ * Whether the newer condition types are safe to write. An old CRD rejects a whole status that has an unknown type. Such
+ * a CRD also drops `primaryLastSeen`, so a stored status that has this field proves that the CRD is new enough.
  */
 const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
 
@@ -162,18 +162,18 @@ function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Foun
   return { ...(summary?.([first, ...others], pass.group) ?? first), status };
 }
 
-/** Ready: the primary works, its standby is in sync, its units run there, and no change is under way. */
+/** Computes Ready. Its reason is the first of: an overriding finding, a primary fault, a failed part, its own finding. */
 function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State>): State {
   const findings = findingsOf(found, 'Ready');
   // A heartbeat that cannot be read says nothing against the programs.
   const failedPart = partsOfReady
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
-  // Take the last finding: why no standby takes over helps more than what is wrong with the primary.
+  // The last finding says why no standby takes over, which helps more than the first: what is wrong with the primary.
   const outage = findingsOf(found, 'PrimaryAvailable').at(-1);
   const cause = findings.find(({ overrides }) => overrides) ?? outage ?? failedPart ?? findings[0];
   if (cause === undefined) return yes(Reason.Converged, 'Healthy');
-  // Writes may wait for the command that the outage's finding suggests, and no other condition is sure to show it.
+  // If another finding overrides the primary's, append the latter's command: writes may be down until it is run.
   const hidesRemedy = outage?.remedies !== undefined && cause !== outage;
   return { ...cause, ...(hidesRemedy ? joined([cause, outage], '\n') : {}), status: 'False' };
 }

@@ -170,7 +170,7 @@ function firstPrimary({ currentPrimary: known }: Status, { currentPrimary, epoch
   ];
 }
 
-/** A condition that recovers with one of these reasons gets no event if the end of a change of primary has one. */
+/** These recoveries of a condition get no event in a pass that ends a change of primary, whose own event implies them. */
 const impliedByChange: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
 
 const redundantCopies = ({ preserved: known = [] }: Status, { preserved = [] }: Status): GroupEvent[] =>
@@ -225,7 +225,7 @@ function openFaultsText(findings: readonly ReportedFinding[]): string {
   return faults.length === 0 ? '' : ` Still open: ${reasonList(faults)}.`;
 }
 
-/** Whether the finding's end is an event. A past event merely expires, but a key collapse may end before its expiry. */
+/** Whether the finding's removal is an event. One with `until` merely expires, but KeysCollapsed may also end early. */
 const canEnd = ({ reason, until }: ReportedFinding): boolean =>
   until === undefined || reason === Reason.KeysCollapsed;
 
@@ -254,7 +254,7 @@ const impliedByPrimaryFault: readonly string[] = [
   Reason.NoPrimaryKnown,
 ];
 
-/** Reports conditions that fail with a reason that no finding has (NoReplica): alerts on Kubernetes Events may need it. */
+/** Reports a failing condition's new reason if no finding has it (such as NoReplica), for alerts on Kubernetes Events. */
 function failedConditions(
   { conditions: known = [] }: Status,
   { conditions = [], findings = [] }: Status,

@@ -49,7 +49,7 @@ const anyNode = onNodes(() => true);
 const anyStandby = onNodes((isPrimary) => !isPrimary);
 const thePrimary = onNodes((isPrimary) => isPrimary);
 
-/** Runs a check once per unit, because by itself it reports only the first faulty unit. */
+/** Makes a check that stops at the first faulty unit report them all, by rerunning it on a spec with one unit each. */
 const eachUnit =
   (check: (group: GroupFacts, node: NodeFacts) => Finding | undefined): Checks<Place> =>
   ({ group, node }) =>
@@ -99,7 +99,7 @@ const failingDisk: Check<Place> = ({ group, node }) => {
   return { reason: Reason.CandidateDiskFailing, ...advice };
 };
 
-/** Without programs, the host matters only if a failover would rely on its lease. */
+/** Finds a primary whose watchdog cannot be checked, in a group without programs whose failover relies on the lease. */
 const unseenWatchdog: Check<Place> = ({ group: { spec }, node: { name, host, powerFence } }) => {
   if (host.state === 'answers' || host.state === 'none' || leaseSecondsOf(spec) === 0) return undefined;
   if (isDependable(powerFence) || spec.failover.fencing === 'BestEffort') return undefined;
@@ -172,7 +172,7 @@ const programsFail: Check<Place> = ({ group, node: { name } }) => {
   const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
   const isOld = group.now - instantOf(group.wall, attempt.time) > recoveredMs;
-  // One kill from outside says nothing about the node, and one exit of unknown cause counts only for a while.
+  // Excuse a single failure if a signal killed the program, or if its cause is unknown and it is `recoveredMs` old.
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
   const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;
@@ -223,7 +223,7 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
       ...runOn(name, 'rm', '-f', recordFile(spec.local.directory, unit)),
       andThen: redisCommand(group.spec, node, ['SHUTDOWN']).args,
     };
-    // Any other node may hold the only copy of some data.
+    // Advise a restart only for a standby in sync. Any other node may hold the only copy of some data.
     const remedy =
       node.inSyncWith === undefined
         ? ' Restart it only while it is a standby in sync.'
@@ -235,11 +235,11 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
   return { reason: Reason.RedisOutsideUnit, ...advice };
 };
 
-/** Reports failing logins if losing the connections that are still open would add an obstacle. */
+/** Reports that new logins fail, but only if a failover would meet a new obstacle once the open connections were lost. */
 const failingLogins: Checks<Failover> = ({ group, from }) => {
   const { failedLogins, ...reports } = group.reports;
   if (failedLogins === undefined) return undefined;
-  // A primary that cannot be used is never judged dead (primary/analysis.ts).
+  // An unusable primary is never judged dead (primary/analysis.ts), so that alone would prevent a failover.
   if (from !== undefined && failedLogins[from.name]?.redis?.state === 'unusable') return loginFindings(group);
   const obstaclesNow = everyObstacle({ ...group, reports }, from);
   const reconnected = afterReconnect(group);
@@ -279,7 +279,7 @@ const checks: readonly Checks<Failover>[] = [
   thePrimary(restartsItself),
   anyStandby(lostStandby),
   failingLogins,
-  // Last: a group without programs or required fencing may lack fencing for good, which must not hide a new obstacle.
+  // Listed last because such a group may do without fencing permanently, and that must not hide a new obstacle.
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : missingFencing(place))),
 ];
 

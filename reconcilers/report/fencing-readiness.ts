@@ -21,7 +21,7 @@ export interface Place {
   readonly node: NodeFacts;
 }
 
-/** Finds a primary that would not be replaced, or whose programs would not, if its machine became unreachable. */
+/** Reports that, if the primary's machine became unreachable, the promotion or the programs would wait for an operator. */
 export const missingFencing: Check<Place> = ({ group, node }) => {
   const { spec } = node;
   const sameMachine = controllerOnPrimary(group.nodes, node);
@@ -33,7 +33,7 @@ export const missingFencing: Check<Place> = ({ group, node }) => {
   return obstacle && (fenceFault(group, node) ?? obstacle);
 };
 
-/** Finds an unreachable node that may still be the primary's replica. With two nodes, none is left to promote anyway. */
+/** Even BestEffort waits while an unreachable node may be the primary's replica. With two nodes, no successor is left. */
 function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
   const unreachable = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
   if (unreachable === undefined) return undefined;
@@ -46,7 +46,7 @@ function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefi
   const { units, failover, paused } = group.spec;
   const { name } = node;
   if (hasWatchdog(node)) return leaseObstacle(group, node);
-  // Nothing would take over anyway, so the lease is off on purpose.
+  // While the group is paused or all other nodes are drained, no node could take over, so the lease is off on purpose.
   if (failover.leaseSeconds > 0 && (paused || areOthersDrained(group.nodes, group.drained, name)))
     return undefined;
   const fact =
@@ -71,7 +71,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advi
   return `To fail over from a lost machine too, add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
 }
 
-/** Returns why the lease may prove nothing: the watchdog stops nothing while any replica, even unseen, acknowledges. */
+/** Returns why the lease may prove nothing. Any replica, even one that the controller cannot reach, can keep it alive. */
 function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
   const unreachable = missingNode(othersThan(group.nodes, node));
@@ -79,7 +79,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
     const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${unreachable} does not answer, and as its replica might keep its lease alive. Bring ${unreachable} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
     return { reason: Reason.FencingMissing, subject: unreachable, message };
   }
-  // A Redis that is known to be stopped blocks the programs too: `unitsEndedInMs` (fencing/lease.ts) needs all to answer.
+  // Even a Redis known to be stopped blocks the programs: `unitsEndedInMs` (fencing/lease.ts) needs every other to answer.
   const stopped = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
   if (stopped !== undefined && group.spec.units.length > 0) {
     const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${stopped}, or remove ${stopped} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
@@ -132,10 +132,7 @@ function controllerOnPrimary(nodes: readonly NodeFacts[], primary: NodeFacts): F
   return { reason: Reason.ControllerBesidePrimary, message };
 }
 
-/**
- * Finds a controller that shares its machine with every standby. If that machine dies, the healthy primary refuses writes:
- * no replica acknowledges them, and no controller renews its lease.
- */
+/** Finds a controller on the standbys' machine. If that dies, no replica acknowledges, and nothing renews the lease. */
 export const controllerOnStandby: Check<Place> = ({ group, node }) => {
   const { name } = node;
   const standbys = othersThan(group.nodes, node);

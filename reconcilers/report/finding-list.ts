@@ -45,9 +45,9 @@ import { scheduleWarnings, whyNoBackup, whyNotDrilled } from './schedule-finding
 import { settingsDifferences } from './settings-alike.ts';
 
 interface Check {
-  /** The condition that this check's findings keep from being True, unless a finding names another. */
+  /** The condition that the findings keep from being True, unless they name another. A group without it skips the check. */
   readonly keeps?: ConditionType;
-  /** A message must not contain a number that keeps changing, or status would be written at every probe. */
+  /** `earlier` holds the findings so far. A message must not have a changing number, or every probe would write status. */
   readonly find: (pass: Pass, earlier: readonly Found[]) => Found | readonly Found[] | undefined;
 }
 
@@ -116,13 +116,13 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
   return withCauses(found.concat(pass.group.reports.findings ?? []));
 }
 
-/** Ready requires these conditions. Programs that do not run are worse than a standby that is missing. */
+/** The conditions that Ready requires, most important first: stopped programs are worse than a missing standby. */
 export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync', 'ProgramsAlive'] as const;
 
 const blocksReady = ({ condition, isUncertain }: Found): boolean =>
   condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
 
-/** True if writes or programs are affected now: the finding is critical, and neither a past event nor a latent fault. */
+/** True if the finding is critical, and neither past nor latent. It then blocks Ready, unless it has another condition. */
 const isOutage = (found: Found): boolean =>
   severityOf(found) === 'critical' && found.until === undefined && !isLatent(found);
 
@@ -131,7 +131,7 @@ const overriding = (found: Found | undefined): Found | undefined => found && { .
 
 const isOldCrd = (problem: Found | undefined): boolean => problem?.reason === Reason.CrdTooOld;
 
-/** What is wrong with the primary, then why no other node takes over. */
+/** Returns the findings for PrimaryAvailable: the primary's fault, followed by the reason why no other node takes over. */
 function primaryFaults(pass: Pass): Found | Found[] {
   const { group, verdict, primary, plan } = pass;
   const { analysis } = verdict;
@@ -156,7 +156,7 @@ const temporaryReasons: readonly Reason[] = [
   Reason.PreservingData,
 ];
 
-/** Reports an actual failover that is blocked, with no deadline, by something that no FailoverReady check has found. */
+/** Fails FailoverReady while a needed failover is blocked indefinitely, for a reason that no earlier check found. */
 function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
   const { verdict, plan } = pass;
   const blocked = plan.blocked ?? verdict.blocked;
@@ -179,13 +179,13 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
     const finding = isHeld(group, unit.name) ? undefined : unitFault(primary, unit);
     return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
   });
-  // UnitsNotRunning names all the programs that do not run, and any other reason only the first.
+  // Avoid duplicates: a main fault of UnitsNotRunning covers every program with that reason, any other only the first.
   const withSameReason = others.filter(({ reason }) => reason === first.reason);
   const alreadyNamed = first.reason === Reason.UnitsNotRunning ? withSameReason : withSameReason.slice(0, 1);
   return [first, ...others.filter((one) => !alreadyNamed.includes(one))];
 }
 
-/** Makes a slow stop critical once the outage lasts: it is no fault in itself, but no program starts until it is over. */
+/** Makes UnitsStopping critical once the outage has lasted `criticalGraceMs`: no program starts until the stop is over. */
 function slowStop({ status: { outage }, now, wall }: GroupFacts, stop: Found): Found {
   const isDown = outage !== undefined && outage.endTime === undefined;
   return isDown && now - instantOf(wall, outage.startTime) >= criticalGraceMs

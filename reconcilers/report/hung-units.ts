@@ -14,7 +14,7 @@ import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hun
 import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 
-/** Returns the new `status.hungUnits`, for hung or failed programs. A planned restart or move is counted before it runs. */
+/** Returns the new `status.hungUnits`: the remedies tried for each hung or failed program, counted before they run. */
 export function hungUnitsStatus(
   group: GroupFacts,
   primary: NodeFacts | undefined,
@@ -27,7 +27,7 @@ export function hungUnitsStatus(
   const unitsToStop = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
-  // An entry records the remedies tried so far (`restarts`, `moved`), and outlasts the fault until `hasRecovered`.
+  // An entry stays until `hasRecovered`, so that repeated hangs escalate from `restarts` to one switchover (`moved`).
   return spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);
@@ -54,7 +54,7 @@ export function hungUnitsStatus(
   });
 }
 
-/** Returns the new `status.heartbeats`: those that have been seen to work with their current source. */
+/** Returns the new `status.heartbeats`: those seen to work with their current source. Only these can trigger a restart. */
 export function workingHeartbeats(
   group: GroupFacts,
   primary: NodeFacts | undefined,
@@ -78,7 +78,7 @@ const movesForFailure = ({ status: { transition }, now, wall }: GroupFacts, { na
   transition.from === name &&
   transition.startTime === stamp(wall, now);
 
-/** Whether the program has worked for a while since its last restart or move. Until then, another hang escalates. */
+/** Whether to forget the remedies: the last is `recoveredMs` old, and a program with a heartbeat has written one since. */
 function hasRecovered(
   { spec, memory, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
@@ -125,7 +125,7 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
 /** Reports hung programs that were restarted or moved, until a new heartbeat shows that it helped. */
 function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
-  // If ProgramsAlive was True, this controller process has merely not seen a heartbeat yet.
+  // If ProgramsAlive was True, the program had recovered. A new controller has merely not seen its heartbeat yet.
   const wasAlive = isTrue(status, 'ProgramsAlive');
   const restartedUnits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
@@ -182,7 +182,7 @@ function unreadableHeartbeats(group: GroupFacts): Finding[] {
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
 const minExitIntervalMs = 600_000;
 
-/** Returns the last exit of each program checked for hangs. systemd's watchdog may kill it before its heartbeat is stale. */
+/** Returns each monitored program's last unplanned exit. WatchdogSec= may kill a hung one before its heartbeat is stale. */
 export function unitExits(
   { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,

@@ -33,7 +33,7 @@ const stableFields = (status: Status): Status => ({
   primaryLastSeen: undefined,
   lineage: undefined,
   findings: undefined,
-  // The removal of a fault that has its expiry on record can wait for another write.
+  // Ignore faults with an expiry time (`until`): status already shows when they end, so their removal can wait.
   internal: {
     ...status.internal,
     faults: status.internal?.faults?.filter(({ until }) => until === undefined) ?? [],
@@ -48,7 +48,7 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
   return isSame(relevantBefore, after);
 }
 
-/** How long (ms) status waits after a node times out. At first the cause is unclear, and every write costs an fsync. */
+/** How long (ms) status waits after the primary stops answering. The cause is unclear, and each write costs an fsync. */
 const downGraceMs = 300;
 /** When (ms) to probe again if a status write was postponed. */
 export const momentaryProbeMs = 1_000;
@@ -58,10 +58,10 @@ const stallGraceMs = 3_000;
 /** True if the status write should be postponed, because a node has only just stalled and may recover in a moment. */
 export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryVerdict): boolean {
   const since = group.memory.nodes[verdict.current ?? '']?.redisDownSince;
-  const isDying =
+  const isJustDown =
     verdict.analysis?.verdict === 'wait' && since !== undefined && group.now - since < downGraceMs;
   const mayBeBrief =
-    isDying || (isOtherwiseSteady(before, group, verdict) && hasStalledStandby(before, group));
+    isJustDown || (isOtherwiseSteady(before, group, verdict) && hasStalledStandby(before, group));
   return mayBeBrief && !hasNewFault(before, group);
 }
 
@@ -73,7 +73,7 @@ const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolea
       integrity.fault !== recorded?.find((node) => node.name === name)?.integrity?.fault,
   );
 
-/** True if the primary works, and neither it nor the spec is changing. Such changes are reported at once. */
+/** True if the primary works, and neither it nor the spec is changing. Only then may a standby's stall delay a write. */
 function isOtherwiseSteady(
   before: Status,
   { status, generation }: Pick<GroupFacts, 'status' | 'generation'>,

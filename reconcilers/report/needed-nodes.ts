@@ -10,7 +10,7 @@ export function neededMembers(group: GroupFacts, demoting: readonly string[]): I
   if (currentPrimary === undefined) return internal?.members;
   // The primary, both ends of a change of primary, and the node that a failed switchover returns to.
   const requiredNames = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
-  // A previous primary stays until it is demoted and its programs are proved stopped.
+  // A node that was needed stays until it is demoted and its programs are proved stopped, or two nodes might be active.
   const mayStillBeActive = (node: NodeFacts): boolean =>
     node.primary !== undefined ||
     (node.data !== undefined && demoting.includes(node.name)) ||

@@ -43,7 +43,7 @@ export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
   /** Returns what the operator can do now. It is appended to `text`, and may end with a command. */
   readonly advice?: (target: Target) => string;
-  /** Distinguishes the faults of one subject. An incident sends each only once. */
+  /** Tells apart faults with the same subject, such as hangs on two nodes. An incident sends each variant only once. */
   readonly variant?: string | undefined;
   /** Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands alone. */
   readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
@@ -191,7 +191,7 @@ function endedRestore({ restores: known }: Status, { restores }: Status): Occurr
   return [{ event, notice: { kind: 'ActionNeeded', subject: 'restore', severity: 'warning', title, text } }];
 }
 
-/** Reports the end of an outage, unless the message about a change of primary gives its length. */
+/** Reports the end of an outage, unless a change of primary is open or has just completed: its message has the length. */
 function outageEnd(before: Status, after: Status): Occurrence[] {
   const { outage, lastTransition: last, drills, rollouts } = after;
   const isWithChange =
@@ -228,11 +228,11 @@ function lossRecount({ lastTransition: known }: Status, after: Status): Occurren
 export const fromToText = ({ from, to }: { from?: string | undefined; to: string }): string =>
   from === undefined ? `to ${to}` : `from ${from} to ${to}`;
 
-/** Notifies a recount only if it adds an exact count, the first known loss or a snapshot. `known` is the old record. */
+/** Notifies only if the recount adds an exact count, the first known loss or a snapshot. `known` is the old record. */
 function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;
-  // PINGs and expiring keys raise the count with every probe, until the old primary is demoted.
+  // Notify an exact loss only once: PINGs and expiring keys keep raising the count until the old primary is demoted.
   const isReported = known.lostBytesExact === true && (known.lostBytes ?? 0) > 0;
   if (isReported && last.preserved === known.preserved) return undefined;
   const from = last.from ?? 'the old primary';

@@ -32,7 +32,7 @@ const faultsIn = ({ group, verdict }: Pass, findings: readonly Found[]): Fault[]
       const finding = findings.find((one) => isSameFinding(one, { reason, subject: node.name }));
       if (finding === undefined) return [];
       const { until, asksForData } = finding;
-      // The key counts of replica and primary that the operator is shown when asked to run `accept-data-of`.
+      // If the finding proposes `accept-data-of`, record the key counts of replica and primary that it showed.
       const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
       const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;
       return [{ ...pod, node: node.name, reason, ...(until && { until }), ...(offer && { offer }) }];

@@ -27,7 +27,7 @@ export function primaryObservation(
   return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
 }
 
-/** Adds the last offset of this replication ID at which a replica was in sync. */
+/** Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old value. */
 function withSyncedOffset(
   seen: LastSeen,
   before: LastObservation | undefined,

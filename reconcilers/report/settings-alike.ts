@@ -15,7 +15,7 @@ type Difference = Omit<Finding, 'reason'>;
 
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
-/** The primary (name `primary`, Redis state `wanted`, facts `from`) and a standby (`node`, `shown`, `other`). */
+/** Name, Redis state and facts of the primary (`primary`, `wanted`, `from`) and a standby (`node`, `shown`, `other`). */
 interface NodePair {
   readonly spec: GroupFacts['spec'];
   readonly primary: string;

@@ -100,15 +100,12 @@ const toStatusEntry = ({ name, untilTime: until, bySpec }: InForce) => ({
   ...(bySpec ? { bySpec } : {}),
 });
 
-/**
- * Returns 0 for a tolerated lag, and otherwise rounds it down to a power of ten. The exact lag changes with every write, so
- * only the metrics have it.
- */
+/** Returns 0 for a tolerated lag, or else rounds down to a power of ten. The exact lag, a metric, changes too often. */
 function reportedLag(bytes: number, maxLagBytes: number): number {
   return bytes <= maxLagBytes ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
-/** Keeps a failed switchover while it is still requested. Drops `back`, the node to revert to, once `to` is not primary. */
+/** Keeps a failed switchover until its rollback to `back` is done, and after that while it is still requested. */
 function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
@@ -187,7 +184,7 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const { state, refusesAll, killAfterSeconds } = lease;
   const leaseSeconds = leaseSecondsOf(group.spec);
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
-  // Until a probe has announced a shorter lease to the node, the longer one lasts there.
+  // If the spec has shortened the lease, keep the longer one on record until a probe has sent the new one to the node.
   const announced = memory.leaseSent === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const refusal = refusesAll === true ? { refusesAll } : {};
   const kill = killAfterSeconds === undefined ? {} : { killAfterSeconds };
@@ -210,7 +207,7 @@ function unitStates(node: NodeFacts): NodeStatus['units'] {
   }));
 }
 
-/** Nodes whose Redis this plan stops, or an earlier one or the watchdog stopped, if they have not answered since. */
+/** Returns the nodes whose Redis the controller or the watchdog stops. Each stays listed until it answers again. */
 function stoppedRedis(
   { nodes, status, spec }: Pick<GroupFacts, 'nodes' | 'status' | 'spec'>,
   planned: readonly Effect[],

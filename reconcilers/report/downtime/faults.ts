@@ -20,7 +20,7 @@ import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
 
-/** The facts of one pass. `before` is the stored status, and `status` is the one that this pass has computed. */
+/** The input of the downtime rules. `before` is the stored status, and `status` is the one computed in this pass. */
 export interface Pass extends GroupFacts {
   readonly before: Status;
   /** The memory before this probe. */
@@ -47,15 +47,15 @@ export const justResumed = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
-/** True if the controller may have missed something between a node's last reply and a later probe (both in ms). */
+/** True if probes may have missed an event: the controller just resumed, or `probedAt` is well after the last reply. */
 const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
   justResumed(pass) || probedAt - heardAt > slackMs;
 
-/** True if the controller did not see the node's host at the previous probe. */
+/** True if the host was unobserved until this probe, so that what it reports now may have happened long ago. */
 export const isHostBack = (pass: Pass, node: string): boolean =>
   justResumed(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
-/** The primary may be serving its clients in these states, although the controller cannot use it. */
+/** These reasons count as no downtime: the primary may be serving its clients, although the controller cannot use it. */
 const maybeServing: readonly string[] = [
   Reason.PrimaryNotAnswering,
   Reason.PrimaryIsolatedFromController,
@@ -73,10 +73,10 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   const replyTimes = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
   const atLeast = replyTimes.some((heardAt) => hasGap(pass, heardAt, redisDownSince));
   const lossFault = (cause: string): Fault => ({ cause, since: lastAliveAt(pass, primary), atLeast });
-  if (lostCopy(pass) !== undefined) return lossFault(whyLost(primary));
+  if (lostCopy(pass) !== undefined) return lossFault(causeOfLoss(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lossFault(analysis.reason);
-  // Check the write fence (`min-replicas-to-write`) directly: it is lifted before a test write could detect it.
+  // Read the write fence from `min-replicas-to-write`: it would be lifted before the write trial could detect it.
   const isBackAfterGap = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary.data) && (isBackAfterGap || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
@@ -87,8 +87,8 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
 }
 
-/** Returns why a primary that a restore left without a replica has failed. The verdict has no analysis then. */
-function whyLost({ data, host }: NodeFacts): string {
+/** Returns the cause when a primary that a restore left without a replica fails. The verdict has no analysis then. */
+function causeOfLoss({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
   if (host.state === 'silent') return Reason.PrimaryHostDown;
   const evidence = processEvidence(host);
@@ -98,32 +98,32 @@ function whyLost({ data, host }: NodeFacts): string {
 }
 
 /**
- * When (ms) the primary was last alive: normally, when it stopped answering probes. Its replicas' last contact counts
- * instead if that is clearly later (the controller was cut off), or clearly earlier while the controller was not probing.
+ * Estimates when (ms) a failed primary stopped serving: normally, when it stopped answering probes. Its replicas' last
+ * contact wins if clearly later (only the controller was cut off), or if clearly earlier and probes had a gap.
  */
 export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const { nodes, before, now, wall } = pass;
   const { name, memory } = primary;
   const unansweredSince = memory.redisDownSince ?? now;
-  const wasAbsent = hasGap(pass, memory.redisHeardAt, unansweredSince);
+  const hadProbeGap = hasGap(pass, memory.redisHeardAt, unansweredSince);
   const contacts = nodes.flatMap(({ follows, replica, memory: { heard } }) => {
     const unheardSeconds = replica?.linkDownSeconds ?? replica?.lastIoSeconds;
     if (follows !== name || unheardSeconds === undefined) return [];
-    return (wasAbsent ? undefined : heard?.at) ?? now - unheardSeconds * 1000;
+    return (hadProbeGap ? undefined : heard?.at) ?? now - unheardSeconds * 1000;
   });
   if (contacts.length === 0) return unansweredSince;
   const contact = Math.max(
     ...contacts,
     pastInstantOf({ now, wall }, before.primaryLastSeen?.time ?? stamp(wall, 0)),
   );
-  const wasMissed = wasAbsent && contact < unansweredSince - slackMs;
-  return wasMissed || contact > unansweredSince + slackMs ? contact : unansweredSince;
+  const diedInGap = hadProbeGap && contact < unansweredSince - slackMs;
+  return diedInGap || contact > unansweredSince + slackMs ? contact : unansweredSince;
 }
 
 export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
   status.heartbeats?.some(({ name }) => name === unit) === true;
 
-/** Whether this probe found a new process of a program with a heartbeat. `systemctl restart` can fit between two probes. */
+/** Detects a restart between two probes: a program that has written heartbeats has a new process, with none yet. */
 function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
   const run = primary.memory.unitRuns?.[unit];
@@ -147,7 +147,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   if (wanted.length === 0) return undefined;
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
-  // A shutdown stops the programs before its switchover begins.
+  // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
   const exits = unitsOn(host)
     .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
     .map((unit) => exitedAt(pass, primary, unit));
@@ -159,12 +159,12 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
     };
   const notRunning = { cause: Reason.UnitsNotRunning, since: now };
   if (host.state !== 'answers') {
-    // The host is unreachable, so count only programs last seen running with this same Redis process.
+    // Without the host, open no outage. Let one end only if all programs were last seen running and Redis did not restart.
     const wereRunning = wanted.every(
       (unit) => memory.unitRuns?.[unit.name]?.seen === 'running' && !memory.unitRuns[unit.name]?.isGated,
     );
-    const isSameRun = before.internal?.primaryRun?.runId === primary.data?.runId;
-    return open === undefined || (wereRunning && isSameRun) ? undefined : notRunning;
+    const isSameRedis = before.internal?.primaryRun?.runId === primary.data?.runId;
+    return open === undefined || (wereRunning && isSameRedis) ? undefined : notRunning;
   }
   const isDown = (unit: UnitView): boolean =>
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||
@@ -179,7 +179,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   );
   if (downUnits.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
-  // A program that was just added or released has not been interrupted, unless another node holds up its start.
+  // Only a program that was running is interrupted. A new or released one counts only if it waits for a proof of stop.
   const recordedUnits = before.nodes?.find((node) => node.name === name)?.units;
   const exited = downUnits.find(
     (unit) =>

@@ -49,11 +49,11 @@ export function withOutage(pass: Pass): Status {
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/** Corrects the stored outage with what the primary's node reports about the time when the controller did not see it. */
+/** Returns the stored outage, corrected with what the primary's node reports about a time that no probe covered. */
 function amendedOutage(pass: Pass): Outage | undefined {
   const { before, status, now, wall } = pass;
   const node = nodeOf(pass, status.currentPrimary ?? '');
-  // The same Redis process has carried on, so only its node knows whether anything was down.
+  // An unreachable primary is back with the same replication ID. Drop its outage: only its node knows of a real stop.
   const wasOnlyCutOff =
     before.outage?.cause === Reason.PrimaryUnreachable &&
     lacksWrites(before.outage) &&
@@ -63,7 +63,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   let outage = wasOnlyCutOff ? undefined : before.outage;
   const watchdogStop = freshWatchdogStops(before, status).find(({ to }) => to === node.name);
   const at = (time: string | undefined): number => (time === undefined ? 0 : instantOf(wall, time));
-  // An old stop looks fresh again once it has dropped out of the history.
+  // Add a new stop of the programs by the watchdog. Check its time: an old one looks fresh once it has left the history.
   if (at(watchdogStop?.startTime) > at(before.lastTransition?.startTime) && wantedPrograms(pass).length > 0) {
     const fault = { cause: Reason.StoppedByWatch, since: at(watchdogStop?.startTime) };
     // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
@@ -79,7 +79,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   const since = isRestart && justResumed(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
   outage = outageForFault(pass, outage, { ...stop, since });
   const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
-  // Add the stop, unless the outage has a write stop that covers it. If that is its only one, its start may move back.
+  // Add the stop as a new write stop. If the recorded one covers it and is the outage's only one, backdate that instead.
   const isStopRecorded = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
   if (!isStopRecorded) outage = withWriteStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
@@ -98,6 +98,7 @@ function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Out
   return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
 }
 
+/** Begins a write stop. An outage holds the times of its latest one only; `earlierStopSeconds` sums up the others. */
 function withWriteStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
   return withFields(open, {
     earlierStopSeconds: stoppedSeconds(open) || undefined,
@@ -138,7 +139,7 @@ function advanceOutage(pass: Pass): Outage | undefined {
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  // True if writes resumed unobserved. A controller that inherits a change has probed once, so `justResumed` misses it.
+  // Writes resumed unseen if the controller was away, or inherited the change (its takeover probe clears `justResumed`).
   const isResumeUnseen =
     promotedAt === undefined &&
     (justResumed(pass) ||
@@ -167,7 +168,7 @@ const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
       branchedOff(before, primary, verdict.current ?? ''),
   );
 
-/** Converts all times of an outage to the present wall clock, because readers subtract them from each other. */
+/** Converts all times of an outage to the present wall clock, so that a clock step does not distort its durations. */
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   mapStrings(outage, (text) => restamp(wall, text));
 
@@ -182,7 +183,10 @@ const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault
   ...(atLeast && { atLeast }),
 });
 
-/** Begins an outage. Reopens the last one if a program fails before any heartbeat, in a switchover or soon after start. */
+/**
+ * Opens an outage for a program fault, or reopens the last one as `relapsed` if the programs never really recovered:
+ * no heartbeat confirmed their start, and they failed during a change of primary or within `recoveryMs` of that start.
+ */
 function newOrReopened(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);

@@ -9,13 +9,16 @@ import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
-/** Ends an outage whose writes and programs are back: at the last awaited heartbeat, or else the last program start. */
+/**
+ * Ends an outage once writes and programs are back. It stays open until each affected program with a usable heartbeat
+ * has written a new one. `endTime` is the latest of the resumption of writes, the program starts and those heartbeats.
+ */
 export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Outage {
   const { unitRuns, run } = primary.memory;
   const { memory, reports, now, wall } = pass;
   const outageBeganAt = instantOf(wall, outage.startTime);
   const resumedAt = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
-  // A new controller has not seen the start that its predecessor recorded.
+  // Status caps the start times, because a new controller's `upSince` is only the time of its own first probe.
   const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
   const isStartUnseen = (unit: string): boolean =>
     outage.unitsStartTime === undefined &&
@@ -36,17 +39,17 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const programs = wantedPrograms(pass);
   const restarted = programs.filter(({ name }) => startOf(name) >= outageBeganAt);
   const affectsAll = outage.writesStopTime !== undefined || outage.cause === Reason.ProgramHung;
-  // The heartbeat time (ms) of each affected program, or NaN while its heartbeat is still awaited.
+  // One entry per heartbeat to wait for: its time (ms), or NaN if it has not come yet. `[]` means not to wait for it.
   const beats = (affectsAll ? programs : restarted).flatMap(({ name, heartbeat }) => {
     const beatMemory = memory.heartbeats?.[name];
-    // A heartbeat that has never worked, or cannot be read, may never come.
+    // Do not wait for a heartbeat that has never worked, or was unreadable before the outage: it may never come.
     if (heartbeat === undefined || !hasHeartbeat(pass, name)) return [];
     if (beatMemory !== undefined && isUnreadable(beatMemory, heartbeat, outageBeganAt)) return [];
     // A heartbeat source may have failed together with the writes, so count its timeout from when they resumed.
     const goodAt = Math.max(beatMemory?.goodAt ?? now, resumedAt);
     if (isUnreadable({ goodAt }, heartbeat, now)) return [];
     const view = reports.heartbeats?.find(({ unit }) => unit === name);
-    // A key without a timestamp outlives the program that wrote it.
+    // A Redis key without a timestamp may be left from the previous process, so it cannot confirm a new start.
     const mayBeOldKey = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
     if (mayBeOldKey && outage.unitsStartTime === undefined && startOf(name) >= outageBeganAt) return [];
     const beat = beatMemory === undefined ? undefined : lastBeatAt(beatMemory, view);
@@ -61,7 +64,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   );
   const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
   if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
-  // The first heartbeat that a new controller reads may be far from the program's first.
+  // If the programs started before observation began, the first heartbeats read may be much later ones. Ignore them.
   const observedFrom = run?.since ?? 0;
   const isBeatUnseen =
     Math.max(resumedAt, ...starts) < observedFrom - slackMs &&

@@ -11,20 +11,19 @@ import type { PrimaryVerdict } from '../../primary/decide-primary.ts';
 import { Reason, traitsOf } from '../../reasons.ts';
 import { isPlanned } from '../../transition/change.ts';
 
-/** Enough for a failover, and for the restart of a process that crashed. */
+/** The default wait. It is enough for a failover, or for the restart of a process that crashed. */
 const recoverySeconds = 60;
 /** A new pod may have to wait for a machine, a volume and an image. */
 const startSeconds = 300;
 /** Once a pod has an address, its Redis answers or loads its data sooner than this, unless it keeps exiting. */
 const processSeconds = 120;
-/** For work whose length depends on the size of the data. */
-const dataSeconds = 900;
+const dataTransferSeconds = 900;
 
 /** Returns the time allowed for the work that `reason` reports, or undefined if it is no start or data transfer. */
 function workSeconds(reason: string): number | undefined {
   const { waitsFor } = traitsOf(reason);
   if (waitsFor === 'start') return startSeconds;
-  return waitsFor === 'data' ? dataSeconds : undefined;
+  return waitsFor === 'data' ? dataTransferSeconds : undefined;
 }
 
 /** True if only an operator can clear the finding. Past events and obstacles to a later failover do not count. */
@@ -53,11 +52,11 @@ export function withSettling(pass: SettlingInput): Status {
   return withDeadlines(group, before, group.status, nodes);
 }
 
-/** `withSettling` for a status that says nothing about the nodes. A Secret, for example, may arrive after its group. */
+/** Like `withSettling`, for a group that cannot be probed. It gets a deadline too, since its Secret may yet arrive. */
 export const withGroupSettling = (clocks: Clocks, before: Status, status: Status): Status =>
   withDeadlines(clocks, before, status, []);
 
-/** Whether the group waits for this node. Without a primary to replicate from, a standby only has to answer. */
+/** Whether the node gets a deadline. While there is no settled primary to sync with, a standby only has to answer. */
 function isAwaited({ verdict }: SettlingInput, node: NodeFacts): boolean {
   if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
@@ -67,7 +66,7 @@ function isAwaited({ verdict }: SettlingInput, node: NodeFacts): boolean {
 
 function allowedSeconds({ group, before }: SettlingInput, node: NodeFacts): number {
   const { status, reports } = group;
-  if (isMovingData(group, node) || status.restores?.open !== undefined) return dataSeconds;
+  if (isMovingData(group, node) || status.restores?.open !== undefined) return dataTransferSeconds;
   const recorded = before.nodes?.find(({ name }) => name === node.name);
   // A new node, a shutdown, a missing pod or a switchover gets more time than a crash.
   const isExpected =
@@ -103,7 +102,7 @@ const isNewSpec = (before: Status, status: Status): boolean =>
   (conditionOf(before, 'Ready')?.reason === Reason.Unconnected &&
     conditionOf(status, 'Ready')?.reason !== Reason.Unconnected);
 
-/** Waiting does not end a drain. An outdated CRD drops `settling`, so writing that field would keep CrdTooOld alive. */
+/** No deadline for these: waiting does not end a drain, and an old CRD drops `settling`, which would renew CrdTooOld. */
 const reasonsWithoutDeadline: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
 
 function waitsForGroup(status: Status): Wait[] {
@@ -116,6 +115,7 @@ function waitsForGroup(status: Status): Wait[] {
   return seconds === 0 ? [] : [{ subject: wholeGroup, seconds }];
 }
 
+/** Sets a deadline per awaited node, or else one for the group. It is Stuck if one passes or an operator must act. */
 function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: readonly Wait[]): Status {
   const waits = nodes.length > 0 ? nodes : waitsForGroup(status);
   if (waits.length === 0) return withFields(status, { settling: undefined });
@@ -125,13 +125,13 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
   });
   const isStuck =
     awaited.some(({ until }) => instantOf(clocks.wall, until) <= clocks.now) ||
-    // SettingPending as the reason means that nothing else blocks Ready, so nobody has to act.
+    // Ready has the reason SettingPending only if nothing else blocks it, so no finding needs an operator then.
     (status.findings?.some(needsPerson) === true &&
       conditionOf(status, 'Ready')?.reason !== Reason.SettingPending);
   return { ...status, settling: { state: isStuck ? 'Stuck' : 'Waiting', awaited } };
 }
 
-/** Keeps the recorded deadline, to bound the total wait. A longer kind of wait, or an edit (maybe a fix), extends it. */
+/** Keeps the recorded deadline, or it would never pass. Only a longer kind of wait or an edit (maybe a fix) moves it. */
 function deadlineFor(
   { now, wall }: Clocks,
   wait: Wait,

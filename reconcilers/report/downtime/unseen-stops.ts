@@ -10,7 +10,7 @@ interface UnseenStop extends Fault {
   readonly until: number;
 }
 
-/** Returns the primary's boot ID, `run_id` and last write refusal. Status stores them so that each stop counts once. */
+/** Returns the primary's boot ID, `run_id` and last write refusal, for status. `unseenStop` detects a change in them. */
 export function primaryRun(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
@@ -22,7 +22,7 @@ export function primaryRun(
   return { node: name, bootId: host.bootId, since, runId, refusedFrom: host.refusal?.from ?? 0 };
 }
 
-/** Returns the downtime from a reboot, a write refusal by the watchdog or a Redis restart that status does not have yet. */
+/** Returns the write stop that a change since the stored `primaryRun` proves: a reboot, watchdog refusal or restart. */
 export function unseenStop(
   { before, now, wall }: Pass,
   { name, host, data }: NodeFacts,
@@ -32,7 +32,7 @@ export function unseenStop(
     return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;
-  // Ignore a boot time from before the recorded run: a container may show the uptime of its hypervisor.
+  // Uptime 0 is the boot. Ignore a boot before the recorded one: a container may show the uptime of its hypervisor.
   const bootedAt = at(0) > instantOf(wall, lastRun.since) ? at(0) : undefined;
   const redisAgeSeconds = redisUnit?.startedSeconds;
   const startedAt = redisAgeSeconds === undefined ? (bootedAt ?? now) : now - redisAgeSeconds * 1000;

@@ -19,7 +19,7 @@ export const [observed, decided, done] = [eventOf('observed'), eventOf('decided'
 /** Status is written on the failover's path and held in memory for every group, so the timeline is small. */
 export const timelineLimits = { events: 100, bytes: 24_576, message: 1_000 } as const;
 
-/** Events about changes of primary. When the timeline is trimmed, the newest of each list are dropped last. */
+/** Events about failovers, and about other changes. Trimming drops the newest `maxPinnedPerList` of each list last. */
 const milestones: readonly (readonly string[])[] = [
   [Reason.FailoverStarted, Reason.FailoverCompleted, Reason.LossRecounted, Reason.PrimaryRestartedStale],
   [Reason.SwitchoverCompleted, Reason.FailbackCompleted, Reason.AdoptionCompleted, Reason.ChangeRolledBack],
@@ -46,7 +46,7 @@ export function withEvents(
   return trimToLimits(all);
 }
 
-/** Returns the entry that a repeated event replaces, if any. Entries up to the last milestone are never replaced. */
+/** Returns the entry that a repeated event replaces and counts, if any. Only entries after the last milestone qualify. */
 export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent): RecordedEvent | undefined {
   const { kind, severity, reason, subject } = event;
   const from = timeline.findLastIndex(isMilestone);
@@ -56,7 +56,7 @@ export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent
     .slice(from + 1)
     .filter((old) => old.reason === reason && old.subject === subject && old.severity === severity)
     .filter((old) => isFault || old.message === storableText(event.message));
-  // The first occurrence stays in place, next to its cause.
+  // The first occurrence stays next to its cause and the second is appended. Each later one replaces the latest.
   return earlierRepeats.length < 2 ? undefined : earlierRepeats.at(-1);
 }
 
@@ -91,13 +91,13 @@ export function completeAfter({ events = [], history = [] }: Status): string | u
   if (first === undefined) return undefined;
   // Each occurrence takes one ID, listed or counted. So if the counts add up to the last ID, nothing was trimmed.
   if (events.reduce((sum, { count = 1 }) => sum + count, 0) === events.at(-1)?.id) {
-    // Earlier releases recorded changes of primary, but no events.
+    // Earlier releases kept no events, so a change of primary from before the first event shows that some are missing.
     const beganLate = history.some(
       ({ completionTime }) => Date.parse(completionTime) < Date.parse(first.time),
     );
     return beganLate ? first.time : undefined;
   }
-  // Only milestones outlast newer events, so later gaps in the IDs are counted repetitions.
+  // Trimming leaves gaps in the IDs only up to the first ordinary event. Later gaps come from merged repeats.
   const firstOrdinary = events.findIndex((event) => !isMilestone(event));
   const oldest = firstOrdinary === -1 ? events : events.slice(0, firstOrdinary + 1);
   return oldest.findLast(({ id }, at) => events[at - 1]?.id !== id - 1)?.time;
