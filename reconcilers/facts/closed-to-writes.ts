@@ -41,7 +41,7 @@ type WithConfig = Pick<ServerView, 'config'>;
 export const isDormant = ({ config }: WithConfig): boolean =>
   config['min-replicas-max-lag'] === dormantFence['min-replicas-max-lag'];
 
-/** How many replicas the write fence asks for, be it awake or dormant. */
+/** The value of `min-replicas-to-write`, even if the fence is dormant. `requiredReplicas` gives what Redis enforces. */
 export const configuredReplicas = ({ config }: WithConfig): number => Number(config[fenceSetting] ?? 0);
 
 export const hasWriteFence = (view: WithConfig): boolean => configuredReplicas(view) > 0;
@@ -60,10 +60,10 @@ const isAtLeast = (fence: FenceName, view: WithConfig): boolean =>
 export const isClosedSinceStart = (view: ServerView): boolean =>
   fenceNamed(requiredReplicas(view)) === 'closedAtStart';
 
-/** True if the controller or a start has closed it. A closing by the watchdog does not count: the watchdog may lift it. */
+/** True if the controller or a start closed it. Unlike `refusesAll`, this excludes the watchdog, which may reopen it. */
 export const isClosedToWrites = (view: ServerView): boolean => isAtLeast('closedByController', view);
 
-/** Whether the primary refuses writes when no replica acknowledges them. */
+/** Whether the primary is set to refuse writes that no replica acknowledges. A dormant fence does not count. */
 export const refusesAlone = (view: PrimaryView): boolean => isAtLeast('fenced', view);
 
 /** True if the primary refuses all writes, whether it was closed by the watchdog, by the controller or at its start. */

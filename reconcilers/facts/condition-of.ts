@@ -34,8 +34,8 @@ const machineLossReasons = (spec: Policy): readonly string[] => [
 ];
 
 /**
- * True if the group is ready enough to begin planned work, which normally needs `FailoverReady`. A group without
- * `needsStopProof` may be set up to survive only a Redis crash. It would wait forever, so `machineLossReasons` are ignored.
+ * True if planned work may begin, which normally needs `FailoverReady`. A group without `needsStopProof` may be set up to
+ * survive a Redis crash but not a lost machine. It would never be `FailoverReady`, so `machineLossReasons` are ignored.
  */
 export const isStandbyReady = (spec: Policy, status: Report): boolean =>
   isTrue(status, 'FailoverReady') ||

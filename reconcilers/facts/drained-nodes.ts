@@ -29,8 +29,8 @@ export const drainedNodes = ({
   });
 
 /**
- * Whether the node has been a standby during its drain. Its programs may then be half installed, so none starts there, even
- * if it is promoted for its data. Until a drained primary has handed over, its programs are kept running.
+ * Whether the node has been a standby during its drain. Maintenance may have left its programs half installed, so none
+ * starts there, even if it is promoted for its data. A drained primary keeps its programs until it has handed over.
  */
 export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }: NodeFacts): boolean {
   if (!isDrained) return false;

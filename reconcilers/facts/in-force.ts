@@ -26,8 +26,10 @@ export const expiredOverrideKey = (annotation: string, name: string, until: numb
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
- * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else from the CLI
- * command that lasts longest. It expires by the wall clock, but setting that clock back neither extends nor revives it.
+ * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else from the
+ * CLI command that lasts longest. It ends when the wall clock reaches its expiry or, if status has recorded it, when its
+ * duration has passed, whichever comes first. Its annotation may remain, so `status.expiredOverrides` keeps a clock that
+ * is set back from reviving it.
  */
 export function inForce(
   { name, bySpec, annotation, recorded = [] }: Subject,

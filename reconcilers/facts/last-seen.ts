@@ -31,13 +31,13 @@ export function lastSeenAheadOf(status: Status, node: string, copy: History): La
   return isBehind ? seen : undefined;
 }
 
-/** Returns a demoted primary's last observation, with its final offset. Only that node shows it, and only until a resync. */
+/** Returns a demoted primary's last observation, raised to its final offset, which it shows as a replica until a resync. */
 export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
   return { ...lastSeen, offset: replica.offset };
 }
 
-/** True if the observation is newer than `status.primaryLastSeen`. A loss of its data is then not recorded either. */
+/** True if the observation is newer than `status.primaryLastSeen`, so status cannot have recorded a loss of its data. */
 const isUnrecorded = (
   { status: { primaryLastSeen: seen }, wall }: GroupRecords,
   { time }: LastSeen,
@@ -50,7 +50,10 @@ const latestFirst =
   (one: LastSeen, other: LastSeen): number =>
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
-/** Returns the last observation under each earlier replication ID of the node that status does not cover, latest first. */
+/**
+ * A restart or demotion ends a primary's replication ID. Returns the last observation under each ended ID of the node,
+ * latest first, to count lost writes. An ID is included only if status still names it as the primary's, or `isUnrecorded`.
+ */
 export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
   const { status } = group;
   return ledgerOf(group)
@@ -59,7 +62,7 @@ export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
     .sort(latestFirst(group));
 }
 
-/** Like `endedHistories`, for data that replicas had while the node was down or lacked it. Skips older data from disk. */
+/** Like `endedHistories`, but for data seen only on the node's replicas. Skips IDs that began with a lossy restart. */
 export function heldByReplicas(group: GroupRecords, name: string): LastSeen[] {
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
@@ -78,8 +81,9 @@ export const pastOf = (group: GroupFacts): Past => ({
 });
 
 /**
- * Updates the last observation of a primary. It is dropped once the node has synced from another primary, unless status
- * still names the node as the primary: a manual promotion is compared with it.
+ * Updates the last observation of a primary. Its `refusesAlone` says that the node will refuse writes if isolated, and is
+ * withdrawn when the write fence can no longer be confirmed. The observation is dropped once the node has synced from
+ * another primary, unless status still names the node as the primary: a manual promotion is compared with it.
  */
 export function lastSeenNow(
   { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
@@ -108,7 +112,7 @@ export function lastSeenNow(
   return { lastSeen, pace, needsWaker };
 }
 
-/** True if the write fence may stay inactive: the watchdog can activate it, or stop writes in another way if that fails. */
+/** True if the write fence may stay dormant: the watchdog can activate it, or stop Redis if its connection is rejected. */
 export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memory): boolean {
   const { host } = node;
   return (
@@ -116,13 +120,14 @@ export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memo
   );
 }
 
-/** True if the watchdog would activate a dormant fence. A partition may begin between the probes of Redis and host. */
+/** Whether the watchdog would wake a dormant fence. A partition may begin mid-probe, so a host's first miss is excused. */
 function wouldWakeFence({ host, memory }: NodeFacts): boolean {
   if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
   // safeguard: fence-waker
   return host.lease?.wakesFence === true;
 }
 
+/** Notes each replica's AOF size and offset. An AOF has no PINGs, so its growth gives the exact size of later writes. */
 function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {
   if (primary.aofBytes === undefined) return {};
   const files = nodes.flatMap(({ name: node, replica }) => {

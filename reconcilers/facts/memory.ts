@@ -125,7 +125,7 @@ export interface Crashes extends Episode {
 export interface Setbacks {
   readonly crashes: Crashes | undefined;
   readonly resyncs: Episode | undefined;
-  /** The rest is what the previous probe showed. */
+  /** The fields below hold what the previous probe showed, to detect the next crash or resync. */
   readonly restarts: number | undefined;
   readonly hasFailed: boolean;
   readonly startedAt: number | undefined;
@@ -159,7 +159,7 @@ export interface FenceMemory extends PowerFence {
   readonly unreachableSince?: number | undefined;
   /** The last check reported "on", and began after the machine had become unreachable. */
   readonly isOnWhileUnreachable?: boolean | undefined;
-  /** Since when (ms) every answer was "off", and when the node was first seen alive after that. */
+  /** Since when (ms) every answer was "off". `beliedAt`: when the node was seen alive despite that, so the fence may lie. */
   readonly offSince?: number | undefined;
   readonly beliedAt?: number | undefined;
 }
@@ -245,7 +245,7 @@ export interface LastSeenMemory {
   readonly lastSeen?: LastSeen | undefined;
   /** How fast its replication stream grows, and from where that is measured. */
   readonly pace?: Pace | undefined;
-  /** Its write fence was inactive at the last probe, or about to be, so it relies on the watchdog to activate it. */
+  /** Its write fence was dormant at the last probe, or may be made so. It then relies on the watchdog to activate it. */
   readonly needsWaker?: boolean | undefined;
 }
 
@@ -289,7 +289,7 @@ export interface ConfigMemory {
    * one. A file that never changes belongs to another Redis, so not every read triggers a rewrite.
    */
   readonly oldRoleFoundAt?: number | undefined;
-  /** Its config file was written after the last change there, whoever made it. */
+  /** Its config file was written after the last change of role or settings, whoever made that change. */
   readonly saved?: boolean | undefined;
   /** Its config files would give it an old role at the next start. */
   readonly unwritable?: Unwritable | undefined;
@@ -327,10 +327,7 @@ export interface OutcomeMemory {
   readonly rehearsedAt?: number | undefined;
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
-  /**
-   * Starts of its Redis by us, and when the last one was (ms). They pace the starts that end an outage. Those are not in
-   * status.repairs, because they should not wait for a write of their own.
-   */
+  /** Our starts of its Redis, for backoff in an outage. Unlike `status.repairs`, they need not wait for a status write. */
   readonly redisStarts?: Attempts | undefined;
   /** When (ms) its power fence was last asked to power it on, and last asked whether it is off. */
   readonly switchedOnAt?: number | undefined;

@@ -117,10 +117,7 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly configFile?: string;
   /** Current values of the settings that the controller asked for. */
   readonly config: Readonly<Record<string, string>>;
-  /**
-   * Whether it would log in to a primary with the group's password (masterauth, masteruser). undefined: the
-   * group has no password, or the server does not say.
-   */
+  /** Whether `masterauth` and `masteruser` match the group's. undefined: the group has no password, or it does not say. */
   readonly replicationLogin?: 'right' | 'wrong';
   readonly guard?: GuardView;
   /**
@@ -410,10 +407,7 @@ export interface NodeObservation {
   readonly host: HostView;
   /** The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage for them. */
   readonly pulled?: SnapshotDisk | undefined;
-  /**
-   * The last `replicaof` in its Redis's config files, such as '10.0.0.1 6379', or 'no one'. Only in the one probe after the
-   * host was asked, about once a minute.
-   */
+  /** The last `replicaof` in its config files: '10.0.0.1 6379' or 'no one'. Present in about one probe per minute. */
   readonly startsAs?: string;
   /** The `tcp-keepalive` of its config files, if an earlier Understudy has overridden it. `pending`: not read yet. */
   readonly ownKeepalive?: string;

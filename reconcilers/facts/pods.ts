@@ -73,7 +73,7 @@ export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: St
   return withInternal(status, { absentPods });
 }
 
-/** Whether the primary provably holds the data of an absent pod. One that has restarted empty or was flushed does not. */
+/** Whether the primary provably holds an absent pod's data. A primary that restarted empty or was flushed does not. */
 export function isDataOnPrimary(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
   const position = lastPositionOf(node, group.status);
   if (position === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;

@@ -17,14 +17,14 @@ export const fenceFaults: Partial<Record<FenceState, Reason>> = {
   Identical: Reason.FencesIdentical,
 };
 
-/** Returns the state of the node's power fence, checked against the other nodes' fences. undefined: it has none. */
+/** Returns the node's power fence, if any. `Identical` and `Misdirected` depend on the other fences, so are derived anew. */
 export function knownFence(name: string, group: GroupRecords): FenceMemory | undefined {
   const node = group.spec.nodes.find((one) => one.name === name);
   const stored = node && storedFence(node, group);
   if (stored === undefined) return undefined;
   const isHitByMistake = group.spec.nodes.some((other) => storedFence(other, group)?.hit?.node === name);
   if (nodesSharingFence(name, group.spec).length > 0) return { ...stored, state: 'Identical' };
-  // `hit` names a node that a fence reached by mistake. The two fences may be swapped, so distrust both.
+  // A fence's `hit` names the node that it powered off by mistake. The two nodes' fences may be swapped, so distrust both.
   if (isHitByMistake || stored.hit !== undefined) return { ...stored, state: 'Misdirected' };
   return stored.state === 'Identical' || stored.state === 'Misdirected'
     ? { ...stored, state: 'Unchecked' }
@@ -71,6 +71,7 @@ export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpe
 
 const dependableStates: readonly (FenceState | undefined)[] = ['Working', 'Unchecked'];
 
+/** True if readiness may count on the fence. This is stricter than `isFenceInUse`, which decides whether to try it. */
 export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): boolean =>
   dependableStates.includes(fence?.state);
 
@@ -83,7 +84,7 @@ export const awaitsPowerOff = ({ status }: Pick<Situation, 'status'>, { powerFen
   (powerFence?.isSending === true || powerFence?.isInDoubt === true) &&
   status.drills?.open?.kind !== 'power-off';
 
-/** Whether something on the node's machine has just answered the controller. */
+/** Whether something on the node's machine has just answered, even with an error, which shows that it is powered on. */
 export function isResponsive({ redis, host, spec }: Pick<NodeFacts, 'redis' | 'host' | 'spec'>): boolean {
   if (host.state === 'answers') return true;
   if (host.state === 'unusable' && (host.refusesKey ?? host.isOutdated) === true) return true;

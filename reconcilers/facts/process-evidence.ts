@@ -3,7 +3,7 @@ import { isUnitDown } from './observation.ts';
 
 /**
  * The host's report on its Redis process. `stopping`: it is saving its data before it exits; if that fails, it keeps running
- * and accepts writes again. `none`: the host knows nothing about it.
+ * and accepts writes again. `none`: the node has no host access, or its host does not know Redis's unit.
  */
 export type ProcessEvidence = 'crashed' | 'stoppedCleanly' | 'stopping' | 'processThere' | 'none';
 
@@ -11,7 +11,6 @@ export type ProcessEvidence = 'crashed' | 'stoppedCleanly' | 'stopping' | 'proce
 export function processEvidence(host: HostView): ProcessEvidence | undefined {
   if (host.state === 'none') return 'none';
   if (host.state !== 'answers') return undefined;
-  // A host that does not know Redis's unit can say nothing about the process.
   return host.redisUnit === undefined || host.redisUnit.state === 'unknownUnit'
     ? 'none'
     : unitEvidence(host.redisUnit);
@@ -53,6 +52,7 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   return unit.restarts > 0 ? 'crashed' : 'processThere';
 }
 
+/** Returns Redis's unit if it is stopped or failed and the port is closed. `hasUnitEnded` relies on the host alone. */
 export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
@@ -66,7 +66,7 @@ export interface WitnessMemory {
   readonly redisProcess?: ProcessReport | undefined;
   /** The run ID of a Redis that answered the latest probe, although the host reported no process in its unit. */
   readonly runBesideEndedUnit?: string | undefined;
-  /** CPU time (s) of the Redis process at an earlier probe (ms), and whether it was busy between two probes. */
+  /** The latest sample of Redis's CPU time: `seconds` used by the time `at` (ms). `works`: busy since the sample before. */
   readonly cpu?: CpuMeasure | undefined;
 }
 
@@ -105,7 +105,10 @@ export function processNow(
   return { says, since: isSameStop ? before.since : begunAt };
 }
 
-/** Samples Redis's CPU time, to tell one that is busy with a long command (`works`) from one that hangs. */
+/**
+ * Samples Redis's CPU time, to tell an unresponsive Redis that runs a long command (`works`) from one that hangs. Failure
+ * detection (primary/evidence.ts) restarts its wait at `worksSince` or `idleSince`, when Redis went from one to the other.
+ */
 export function cpuNow(
   before: CpuMeasure | undefined,
   { host, redis }: { readonly host: HostView; readonly redis: RedisView },
@@ -126,7 +129,7 @@ export function cpuNow(
   const sample = { seconds, at: now, works, worksSince };
   if (!works) return { ...sample, idleSince: before.works ? now : idleSince };
   if (before.works) return sample;
-  // No probe saw the work begin, but it has lasted at least as long as the CPU time that it used.
+  // After a long gap between samples, the start of the work is unknown. It has lasted at least the CPU time that it used.
   if (before.answered === true && elapsedMs >= longIdleMs)
     return { ...sample, worksSince: now - (seconds - before.seconds) * 1000 };
   // Work after a long idle time is a new command. After a short one, the same command goes on.

@@ -10,10 +10,7 @@ const adminCommands: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRIT
 
 type TargetNode = Pick<NodeFacts, 'spec' | 'data'>;
 
-/**
- * Builds a redis-cli command for the operator to run on the node. It prompts for the password if Redis has one, and uses
- * only options that Redis 6.2 to 8 and Valkey all support.
- */
+/** Builds a redis-cli command to run on the node. It prompts for any password, and works on Redis 6.2 to 8 and Valkey. */
 export function redisCommand(
   { redis: { auth, tls } }: Pick<FailoverGroupSpec, 'redis'>,
   { spec, data }: TargetNode,

@@ -32,7 +32,7 @@ const recentRecords = (known: Known): RepairRecord[] =>
 export const recentRepair = (known: Known, repair: Repair): RepairRecord | undefined =>
   recentRecords(known).find((one) => isSameRepair(one, repair));
 
-/** The number of failed attempts in a row. 0 if the node has become primary since the last one. */
+/** Counts this episode's attempts, which have failed if the repair is needed again. A later promotion resets the count. */
 export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
   if (last === undefined) return 0;
@@ -74,6 +74,6 @@ export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): 
   return { repairs: [...attempted, ...others] };
 }
 
-/** Returns the repairs that are new in the second status. */
+/** Returns the repairs whose episode began between the two statuses. A further attempt in an episode does not count. */
 export const freshRepairs = ({ repairs: known = [] }: Status, { repairs = [] }: Status): RepairRecord[] =>
   repairs.filter((one) => !known.some((old) => isSameRepair(old, one) && old.since === one.since));

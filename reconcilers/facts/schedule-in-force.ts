@@ -21,6 +21,7 @@ export function scheduleInForce<T extends RecordedSchedule>(
   return Object.keys(others).length === 0 ? undefined : (others as T);
 }
 
+/** Sets one section of status, such as `backups`. Returns the same object if that section is unchanged. */
 export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'restores'>(
   status: Status,
   name: K,
@@ -29,15 +30,15 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
   return outcome === status[name] ? status : withFields(status, { [name]: outcome });
 }
 
-/** The last two times at which a schedule was due, in ms of the wall clock. */
+/** When a schedule was last due (`at`), and the due time before that (`before`), in ms of the wall clock. */
 export type LastDue = Pick<Due, 'at' | 'before'>;
 
 /** A run that is recorded at most this far (ms) ahead of the wall clock still counts as the run that is due. */
 const maxAheadMs = 600_000;
 
 /**
- * Parses the time of a recorded run into wall-clock ms, or returns undefined if it is far in the future. The near future is
- * accepted, because setting the clock back a little would otherwise repeat a run that has just been made.
+ * Returns the wall-clock ms of a recorded run, to decide if a backup is due. undefined: it is dated far ahead, so its age
+ * is unknown and a backup is made. A time slightly ahead counts, or setting the clock back a little would repeat a run.
  */
 export function recordedRun(
   { now, wall }: Clocks,
@@ -49,11 +50,11 @@ export function recordedRun(
     : Date.parse(time);
 }
 
-/** Returns a run's time as written or as corrected for clock steps, whichever is later, so that it never looks missed. */
+/** The later of `recordedRun` and the time corrected for clock steps, so that a step never makes a run look missed. */
 export const latestRun = (clocks: Clocks, time: string, due: LastDue): number =>
   Math.max(recordedRun(clocks, time, due) ?? 0, onWall(clocks.wall, instantOf(clocks.wall, time)));
 
-/** Returns `from` (the last success, or the start of the schedule) if two runs have come due since then. */
+/** Returns `from` (the last success, or the start of the schedule) if two runs have come due since. One miss is allowed. */
 export function overdueSince(
   clocks: Clocks,
   from: string | undefined,

@@ -65,8 +65,8 @@ export function isCurrentOverride(status: Status, epoch: number): boolean {
 }
 
 /**
- * Returns the current epoch, or the earlier one if it was raised only for a `snapshotQuestion`: a wait for the operator to
- * keep the data of `primary`, and give up data on other nodes of which no snapshot can be preserved.
+ * A `snapshotQuestion` asks the operator to keep the data of `primary`, and give up data that cannot be preserved. Asking
+ * may raise the epoch, so that no older `accept-data-of` answers it. Returns the epoch before that, or else the current one.
  */
 export function epochBeforeQuestion(status: Status, primary: string): number {
   const question = status.internal?.snapshotQuestion;
@@ -82,7 +82,7 @@ export function isDataAccepted(
 ): boolean {
   if (overrides.acceptDataOf?.node !== node) return false;
   const { epoch } = overrides.acceptDataOf;
-  // The choice stays valid if the epoch has since been raised only for a `snapshotQuestion`.
+  // A `snapshotQuestion` raises the epoch to get a new answer. That must not cancel the earlier choice of this node.
   const isBeforeQuestion = epoch >= epochBeforeQuestion(status, node) && epoch < epochOf(status);
   return isBeforeQuestion || isCurrentOverride(status, epoch);
 }

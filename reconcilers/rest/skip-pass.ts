@@ -53,7 +53,7 @@ export function decideOrSkip(situation: Situation, rest: Rest | undefined): Deci
   return { decision, isSkipped: false, rest: next };
 }
 
-/** The last decision with this probe's figures. Memory is updated as in a full pass, since proofs rely on its timestamps. */
+/** Returns the cached decision with this probe's figures, or undefined to run the planner. Memory is updated for proofs. */
 function reusedDecision(situation: Situation, rest: Rest): Decision | undefined {
   const { now } = situation;
   const { decision } = rest;
@@ -79,13 +79,13 @@ function reusedDecision(situation: Situation, rest: Rest): Decision | undefined 
 const differsHarmlessly = (before: Situation, after: Situation): boolean =>
   hasSameInputs(before, after, 'gauges') && !dependsOnGauges(before) && !dependsOnGauges(after);
 
-/** True if `used_memory` or the client count may decide something that neither `isWithinLimits` nor `Memory` would show. */
+/** True if a gauge (`used_memory`, the client count) could change the decision unseen by `isWithinLimits` and `Memory`. */
 function dependsOnGauges({ spec, observation }: Situation): boolean {
   const views = observation.nodes.map(({ redis }) => redis).filter((view) => view.state === 'answers');
   return views.some(
     (view) =>
       clientShare(view) >= fewClientsShare ||
-      // A standby may be too small, a save overdue, or a withheld setting affordable.
+      // `used_memory` decides whether a standby is too small, a save is overdue, or a withheld setting is affordable.
       view.maxMemoryBytes !== views[0]?.maxMemoryBytes ||
       view.childSeconds !== undefined ||
       deviatingSettings(spec, view).length > 0,
@@ -128,8 +128,8 @@ function restAfter(situation: Situation, decision: Decision, before: Rest | unde
 }
 
 /**
- * Whether the same probe would lead to the same decision at a later time. A timer that has fired stays due for longer than
- * `lookAheadMs`, so then none fires in between. This covers every timer of the planner without listing any.
+ * Runs the planner on the cached probe as if it were made at the future time `now`. True if the decision is the same. A
+ * timer that fires stays due for longer than `lookAheadMs`, so then none fires earlier either, and none need be listed here.
  */
 function isQuietAt(now: number, { situation, decision }: Rest): boolean {
   const observation = { ...situation.observation, begunAt: now };
@@ -159,7 +159,7 @@ function isAtRest(situation: Situation, decision: Decision): boolean {
     isHealthy(spec, status) &&
     isIdle({ status, now, wall }) &&
     status.failedAttempt === undefined &&
-    // The end of a collapse depends on the key count, which may differ between probes at rest.
+    // A key collapse (a sudden loss of keys) ends by the key count, which may change at rest without running the planner.
     status.keyCollapse === undefined &&
     (status.notices?.outbox ?? []).length === 0 &&
     isWithinLimits(situation)
