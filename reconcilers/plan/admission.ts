@@ -10,11 +10,11 @@ import { mayLoseData } from '../lineage/resync-risk.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isUnlinked, type Preservation, preserveStep } from './preserve.ts';
 
-/** What must be preserved before `node` may resync from `source`. undefined: a resync would lose nothing. */
+/** Returns what a resync of `node` from `source` waits for: a comparison of keys or a snapshot. undefined: nothing. */
 function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preservation | undefined {
   const { data } = node;
   if (data === undefined || source.data === undefined) return undefined;
-  // An admission stays safe: a source loses data only by a restart or as a replica, and restarts and failovers revoke it.
+  // An admitted replica needs no new check: a source loses data only after a restart or failover, which revoke admissions.
   const isAdmitted = node.follows === source.name && admittedBy(source).includes(node.name);
   if (isAdmitted) return undefined;
   if (node.replica !== undefined && node.content?.state === 'running')
@@ -39,11 +39,11 @@ export function heldBack(group: GroupFacts, node: NodeFacts, source: NodeFacts):
   // A replica that started from an old config file counts as guarded: it gets its guard in this pass, before a resync.
   if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
   const pending = atRisk(group, node, source);
-  // After a power loss the link to the previous process still shows as up for a moment.
+  // Begin no snapshot until the link is down. After a power loss, the old link still shows as up for a moment.
   return pending === undefined || isUnlinked(node.replica) ? pending : { finding: pending.finding };
 }
 
-/** Makes `replicas` the only nodes that `source` admits. Empty if they are already. */
+/** Plans to make `replicas` the only nodes that `source` admits. Returns no action if that is so already. */
 export function admitOnly(source: NodeFacts, replicas: readonly NodeFacts[]): EffectOf<'admitReplicas'>[] {
   const { name: node, data } = source;
   if (data?.guard?.admitted === undefined) return [];
@@ -83,9 +83,9 @@ export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effe
   return others.flatMap((node) => (node.primary === undefined ? [] : revokeOthers(node, others)));
 }
 
-/** True if an unreachable node stays admitted. */
+/** An unreachable node keeps its admission, unless it was last seen as a primary: it may then have writes of its own. */
 function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
-  // A node last seen as a primary may have its own writes. An unguarded primary may have loaded the admission from disk.
+  // The admissions of an unguarded primary do not count, because it may have loaded them from disk.
   return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
 }
 

@@ -64,7 +64,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   };
 }
 
-/** Plans the wait for fencing. A power-off needs the change recorded in status, and needs no person unless it fails. */
+/** Returns a plan if a power action is due, so that status records the change. A power-off is `blocked` only if it fails. */
 function awaitFence(
   group: GroupFacts,
   from: NodeFacts,

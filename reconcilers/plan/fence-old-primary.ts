@@ -34,14 +34,14 @@ export interface Fencing {
 
 /** Plans how to fence the failed primary `from`, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
-  // The resync guard keeps replicas off a Redis that was restarted outside its unit, so only its host would notice one.
+  // Redis may have been restarted outside its unit. Guarded replicas could not connect to show that, so ask the host.
   const mayHaveRestarted =
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
     group.nodes.some(isGuarded);
   // safeguard: fence
   const need = mayHaveRestarted ? 'stopRedis' : (analysis?.fence ?? 'none');
-  // `everything`: both Redis and the programs may still run. `units`: only the programs. `off`: proved powered off.
+  // `need` is what may still run: `everything` (Redis and programs), `units` (programs), or a Redis to stop (`stopRedis`).
   const byRefusal = need === 'everything' && from.off === undefined;
   const noActions = { actions: [], power: [], byRefusal };
   if (need === 'none') return noActions;
@@ -102,7 +102,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
 /** How long (ms) an isolated primary can still accept writes, if it is set to refuse them without a replica. */
 const refusalMs = (maxLagSeconds + 2) * 1000;
 
-/** Time (ms) until `min-replicas-to-write` or the watchdog stops an unreachable primary's writes. Units may run longer. */
+/** Time (ms) until an unreachable primary must refuse writes, or undefined if it may never. Its units may run longer. */
 function msUntilRefusal(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   from: NodeFacts,

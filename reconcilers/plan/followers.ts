@@ -29,7 +29,7 @@ export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): E
     if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [repoint] : [];
     // A replica with data of its own is not repointed yet. Once the new node is primary, that data is preserved first.
     if (to.data !== undefined && mayLoseData(ledgerOf(group), replica, to.data)) return [];
-    // In a switchover the replica may get more data until then. In a failover, more data means that the old primary is back.
+    // Only a failover checks the offset: there, more data means that the old primary is back. In a switchover it is normal.
     return [how === 'promote' ? { ...repoint, expectedOffset: replica.offset } : repoint];
   });
 }
@@ -119,7 +119,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
   });
 }
 
-/** Tells a promotion from a start from an RDB. Both leave a previous ID, but a start begins the backlog where that ends. */
+/** True if promoted, not started from an RDB. Both leave a previous ID, but a start begins the backlog at that ID's end. */
 function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: PrimaryView): boolean {
   if (tookOver !== undefined) return true;
   if (previousEndOffset === undefined) return false;
@@ -141,7 +141,7 @@ function demotion(
     wasPrimary,
     ...(!wasPrimary && mayBePaused(node, group.status) ? { unpauseFirst: true } : {}),
     ...(data === undefined || isGivenUp ? {} : { expectedOffset: data.offset }),
-    // Its clients come back to it before its settings are compared again.
+    // Make it read-only in the same action, because its clients reconnect before the next pass corrects its settings.
     ...(data?.config['replica-read-only'] === 'no' ? { makeReadOnly: true } : {}),
     ...(data !== undefined && closedData(group.nodes, data) !== undefined ? { closed: true } : {}),
   };

@@ -1,3 +1,4 @@
+/** Keeps the resync guard working in a paused group: a replica is admitted only if a resync would lose no data. */
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -8,14 +9,11 @@ import { type Finding, Reason } from '../reasons.ts';
 import { admissibleNodes, guardActions, heldBack, releaseGuard } from './admission.ts';
 import type { Plan } from './plan.ts';
 
-/**
- * Plans the resync guard of a paused group. The guard lets a replica connect ("admits" it) only if a resync would lose no
- * data. It follows the actual roles, which a person may change meanwhile. A group paused from the start is left alone.
- */
+/** Plans the guard for the actual roles, which a person may have changed. A group paused from the start is left alone. */
 export function guardWhilePaused(group: GroupFacts): Plan {
   const { nodes, status } = group;
   if (status.currentPrimary === undefined) return { actions: [] };
-  const findings = nodes.flatMap((node) => holdFinding(group, node) ?? []);
+  const findings = nodes.flatMap((node) => heldBackFinding(group, node) ?? []);
   const notFollowing = Object.fromEntries(findings.map((finding) => [finding.subject, finding]));
   // safeguard: guard-while-paused
   const actions = nodes.some(cannotAdmit)
@@ -24,7 +22,7 @@ export function guardWhilePaused(group: GroupFacts): Plan {
   return findings[0] === undefined ? { actions } : { actions, notFollowing, blocked: findings[0] };
 }
 
-/** Plans whom each primary and its replicas admit. A sole primary also decides for replicas of another server. */
+/** Each primary decides whom it and its own replicas admit. If there is only one primary, it decides for every node. */
 function admissions(group: GroupFacts): Effect[] {
   const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
   return primaries.flatMap((primary) => {
@@ -51,12 +49,12 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   return replica !== undefined || name === group.status.currentPrimary ? switchTo(true) : [];
 }
 
-/** True for the primary if another node just started as an unguarded primary, which an old config file may make it copy. */
+/** True for the primary if another has just started unguarded. An old config file could make it that one's replica. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);
 
-/** Whether every primary would admit the node. Its unknown source may be another name for one of them. */
+/** True if all nodes answer and every primary would admit this one. Its unknown source may be an alias of a primary. */
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
   group.nodes.every(
     (other) =>
@@ -64,7 +62,7 @@ const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
       (other.primary === undefined || admissibleNodes(group, other).includes(node)),
   );
 
-function holdFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: string }) | undefined {
+function heldBackFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: string }) | undefined {
   const source = group.nodes.find(({ name }) => name === node.follows);
   if (source?.primary === undefined || source.spec === undefined) return undefined;
   const finding = heldBack(group, node, source)?.finding;

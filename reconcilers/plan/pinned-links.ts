@@ -23,7 +23,7 @@ function nextAddress(group: GroupFacts, node: NodeFacts, primary: NodeFacts): st
   if (node.inSyncWith !== undefined) return isPinned || needsName(group, node, primary) ? undefined : linkIp;
   if (node.hearsPrimary) return undefined;
   if (hasWrongPin(group, node)) return primary.spec?.redis.host;
-  // A replica that has found its primary by name may be waiting for a full resync.
+  // Leave alone a replica that has connected by name but is not in sync: it may be waiting for a full resync.
   if (!isPinned && (replica.link === 'up' || replica.isInHandshake)) return undefined;
   const ip = sharedIp(group.status, { primary: primary.data?.ip, replica: replica.ip ?? spec?.redis.host });
   return ip === linkIp ? undefined : ip;

@@ -56,7 +56,7 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...finalActions];
   if (lift === undefined) return { ...plan, actions };
-  // Unless urgent, the lift follows the status write, which tells the next controller that the config file is outdated.
+  // Only an urgent lift (`Plan.lift`) precedes the status write, which records that the config file is outdated.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
@@ -78,7 +78,7 @@ function fenceLift(
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 
-/** Returns the sole primary if somebody else chose it and it still refuses writes: its host leaves that to a controller. */
+/** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
 function soleAssignedPrimary({ nodes }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
@@ -109,9 +109,9 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
     return { ...plan, actions: [...others, ...plan.actions, ...(remedy === undefined ? [] : [remedy])] };
   }
   if (remedy !== undefined) return { actions: [...others, remedy] };
-  // The first choice of primary waits for every node. An unreachable one might resync old data from the crashed one.
+  // A group's first choice of primary waits for every node. With two down, one might resync old data from the one we start.
   const isFirstChoice = current === undefined && nodes.filter(({ data }) => data === undefined).length <= 1;
-  // Start a crashed Redis only for that choice, or if a restarted primary waits for its standby.
+  // So start a crashed Redis only if that choice waits for it alone, or if a restarted primary waits for its standby.
   if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };

@@ -27,7 +27,7 @@ const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
     ? [{ kind: 'askWhetherOff', node: name }]
     : [];
 
-/** Powers a failed primary off. A rebooting machine is only queried, provided that its lease expiry will fence it too. */
+/** Powers a failed primary off. If it may be rebooting, and will stop accepting writes anyway, only queries its state. */
 export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: boolean): Effect[] {
   if (!isFenceInUse(from)) return [];
   const isSpared = hasWatchdog(from) && willLeaseProve && mayBeBooting(from, group.now);
@@ -37,7 +37,7 @@ export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: b
 const needsProofOfOff = (node: NodeFacts): boolean =>
   isUnreachable(node) && node.off === undefined && isFenceInUse(node);
 
-/** Seeks proof that programs run nowhere else: repeats a failover's power-off, or else queries the power state. */
+/** Seeks proof that unreachable nodes are off, so programs may start. Repeats an unconfirmed power-off, or only queries. */
 export function proofsByFence(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
@@ -58,7 +58,7 @@ export function overduePowerOffs(
   { nodes, now }: Pick<GroupFacts, 'nodes' | 'now'>,
   primary: NodeFacts,
 ): Effect[] {
-  // Only a node that has been unreachable since the failover: one that has rejoined runs no program.
+  // Skip a node that has been demoted since the failover (`demotedFor`): it has rejoined, and runs no program.
   const isOverdue = ({ powerFence, memory }: NodeFacts): boolean =>
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&

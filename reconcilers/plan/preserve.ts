@@ -63,11 +63,11 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
   return { finding, action: prune === undefined ? action : { ...action, prune } };
 }
 
-/** True if diverged data gets no snapshot. Never while paused: nothing would promote a replica with the better data. */
+/** True if the policy skips snapshots. Not while paused, when no failover would rescue a replica with the better data. */
 export const discardsData = ({ spec }: Pick<GroupFacts, 'spec'>): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
-/** Where a node's snapshot would go. A host that is only unreachable is waited for. */
+/** Returns the disk for the snapshot: the host's, or `pulled` without host access. undefined while the host is unusable. */
 function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
   if (host.state === 'answers') return host;
   return host.state === 'none' ? pulled : undefined;

@@ -7,14 +7,11 @@ import { isOursToStart, willRestart } from '../primary/remedy.ts';
 
 const startRedis = (node: string): Effect => ({ kind: 'startRedis', node });
 
-/** True if a node replicates from this one. A restart here may lose data, and the replica would resync and lose it too. */
+/** True if a node replicates from this one, which is then not started: it may have lost data, and a resync spreads that. */
 const hasReplica = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
-/**
- * Tells the host of each previous primary to start Redis as a standby, so that the host never lets it accept writes. Applies
- * if that Redis is down, or has refused all writes since its start. The node named `primary` is left alone.
- */
+/** Has the host of a previous primary that is down, or closed since its start, treat it as a standby and never open it. */
 export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
     .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))
@@ -22,7 +19,7 @@ export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string
     .map(({ name }) => ({ kind: 'assignStandby', node: name }));
 }
 
-/** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. Fencing is no crash. */
+/** Plans to restart each crashed Redis, subject to `spec.repair.crashedRedis` and its backoff. Skips fenced ones. */
 export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   const repairs = group.nodes
     .filter((node) => willRestart(group, node) && !isOursToStart(group, node) && !hasReplica(group, node))
@@ -31,7 +28,7 @@ export function crashedRedisStarts(group: GroupFacts): RepairPlan {
   return { actions: repairs.map(({ node }) => startRedis(node)), repairs };
 }
 
-/** Plans to start each Redis that crashed or was fenced, and a `local` one that never ran. An operator's stop stands. */
+/** Plans to start each Redis that crashed, was fenced, or is `local` and never ran. Never undoes an operator's stop. */
 export function redisStarts(group: GroupFacts): RepairPlan {
   const dueNodes = group.nodes.filter((node) => isOursToStart(group, node) && !hasReplica(group, node));
   const { actions, repairs } = crashedRedisStarts(group);

@@ -1,3 +1,4 @@
+/** A last check of the plan, whichever planner made it: no action may let a resync destroy data that is not preserved. */
 import type { Effect, EffectOf } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -8,10 +9,7 @@ import { withoutDependents } from './action-order.ts';
 import type { Plan } from './plan.ts';
 import { preserveStep } from './preserve.ts';
 
-/**
- * Drops from a plan each action that could make a node lose data in a resync, and the actions that depend on it. Checks
- * REPLICAOF (`repoint`), forced resyncs and `admitReplicas`, which enables the ACL user that a replica needs to sync.
- */
+/** Drops each unsafe REPLICAOF (`repoint`), forced resync or admission of a replica, and the actions that depend on it. */
 export function withSafeResyncs(group: GroupFacts, plan: Plan): Plan {
   const { actions } = plan;
   const at = actions.findIndex((action, index) => !isSafe(group, action, actions, index));
@@ -44,7 +42,7 @@ function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: rea
 function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions: readonly Effect[]): boolean {
   const source = nodeOf(group, action.node);
   const isPromoted = actions.some((other) => other.kind === 'promote' && other.node === source.name);
-  // A replica passes on the data of its primary.
+  // If `source` stays a replica, a node that syncs from it gets the data of its primary, so compare with that.
   const origin = isPromoted || source.follows === undefined ? source : nodeOf(group, source.follows);
   return action.replicas
     .filter((name) => name !== origin.name && !admittedBy(source).includes(name))

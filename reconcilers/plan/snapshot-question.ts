@@ -1,7 +1,8 @@
 /**
- * Records which nodes wait for `accept-data-of` because no snapshot of their data can be preserved (the "question"). The
- * operator's annotation (the "answer") names only a node and an epoch, so this record ties it to the data that it gives up
- * (docs/design/requests.md#giving-up-a-snapshot).
+ * If no snapshot of a node's diverged data can be preserved, its resync waits for the operator's consent to lose that data.
+ * The "question" is the record of those nodes in status. The "answer" is the annotation that `accept-data-of PRIMARY` sets.
+ * An answer names only the primary and an epoch. So a question that gains a node gets a new epoch, and an earlier answer
+ * cannot give up data that the operator was not asked about (docs/design/requests.md#giving-up-a-snapshot).
  */
 import type { SnapshotQuestion } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -12,10 +13,11 @@ import { epochBeforeQuestion, epochOf, isDataAccepted, type Overrides } from '..
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Plan } from './plan.ts';
 
-/** Returns the question, without nodes now in sync. A restart of the primary voids it: the chosen data may be gone. */
+/** Returns the question, less the nodes now in sync. undefined if none is left, or the primary has changed or restarted. */
 function openQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
   const question = group.status.internal?.snapshotQuestion;
   if (question?.primary !== primary) return undefined;
+  // A restart voids the question, because the data that the operator chose to keep may be gone.
   const { runId = question.runId } = nodeOf(group, primary).data ?? {};
   const nodes = question.nodes.filter((asked) =>
     group.nodes.some(({ name, inSyncWith }) => name === asked && inSyncWith !== primary),
@@ -37,7 +39,7 @@ export function isGivenUp(group: GroupFacts, node: string, primary: string): boo
 export interface QuestionInput {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /** Everything in the operator's annotations, including expired answers. */
+  /** The operator's annotations, including expired answers. `group.overrides` omits those. */
   readonly asked: Overrides;
 }
 
@@ -50,12 +52,12 @@ export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }
     (finding) => finding?.uncopied ?? [],
   );
   const nodes = [...new Set([...(question?.nodes ?? []), ...uncopied])];
-  const hasGrown = nodes.length > (question?.nodes.length ?? 0);
+  const hasNewNode = nodes.length > (question?.nodes.length ?? 0);
   const isAnswered = asked.acceptDataOf?.epoch === epochOf(status);
   const hasExpired = uncopied.length > 0 && isAnswered && overrides.acceptDataOf === undefined;
   const runId = nodeOf(group, primary).data?.runId;
   // Ask anew only if another node has joined the question, or if the answer has expired while a node still needs it.
-  if (runId === undefined || !(hasGrown || hasExpired))
+  if (runId === undefined || !(hasNewNode || hasExpired))
     return status.internal?.snapshotQuestion === undefined
       ? status
       : withInternal(status, { snapshotQuestion: question });

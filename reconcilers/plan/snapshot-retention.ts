@@ -30,7 +30,7 @@ export function pruningFor(
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
   let missingBytes = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
   const paths: string[] = [];
-  // If the host's list is shortened, delete only from its oldest entries: the notification must name each snapshot.
+  // If the host's list omits snapshots, delete only its `oldestListed` entries: each deletion must be reported by name.
   for (const { path, bytes } of others.slice(unlistedCopies > 0 ? -oldestListed : 0).reverse()) {
     if (missingBytes <= 0) break;
     paths.unshift(path);

@@ -29,7 +29,7 @@ export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   return resumable.length === 0 ? { actions } : { actions, retryInMs: healedCheckMs };
 }
 
-/** Returns the action only if a partial resync can follow. The old connection may buffer writes that the backlog lacks. */
+/** Returns the action only if the backlog allows a partial resync, since the kill discards what the old link buffers. */
 function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Reconnect | undefined {
   const { name, replica, follows, host } = node;
   const { primary } = source;

@@ -118,7 +118,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
   };
 }
 
-/** Returns the units that an operator keeps stopped (`held`), and hung ones, which start again once they have exited. */
+/** Returns the units to stop on the primary: held ones, hung ones that are due a restart, and those we began to stop. */
 function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
   const { host, memory } = primary;

@@ -91,7 +91,7 @@ export function switchOn(
     .map(({ name: node }) => ({ kind: 'switchOn', node }));
 }
 
-/** If the fence of `node` has powered off the wrong machine (`hit`), returns the node whose fence can power that on. */
+/** If the fence of `node` powered off another machine (`hit`), picks the fence to undo that: that machine's, or this one. */
 export function switchedOffBy({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): NodeFacts | undefined {
   const hit = node.powerFence?.hit;
   if (hit?.byOrder !== true) return undefined;
@@ -127,7 +127,7 @@ export function switchOnAfterDrill(
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
   if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
-  // Do so after a failed drill, or in mid-drill if this controller never saw that primary: a failover is then unlikely.
+  // Power on after a failed drill. In mid-drill, do so only if this controller never saw the node: a failover is unlikely.
   const { redisHeardAt, hostHeardAt } = node.memory;
   const wasNeverSeen = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

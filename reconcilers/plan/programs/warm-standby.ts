@@ -1,3 +1,4 @@
+/** Preloads the programs with `standby: Warm` on each standby, where they wait at a gate until the node is promoted. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
@@ -22,10 +23,7 @@ const gateGraceMs = 5_000;
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
 
-/**
- * Preloads the programs with `standby: Warm` on each standby, where they wait at a gate until the node is promoted. Stops
- * those that run past the gate (`shutOut`), and those that are no longer wanted (`beginStop`).
- */
+/** Starts warm programs (`warmUp`). Stops those that run past their gate (`shutOut`) or are unwanted (`beginStop`). */
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
@@ -54,7 +52,7 @@ export function withWaitingRestarted(
   const stops = othersThan(group.nodes, primary).flatMap((node) =>
     unitAction('beginStop', node, unitsOn(node.host).filter(isWaiting)),
   );
-  // They may not have logged in yet. Stop them first, or a controller that dies in between would forget the restart.
+  // A waiting program may not have logged in yet. Stop first: a controller that died in between would forget the stop.
   return [...stops, ...rotation];
 }
 
@@ -80,7 +78,7 @@ function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate
   if (gate !== 'closed' || state !== 'running') return false;
   const { startupSeconds = defaultStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
-  // The process did wait at first. Count from when it went on, although nobody had opened its gate.
+  // A process that was seen at its gate gets `gateGraceMs` from when it left. Any other gets `startupSeconds`.
   if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   const since = run === undefined ? group.now : processSince(run);
   return observedMs(group, since) > startupSeconds * 1000;

@@ -1,5 +1,4 @@
 /** Records in status the user's Redis settings that the controller has overridden, so that they can be restored. */
-
 import type { Status } from '../../../crd/status.ts';
 import { withInternal } from '../../facts/internal.ts';
 import { isSame } from '../../facts/is-same.ts';
@@ -22,7 +21,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/** Returns the temporary overrides. `raisedBuffer` and `raisedBacklogs` win, as releases up to 0.3.0 update only those. */
+/** Returns the temporary overrides. Their copies in the legacy fields win, as releases up to 0.3.0 update only those. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const fromLegacy = (
     name: string,

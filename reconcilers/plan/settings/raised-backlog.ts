@@ -1,5 +1,4 @@
 /** Decides when and how far to raise `repl-backlog-size`, so that a switchover or a restore needs no full resync. */
-
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
@@ -38,7 +37,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   return withTemporaryValues(status, [...temporaryValues(status), record]);
 }
 
-/** Returns the new primary's backlog size. If it is too small, `holdsWrites` pauses writes until the old one connects. */
+/** Returns the handover's raised backlog. If the backlog is too small, writes stay paused until the old primary connects. */
 export function streamOptions(
   group: GroupFacts,
   to: NodeFacts,

@@ -1,4 +1,7 @@
-/** Decides when to set `repl-diskless-sync-delay` to 0 for a while, so that a full resync starts at once. */
+/**
+ * Decides when to set `repl-diskless-sync-delay` to 0 for a while, so that a full resync starts at once. The delay lets more
+ * replicas join one transfer, and leaves time to promote an unguarded replica before a restarted primary wipes it.
+ */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import { isLarge } from '../../facts/replication/restoring.ts';
@@ -6,7 +9,7 @@ import { admittedBy, isGuarded } from '../../facts/replication/resync-guard.ts';
 
 export const syncDelay = 'repl-diskless-sync-delay';
 
-/** True if the delay can be 0 now. It only gathers further replicas, and protects those that need no permission to sync. */
+/** True if the delay can be 0 now. A value in the spec is never overridden. */
 export const isDelayUseless = (group: GroupFacts, source: NodeFacts): boolean =>
   !Object.hasOwn(group.spec.redis.config, syncDelay) &&
   (awaitsUndoBackup(group, source) || hasAllReplicasWaiting(group, source));
@@ -18,7 +21,7 @@ function awaitsUndoBackup({ status }: GroupFacts, source: NodeFacts): boolean {
   return restore.before === undefined && restore.failure === undefined && isGuarded(source);
 }
 
-/** True if a large full resync is due, and every other node is connected and has our permission to sync (an ACL user). */
+/** True if a large full resync is due, and every other node is already connected, guarded and admitted. */
 function hasAllReplicasWaiting({ nodes }: GroupFacts, source: NodeFacts): boolean {
   const { name, primary } = source;
   if (primary === undefined || primary.isSaving === true || !isLarge(primary.usedMemoryBytes)) return false;

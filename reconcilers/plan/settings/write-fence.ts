@@ -2,7 +2,6 @@
  * Sets and lifts the write fence: `min-replicas-to-write`, with which an isolated primary refuses the writes that a
  * failover would lose (docs/design/fencing.md#write-fencing). The `closed…` values are so high that all writes are refused.
  */
-
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import {
   awakeFence,
@@ -37,7 +36,7 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
   return isReplaceable && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/** True if a failover could use the write fence. False if the replica is about to stop, so that the fence is off by then. */
+/** True if a standby could take over, so that the write fence is of use. Turns false before the last standby stops. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
   const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
@@ -75,7 +74,7 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   return unreachedNode(othersThan(group.nodes, node)) !== undefined;
 }
 
-/** Suspends the fence (`min-replicas-max-lag 0`, "dormant") while the node's watchdog can reactivate it, or ends that. */
+/** Makes the fence dormant (`min-replicas-max-lag 0`: Redis ignores it) if the watchdog can wake it, and otherwise awake. */
 export function dormancyChange(node: NodeFacts, isReplaceable: boolean): Effect[] {
   const { name, primary } = node;
   // An active fence would refuse writes as soon as the standby's link closes, before the controller can lift it.
