@@ -1,4 +1,5 @@
 /** Merges one failure's notifications for people into a start, updates and a summary (docs/design/status.md#incidents). */
+
 import type { Incident } from '../../crd/status/notice-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';

@@ -1,4 +1,5 @@
 /** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
+
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Reminders } from '../../crd/status/internal-status.ts';

@@ -1,4 +1,5 @@
 /** Blocks a failover to a standby that lacks writes which the primary saved at a clean stop (docs/design/failover.md). */
+
 import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';

@@ -1,4 +1,5 @@
 /** Writes a restore's outcome to status. Nodes left with the wrong data are "sidelined": unused until they resync. */
+
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';

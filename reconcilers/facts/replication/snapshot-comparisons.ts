@@ -1,4 +1,5 @@
 /** Decides whether a preserved snapshot (diverged data, saved before a resync) has data that the primary lacks. */
+
 import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
 import { outweighsPrimary, type SnapshotContent } from '../../lineage/content.ts';

@@ -1,4 +1,5 @@
 /** Records in status the user's Redis settings that the controller has overridden, so that they can be restored. */
+
 import type { Status } from '../../../crd/status.ts';
 import { withInternal } from '../../facts/internal.ts';
 import { isSame } from '../../facts/is-same.ts';

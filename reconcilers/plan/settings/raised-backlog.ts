@@ -1,4 +1,5 @@
 /** Decides when and how far to raise `repl-backlog-size`, so that a switchover or a restore needs no full resync. */
+
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';

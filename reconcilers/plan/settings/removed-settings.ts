@@ -1,4 +1,5 @@
 /** Reports settings that were removed from `spec.redis.config`, but that Redis still has. */
+
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';

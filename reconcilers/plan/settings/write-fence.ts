@@ -2,6 +2,7 @@
  * Sets and lifts the write fence: `min-replicas-to-write`, with which an isolated primary refuses the writes that a
  * failover would lose (docs/design/fencing.md#write-fencing). The `closed…` values are so high that all writes are refused.
  */
+
 import type { Action, Effect, EffectOf } from '../../action.ts';
 import {
   awakeFence,
