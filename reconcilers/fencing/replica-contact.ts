@@ -64,7 +64,7 @@ export function missingNode(others: readonly NodeFacts[]): string | undefined {
 }
 
 /** A weaker `missingNode`, only for `fencing: BestEffort`: it also takes a refused connection to mean that Redis exited. */
-export const unreachedNode = (others: readonly NodeFacts[]): string | undefined =>
+export const bestEffortMissingNode = (others: readonly NodeFacts[]): string | undefined =>
   missingNode(others.filter(({ redis }) => redis.state !== 'refused'));
 
 type Known = Reception[string];

@@ -15,7 +15,7 @@ import {
   refusesWritesInMs,
 } from '../fencing/lease.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
-import { lastReplicaContact, missingNode, unreachedNode } from '../fencing/replica-contact.ts';
+import { bestEffortMissingNode, lastReplicaContact, missingNode } from '../fencing/replica-contact.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { Finding } from '../reasons.ts';
 import { Reason } from '../reasons.ts';
@@ -61,7 +61,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.
   const isAssumedFenced =
     group.spec.failover.fencing === 'BestEffort' &&
-    (need === 'units' || unreachedNode(othersThan(group.nodes, from)) === undefined);
+    (need === 'units' || bestEffortMissingNode(othersThan(group.nodes, from)) === undefined);
   const mayPromote = isAssumedFenced || isOnlyUnits || hasExpired || refusalInMs === 0;
   if (mayPromote) return { ...noActions, power };
   const waitsFor =
@@ -87,7 +87,7 @@ function noProofFinding(group: GroupFacts, from: NodeFacts): Finding {
 
 function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
   if (spec.failover.fencing === 'BestEffort')
-    return `it may still take writes: ${unreachedNode(othersThan(nodes, from))} does not answer either and may still be its replica`;
+    return `it may still take writes: ${bestEffortMissingNode(othersThan(nodes, from))} does not answer either and may still be its replica`;
   if (!hasWatchdog(from)) return 'nothing proves that it is off';
   const missing = missingNode(othersThan(nodes, from));
   if (missing !== undefined)

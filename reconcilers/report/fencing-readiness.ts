@@ -11,7 +11,7 @@ import { isDependable } from '../facts/power-fence.ts';
 import { isWriteFenceUseful } from '../fencing/isolated-writes.ts';
 import { hasWatchdog, mayWriteAfterExpiry } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
-import { missingNode, unreachedNode } from '../fencing/replica-contact.ts';
+import { bestEffortMissingNode, missingNode } from '../fencing/replica-contact.ts';
 import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
 import { fenceFault } from '../findings/power-fences.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
@@ -35,7 +35,7 @@ export const missingFencing: Check<Place> = ({ group, node }) => {
 
 /** Even BestEffort waits while an unreachable node may be the primary's replica. With two nodes, no successor is left. */
 function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
-  const unreachable = nodes.length > 2 ? unreachedNode(othersThan(nodes, node)) : undefined;
+  const unreachable = nodes.length > 2 ? bestEffortMissingNode(othersThan(nodes, node)) : undefined;
   if (unreachable === undefined) return undefined;
   const message = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${unreachable} does not answer and might still be its replica. Bring ${unreachable} back, or remove it from spec.nodes.`;
   return { reason: Reason.FencingMissing, subject: unreachable, message };

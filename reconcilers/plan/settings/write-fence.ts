@@ -22,7 +22,7 @@ import { mayBeDormant } from '../../facts/last-seen.ts';
 import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
 import { isWriteFenceUseful, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { hasWatchdog } from '../../fencing/lease.ts';
-import { unreachedNode } from '../../fencing/replica-contact.ts';
+import { bestEffortMissingNode } from '../../fencing/replica-contact.ts';
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
 
@@ -72,7 +72,7 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
   const node = nodeOf(group, action.node);
   if (node.primary === undefined || hasWatchdog(node) || !canBeReplaced(group, node)) return false;
-  return unreachedNode(othersThan(group.nodes, node)) !== undefined;
+  return bestEffortMissingNode(othersThan(group.nodes, node)) !== undefined;
 }
 
 /** Makes the fence dormant (`min-replicas-max-lag 0`: Redis ignores it) if the watchdog can wake it, and otherwise awake. */

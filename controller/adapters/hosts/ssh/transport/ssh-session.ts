@@ -7,7 +7,7 @@ import type { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { Deadline } from '../../../time/deadline.ts';
 import { firstSettled } from '../../../time/first-settled.ts';
 import { onBeat } from '../../../time/shared-beat.ts';
-import { type Answer, HeldProgram } from '../held-program.ts';
+import { type Answer, HeldChannel } from '../held-channel.ts';
 import { remoteText } from '../remote-text.ts';
 
 export interface Command {
@@ -51,13 +51,13 @@ const runTrips = 6;
 /**
  * Runs commands over one authenticated SSH connection, and closes it when the host goes quiet. It never reconnects.
  * `run` opens a channel for each command. `ask` and `runHeld` reuse the held channel, which is kept open with
- * `understudy-node serve` running on it. Its class, `HeldProgram`, is unrelated to the spec's programs and holds.
+ * `understudy-node serve` running on it.
  */
 export class SshSession {
   readonly #ssh: NodeSSH;
   readonly #socket: Socket;
   readonly #channels = new PQueue({ concurrency: maxChannels });
-  readonly #heldProgram: HeldProgram;
+  readonly #heldChannel: HeldChannel;
   readonly #roundTrip: RoundTrip;
   #hasTimedOut = false;
   /** Resolves when the connection has ended, whoever ended it. */
@@ -72,7 +72,7 @@ export class SshSession {
     this.#roundTrip = roundTrip;
     this.#ssh = ssh;
     this.#socket = socket;
-    this.#heldProgram = new HeldProgram(ssh);
+    this.#heldChannel = new HeldChannel(ssh);
     this.ended = new Promise((resolve) => {
       const end = () => {
         this.isOpen = false;
@@ -111,12 +111,12 @@ export class SshSession {
    * Returns undefined if this connection cannot have a held channel. Never rejects.
    */
   ask(query: string, command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#useHeld(limitMs, (deadline) => this.#heldProgram.ask(query, command, deadline));
+    return this.#useHeld(limitMs, (deadline) => this.#heldChannel.ask(query, command, deadline));
   }
 
   /** Sends a command on the held channel. Returns undefined, and sends nothing, unless that is open and ready. */
   runHeld(command: string, limitMs: number): Promise<Ran | undefined> {
-    return this.#useHeld(limitMs, (deadline) => this.#heldProgram.runCommand(command, deadline));
+    return this.#useHeld(limitMs, (deadline) => this.#heldChannel.runCommand(command, deadline));
   }
 
   async #useHeld(
@@ -204,7 +204,7 @@ export class SshSession {
         // OpenSSH counts a session until its process has exited, so one that timed out may be in the way.
         if (this.#hasTimedOut && this.#channels.pending <= 1) this.close();
         if (!this.isOpen) return lost('the connection was lost');
-        this.#heldProgram.makeRoom();
+        this.#heldChannel.makeRoom();
         await delay(Math.min(retryMs, deadline.left));
         if (deadline.left > 0) continue;
         return lost('the host opens no further session on the connection');
@@ -274,7 +274,7 @@ export class SshSession {
    */
   #noteTimeout(bytesBefore: number): void {
     this.#hasTimedOut = true;
-    const isOnlySlow = this.#heldProgram.isInUse && this.#socket.bytesRead > bytesBefore;
+    const isOnlySlow = this.#heldChannel.isInUse && this.#socket.bytesRead > bytesBefore;
     if (!isOnlySlow && this.#channels.pending <= 1) this.close();
   }
 }

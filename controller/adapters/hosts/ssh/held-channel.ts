@@ -12,7 +12,7 @@ interface Starting {
 type Reply = Answer | 'late' | 'starting' | undefined;
 
 /** Keeps `understudy-node serve` running on one SSH channel (the "held channel"), so that a call needs no new session. */
-export class HeldProgram {
+export class HeldChannel {
   readonly #ssh: NodeSSH;
   #channel: QueryChannel | undefined;
   /** Set until the script first replies in time. Until its `limit`, a timeout leaves the channel open for a slow start. */
