@@ -274,7 +274,6 @@ export const refused = (reason: string, message: string): Failure => ({ kind: 'r
 
 export const unknown = (message: string): Failure => ({ kind: 'unknown', reason: 'OutcomeUnknown', message });
 
-/** A part of a plan, and the repairs among its actions. */
 export interface RepairPlan {
   readonly actions: readonly Effect[];
   readonly repairs: readonly Repair[];

@@ -13,7 +13,6 @@ export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;
 }
 
-/** The error for a file that a command could not write. */
 export const writeFailure = (file: string, cause: unknown): UnderstudyError =>
   new UnderstudyError(
     'EditFailed',

@@ -77,7 +77,5 @@ export const drillsStatus = z
   .describe('Drills: deliberate failures and switchovers');
 
 export type Drills = z.infer<typeof drillsStatus>;
-/** A drill in progress. */
 export type Drill = NonNullable<Drills['open']>;
-/** A finished drill. */
 export type DrillRecord = NonNullable<Drills['last']>;

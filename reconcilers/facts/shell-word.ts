@@ -3,7 +3,6 @@ export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** A command for a remote shell, with every argument quoted. */
 export const shellCommand = (args: readonly string[]): string => args.map(shellQuote).join(' ');
 
 /** One argument for display, quoted only if necessary. */

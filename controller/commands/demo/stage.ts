@@ -24,7 +24,6 @@ export interface Stage {
   /** The address of the controller's web UI. */
   readonly page: { readonly port: number; readonly url: string };
   readonly address: Readonly<Record<NodeName, Required<RedisAddress>>>;
-  /** Returns the folder of a node's unit files. */
   units(node: NodeName): string;
 }
 

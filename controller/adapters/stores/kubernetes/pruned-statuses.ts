@@ -46,7 +46,6 @@ export class PrunedStatuses {
   }
 }
 
-/** Returns the path of the first field of `whole` that `part` lacks. */
 function missingIn(whole: unknown, part: unknown, path: string): string | undefined {
   if (part === whole || whole === undefined) return undefined;
   if (part === undefined) return path;

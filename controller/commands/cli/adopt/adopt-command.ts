@@ -89,7 +89,6 @@ export async function givenPassword(file: string | undefined): Promise<string | 
   return (await resolveSecret({ file }, use, { env: process.env, folder: process.cwd() })).reveal();
 }
 
-/** The arguments of this command, to repeat it. */
 function argumentsOf(options: AdoptOptions): string[] {
   const { file, places, name, namespace, kubeconfig, context, as, identity, port, passwordFrom } = options;
   const user = as === 'root' ? undefined : as;

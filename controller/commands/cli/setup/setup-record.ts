@@ -22,7 +22,6 @@ const schema = z.object({
   enabled: z.array(z.string()),
   /** Programs that the first setup found disabled on every node. */
   disabled: z.array(z.string()).default([]),
-  /** The programs of the last setup. */
   programs: z.array(z.string()).default([]),
   /** The nodes of the last setup, and removed ones that it could not reach. Older records have only `logins`. */
   nodes: z.array(node).optional(),
