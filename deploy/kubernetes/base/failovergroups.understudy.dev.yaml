@@ -3755,7 +3755,7 @@ spec:
                                 format: int64
                                 minimum: 0
                           replaces:
-                            description: The notification that it updates
+                            description: The notification it updates
                             type: object
                             required:
                               - kind
@@ -3801,10 +3801,10 @@ spec:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                     troubles:
-                      description: Active problems. Webhooks have entries of their own
+                      description: The alerts. Webhooks have separate entries
                       type: array
                       items:
-                        description: An active problem. Sinks are notified if it persists
+                        description: "An alert: a problem that sinks are notified of if it lasts, and again when it is resolved"
                         type: object
                         required:
                           - subject
@@ -3816,37 +3816,37 @@ spec:
                             description: Identifies the problem
                             type: string
                           reason:
-                            description: Reason of the finding that is its cause. Empty once that is gone
+                            description: Reason of the finding that causes it. Empty while a sent alert is clearing
                             type: string
                           since:
-                            description: Timestamp (RFC 3339, UTC)
+                            description: When the problem began. Until it is sent, a long gap moves this time forward
                             type: string
                           reasonSince:
-                            description: Timestamp (RFC 3339, UTC)
+                            description: Start of the grace period before the first notification, or an update
                             type: string
                           wellSince:
-                            description: When it was resolved. If it recurs soon, the durations add up
+                            description: Since when the problem has been gone. Removed if it returns
                             type: string
                           toldReason:
-                            description: The findings in the last notification, the cause first
+                            description: REASON/SUBJECT of each finding last sent, the cause first
                             type: string
                           told:
-                            description: Sinks that were notified
+                            description: Sinks that were notified, and so get its resolution
                             type: array
                             items:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                           ofIncident:
-                            description: It is resolved with the summary of the incident
+                            description: It reported a failure, so the incident summary resolves it
                             type: boolean
                           summarised:
-                            description: Sinks that got it with the summary of an incident
+                            description: Sinks that got it in an incident summary instead
                             type: array
                             items:
                               description: "Name of a sink: an entry of spec.notify"
                               type: string
                           as:
-                            description: The notification that they received
+                            description: The last firing notification. Absent until the first one is queued
                             type: object
                             required:
                               - kind
@@ -3901,16 +3901,16 @@ spec:
                         - sinks
                       properties:
                         since:
-                          description: Timestamp (RFC 3339, UTC)
+                          description: When the failure began
                           type: string
                         wellSince:
-                          description: Since when everything has worked again
+                          description: Since when everything has worked again. The summary waits on this
                           type: string
                         lastTime:
-                          description: Its latest notification
+                          description: When people were last notified of it
                           type: string
                         happened:
-                          description: What its summary lists
+                          description: Titles of its first events, for the summary
                           type: array
                           items:
                             description: What happened
@@ -4040,7 +4040,7 @@ spec:
                                 description: The program, or one argument
                                 type: string
                       cause:
-                        description: REASON/SUBJECT of the finding that it follows from, which has the advice
+                        description: REASON/SUBJECT of the finding that causes it and has the advice
                         type: string
                       condition:
                         description: The condition that it keeps from being True
@@ -5164,7 +5164,7 @@ spec:
                             format: int64
                             minimum: 0
                     nameOwners:
-                      description: Who has the names by which clients would ask for this group
+                      description: Which group owns each name by which clients would ask for this group
                       type: array
                       items:
                         description: One name
@@ -5291,7 +5291,7 @@ spec:
                           description: The uptime at which its watchdog last closed Redis, or 0
                           type: number
                     incident:
-                      description: The rest of notices.incident
+                      description: Further fields of the incident in notices.incident
                       type: object
                       properties:
                         atLeast:
@@ -5320,7 +5320,7 @@ spec:
                         - sinks
                       properties:
                         sinks:
-                          description: When each sink was last reminded, or else got its first problem
+                          description: "When each sink was last reminded. Before its first reminder: when its first problem was recorded"
                           type: array
                           items:
                             description: One sink
