@@ -48,13 +48,11 @@ export interface Decision {
   readonly lookAgainInMs?: number;
 }
 
-/**
- * The steps that advance long-running work in status. Each sees the result of the one before, so of two conflicting requests
- * in one pass, the earlier step wins. A backup comes early because it has begun already, outside the loop.
- */
+/** The steps that advance long-running work in status, in order. Of two conflicting requests, the earlier step wins. */
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withKeyCollapse,
+  // A backup comes early because it has begun already, outside the loop.
   withBackup,
   withReleasedNodes,
   withRestore,
@@ -127,6 +125,7 @@ function buildDecision(
   // If lifting the write fence risks a split brain, first write status, even unchanged, to prove this controller leads.
   const needsStore =
     situation.isElected === true && duePlan.actions.some((action) => isRiskyLift(group, action));
+  // Only a recorded change makes another controller rely on the write fence. Without one, the lift need not wait for status.
   const mayPrecede = !needsStore && hasStablePrimary(situation, status);
   const earlyLift = duePlan.actions.filter((action) => action === plan.lift && mayPrecede);
   const rest = duePlan.actions.filter((action) => !earlyLift.includes(action));
@@ -144,10 +143,7 @@ function buildDecision(
   };
 }
 
-/**
- * True if the primary and the epoch stay the same in this pass, and status certainly has no open change. Its write fence
- * can then be lifted before status is written: only a recorded change makes another controller rely on that fence.
- */
+/** True if the primary and the epoch stay the same in this pass, and status certainly has no open change. */
 const hasStablePrimary = ({ status: before, memory }: Situation, after: Status): boolean =>
   before.currentPrimary === after.currentPrimary &&
   epochOf(before) === epochOf(after) &&

@@ -136,13 +136,11 @@ function lastReplyIfDown(node: NodeFacts): number | undefined {
   return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
-/**
- * Marks a fence that called a running node "off" as `Wrong`. If another node went down at that time, it is `Misdirected`
- * instead: it probably watches that node, and would seem to work again once that node is back.
- */
+/** Marks a fence that called a running node "off" as `Wrong`, or as `Misdirected` if another node went down then. */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isFenceInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;
+  // The fence probably watches that other node, and would seem to work again once that node is back.
   const realTarget = othersThan(nodes, node).find((other) => (lastReplyIfDown(other) ?? since) > since);
   if (realTarget !== undefined)
     return misdirected(fence, realTarget, fence.order?.up.includes(realTarget.name) === true);

@@ -42,6 +42,7 @@ export function renewals(
     const isArmed = recordedLease !== undefined && recordedLease.state !== 'absent';
     const needsRenewal = isArmed || (isWanted && canArm);
     const remembered = nodeMemory(memory, name);
+    // A replaced primary's lease must run out, so that its watchdog closes that Redis even if the controller cannot.
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from that probe.
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
@@ -84,10 +85,7 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
 export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | undefined): boolean =>
   knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
 
-/**
- * True for a previous primary that has not been seen as a replica since. Its lease must run out, so that its watchdog closes
- * that Redis even if the controller cannot. False in a paused group, where the operator manages the roles.
- */
+/** True for a previous primary that has not been seen as a replica since. False while paused: roles are manual then. */
 function mayBeReplacedPrimary(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
@@ -113,14 +111,12 @@ export function hasWatchdog({ recorded }: NodeFacts): boolean {
   return recorded?.lease !== undefined && recorded.lease.state !== 'absent';
 }
 
-/**
- * True if Redis has restarted while its host was unreachable, so that no watchdog may be there to close it. A watchdog dies
- * with its machine, as the units do, and only a renewal restarts it. A host that answers reports its watchdog itself.
- */
+/** True if Redis has restarted while its host was unreachable. A host that answers reports its watchdog itself. */
 export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
   // `lease.runId` is the `run_id` that Redis had when the watchdog was last seen.
   const hasRestarted = data !== undefined && data.runId !== recorded?.lease?.runId;
+  // The machine may have rebooted. That kills the watchdog and the units, and only a renewal starts the watchdog again.
   return hasRestarted || memory.mayLackWatchdog;
 }
 

@@ -35,16 +35,14 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
   return Math.max(0, Math.min(end, wroteUntil(from, group)) - since);
 }
 
-/**
- * Like `wroteUntil`, but also trusts `master_link_down_since_seconds`, which is right however late a replica is probed.
- * That depends on the replica's wall clock, so the result may qualify a node for promotion, but is no fencing proof.
- */
+/** Like `wroteUntil`, but also trusts when replicas say they lost the link. Fit to qualify a candidate, not for fencing. */
 export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   const { now } = group;
   const { replicaContact, exitedSince } = from.memory;
   if (replicaContact === undefined) return now;
   const contacts = Object.entries(replicaContact).map(([name, { until }]) => {
     const { follows, replica } = group.nodes.find((node) => node.name === name) ?? {};
+    // `master_link_down_since_seconds` is right however late the replica is probed, but depends on its wall clock.
     const downSeconds = follows === from.name && replica?.link === 'down' ? replica.linkDownSeconds : 0;
     return Math.min(until, now - (downSeconds ?? 0) * 1000 + roundingMs);
   });

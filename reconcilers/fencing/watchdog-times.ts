@@ -1,26 +1,26 @@
-/** Computes how long a node's watchdog may need to stop writes and programs, and the worst downtime that results. */
+/**
+ * Bounds how long an isolated primary may still accept writes and run programs. Its lease expires once the controller's
+ * last renewal and the last extension by a replica have both run out. Worked example: docs/design/fencing.md#timeline.
+ */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { LeaseClosing, Status } from '../../crd/status.ts';
 import { maxProbeGapMs } from '../facts/memory.ts';
 import { isDependable } from '../facts/power-fence.ts';
 
-/** The longest times (ms) that the steps of a node's watchdog (deploy/node/watchdog) can take. */
+/** Upper bounds (ms) for a node's watchdog (deploy/node/watchdog). The proofs in lease.ts wait at least this long. */
 export const leaseTimes = {
   /** The node's clock may be slower by this much during a lease. */
   slackMs: 1_000,
-  /** A replica's acknowledgement extends a short lease, one no longer than `heardMs`, by this much. */
+  /** How far a replica extends a short lease, one of at most `heardMs`. No lease is shorter than this. */
   shortExtensionMs: 5_000,
-  /** A replica or a controller that was heard this long ago may count as connected. */
+  /** How far a replica extends a long lease. Also how long Redis may be left open after the controller last reached it. */
   heardMs: 7_000,
-  /** Only older scripts: the time between two checks, by which they may notice the end late. */
+  /** An older node script checks the lease only this often, so it may notice the expiry this late. */
   pollMs: 2_000,
   /** Units that have not stopped by then are killed, unless the spec says sooner. */
   stopDeadlineMs: 3_000,
   killMs: 1_000,
-  /**
-   * From expiry to the SIGTERM of a Redis that cannot be made to refuse writes, if every command before that times out. If
-   * Redis rejects the watchdog's connection, it takes little more than a second.
-   */
+  /** From expiry to the SIGTERM of a Redis that cannot be closed, if every call times out. About 1 s if it rejects them. */
   redisStopMs: 10_000,
   /**
    * A renewal keeps the watchdog from activating a dormant write fence for this long. The last one is sent at most
@@ -34,20 +34,22 @@ export const killAfterSecondsOf = ({ killAfterSeconds }: FailoverGroupSpec['fail
 
 export interface Watchdog {
   readonly seconds: number;
-  /** Absent: an older script, which counts any acknowledgement, even one that proves no round trip. */
+  /** The time from expiry until the programs are killed. An older node script reports none, and is recognised by that. */
   readonly killAfterSeconds?: number | undefined;
   /** Set if Redis may reject the watchdog's connection. Says whether the watchdog can stop that Redis instead. */
   readonly closing?: LeaseClosing | undefined;
 }
 
-/** Older scripts count a replica as attached for this long (ms) after its last acknowledgement. */
+/** A replica that acknowledged at most this long (ms) before the renewal expired may count as attached at expiry. */
 const attachedMs = 3_000;
 
-/** How long (ms) a watchdog extends the lease after a replica's last acknowledgement. `endsAt`: the renewal's expiry. */
+/** How far (ms) past `heardAt` a replica that was heard then may extend the lease. `endsAt`: when the renewal expires. */
 export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
+  // This bounds `end_of_extension` in deploy/node/watchdog/extension.sh (docs/design/fencing.md#length-of-an-extension).
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
+  // The usual extension could outlast a short lease, and so delay a failover. An older script has no shorter one.
   if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
-  // A replica that was connected at expiry may be restarting while the controller is away, so it gets a whole lease.
+  // Once the renewal has expired, only the replica keeps the primary running. It gets a whole lease, enough for a restart.
   const outlivedLease = heardAt + attachedMs >= lease.endsAt;
   // safeguard: replica-patience
   return outlivedLease ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
@@ -63,9 +65,12 @@ export function endingMs({ killAfterSeconds }: Watchdog): number {
 export const closingMs = (watchdog: Watchdog): number =>
   Math.max(endingMs(watchdog), watchdog.closing === undefined ? 0 : leaseTimes.redisStopMs);
 
-/** How long (ms) after a partition the lease proves that Redis refuses writes. */
+/** Forecasts `refusesWritesAt` (lease.ts): how long (ms) after a partition Redis has certainly been closed. */
 export function refusalByLeaseMs(watchdog: Watchdog): number {
+  // The first probe that fails may still deliver its renewal. A replica's extension ends within the maximum below.
   const renewalMs = probeMs + watchdog.seconds * 1000 + leaseTimes.slackMs;
+  // The watchdog also leaves Redis open while the controller seems connected. That is at most `heardMs` from the last
+  // probe that reached Redis, which may be up to `maxProbeGapMs` after the time from which Redis counts as down.
   return Math.max(renewalMs, maxProbeGapMs + leaseTimes.heardMs) + closingMs(watchdog);
 }
 
@@ -108,6 +113,7 @@ export function worstDowntime(
 function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
   const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
   if (watchdog.killAfterSeconds !== undefined) return promotionMs;
-  // The wait for an older script begins again when its replica is promoted.
+  // An older script counts acknowledgements even over a one-way link, so a replica may extend the lease until it is
+  // promoted. The zeros say that the replica was heard as the renewal expired, which gives the longest extension.
   return promotionMs + leaseExtensionMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);
 }

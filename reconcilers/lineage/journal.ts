@@ -37,13 +37,14 @@ interface LoadedRange {
   readonly max: Position;
 }
 
+/** Bounds what a start has loaded: by the RDB's header, and after a clean stop also by the ID that Redis stopped with. */
 export function loadedRangeAt(journal: Journal, start: Start): LoadedRange | undefined {
   const { header, isClean } = start;
   const stop = journal[journal.indexOf(start) - 1];
   if (!isClean || stop?.event !== 'stop') return header && { min: header, max: header };
   const { replicationId, role } = stop;
   const wholeStream = { replicationId, offset: endOfHistory };
-  // Only its primary adds writes under a replication ID. A replica may have been flushed while it kept the ID.
+  // A primary had every write of its ID. A replica may have been flushed while it kept the ID, so only the header counts.
   return { min: role === 'primary' ? wholeStream : header, max: header ?? wholeStream };
 }
 

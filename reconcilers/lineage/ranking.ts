@@ -124,27 +124,30 @@ function hasBranchedEarlier({ recordedId, maxLagBytes }: Past, server: Server, p
   return kept.offset - left.offset > (server.role === 'primary' ? maxLagBytes : 0);
 }
 
-/** Estimates from key counts and AOF sizes whether the standby is ahead, when replication IDs cannot relate the two. */
+/** Estimates whether the standby has data that the restarted primary lost, when replication IDs cannot relate the two. */
 function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, primary: Server): boolean {
   const { data, content, recorded } = standby;
   const wasInSync = recorded?.inSync === true;
+  // The standby was in sync and the primary has accepted no write, so any difference in their keys is from the restart.
   const differsSinceStart =
     wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
   const hasExtraKeys =
     wasInSync &&
     (hasMoreKeys(data, primary, 2) || (differsSinceStart && lacksNonTtlKeys(primary, data, content)));
   const isUnrelated = !hasRecordedId(past, data);
-  // If the standby has restarted too, either node may have lost the last writes.
+  // If the standby has restarted too, either may have lost writes. The one that seems to have lost less wins.
   const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
   if (isUnrelated) return hasExtraKeys;
-  // Several restarts from an RDB hide the old ID, but offsets continue. So the primary seems to have loaded enough.
+  // The standby has the recorded ID, so from here on it wins unless something suggests that the primary lost nothing.
+  // One sign is an RDB that reaches the standby's offset: several restarts hide the old ID, but offsets continue.
   // safeguard: further-offset
   if (branchOf(primary).offset >= data.offset) return false;
+  // An empty standby wins only if the primary seems to have lost deletions, and no resync may have flushed the standby.
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
   if (hasExtraKeys) return true;
   const surplus = appendOnlySurplus(past, primary, data) ?? -1;
-  // A larger AOF has writes that never reached the standby. An AOF of the expected size counts unless the keys differ.
+  // The primary wins if its AOF has more than the standby received, or exactly as much while the keys do not differ.
   // safeguard: whole-aof
   if (surplus > 0 || (surplus === 0 && !differsSinceStart)) return false;
   return true;
@@ -218,7 +221,7 @@ export function writersSince(
 
 function mayHaveWritten({ data, run, isFenced }: Incumbent, content: ContentResult | undefined): boolean {
   if (data.previousReplicationId !== undefined) return writtenSinceStart(data, run) > 0;
-  // After loading an AOF, Redis does not count writes in its offset.
+  // After loading an AOF, Redis does not count writes in its offset. So go by the key comparison, or else the write fence.
   return content?.state === 'different' ? !content.isPrimaryUnchanged : !isFenced;
 }
 

@@ -32,6 +32,7 @@ export function restartOf(before: BeforeRestart, server: Server): NonNullable<Li
   return { replicationId, offset, lostBytes: lostAtRestart(before, server), keys, ...file };
 }
 
+/** Estimates the lost bytes from the AOF's size, the RDB's offset or the key count. Losing most keys is always a loss. */
 function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (before.keys === 0 && server.keys === 0) return 0;
   const byFile = lostFromFile(before, server);
@@ -40,6 +41,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   // Redis has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
+  // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no loss.
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
   // After an old probe, the replica may have loaded an RDB of a later replication ID. Offsets continue, so compare those.
   if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))

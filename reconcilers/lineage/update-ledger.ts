@@ -159,13 +159,11 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
   return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, maxIncluded) };
 }
 
-/**
- * Returns the previous position of a primary that has merely changed its ID. Without a backlog, Redis does that when its
- * first replica connects. The data is intact: only a resync could replace it, and a promotion after one shows a previous ID.
- */
+/** Returns the old position of a primary that merely changed its ID. Without a backlog, its first replica causes that. */
 function positionBeforeNewId(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;
   const position = run?.runId === runId ? run.position : undefined;
+  // Only a resync could replace the data of the same process, and a promotion after one would show a previous ID.
   if (position === undefined || role !== 'primary' || previousReplicationId !== undefined) return [];
   return position.replicationId !== replicationId && position.offset <= offset ? [position] : [];
 }

@@ -8,10 +8,11 @@ import { allBytesOf, hasLostMostKeys } from './restart.ts';
 import type { Run } from './run.ts';
 
 export interface Verdict {
+  /** `whole`: the server provably has every write. `unknown`: no loss shows, but nothing rules one out. */
   readonly kind: 'whole' | 'lacksWrites' | 'unknown';
   /** A lower bound for the missing bytes. */
   readonly bytes: number;
-  /** The evidence. Only `history` (IDs and offsets) is proof. File sizes and key counts cannot rule a loss out. */
+  /** The evidence: IDs and offsets, a restart's estimate (restart.ts), or key counts. Only `history` rules a loss out. */
   readonly by: 'history' | 'files' | 'keys';
 }
 
@@ -49,32 +50,33 @@ export interface OldPrimary {
   readonly run?: Run | undefined;
 }
 
-/** Counts what `successor` lacks of the old primary's last probe and, if that node is back, of its files and new writes. */
+/** Counts what a failover lost: by the old primary's last probe and, once it is back, by later writes that it shows. */
 export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
   const bytesLacking = (data: DataSet): number =>
     mayHaveCaughtUp(ledger, successor, data) ? 0 : (missingBytes(ledger, data, successor) ?? 0);
   if (returned === undefined) return { bytes: bytesLacking(lastSeen), isExact: false };
   if (returned.replicationId === lastSeen.replicationId) {
-    // A Redis that restarts as a replica keeps the ID of its RDB, as if it had never died.
+    // Only a primary under the same ID is the old process, with all its writes. A restarted replica keeps its RDB's ID.
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
     return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
   }
-  // The node is back under another ID. The loss is what its old process had, by the last probe or by the RDB that it left,
-  // plus what the new process has accepted. The growth of its AOF covers both processes, so the greater figure counts.
+  // The node is back under another ID. If it has loaded an RDB, `branchOf` gives the position of that file.
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
-  // A replica continues the replication ID of its RDB, which the ledger may know although no probe saw it.
+  // A replica may have loaded an RDB of an ID that no probe saw. That counts if the ledger says it continues `lastSeen`.
   const lostAsReplica =
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
       ? extraBytesOf(compare(ledger, returned, successor))
       : 0;
-  // What the successor lacks of an earlier replication ID was lost in an earlier event.
+  // Ignore an RDB of an ID before that of `lastSeen`: what the successor lacks of it was lost in an earlier event.
   const lostInRdb =
     returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
       ? lostAsReplica
       : bytesLacking({ replicationId, offset, keys: returned.keys });
+  // The probe and the RDB show the same process, so the greater loss counts. Writes since the restart come on top.
   const ofBothProcesses = Math.max(bytesLacking(lastSeen), lostInRdb) + writtenSinceStart(returned, run);
+  // The growth of the AOF measures the writes of both processes a second time, so it is not added to that sum.
   return { bytes: Math.max(ofBothProcesses, bytesLacking(advanceByAof(lastSeen, returned))), isExact: false };
 }
 

@@ -54,14 +54,12 @@ export function unreplicatedSeconds(
   return Number.isFinite(boundMs) ? toSecondsCeil(Math.max(1, boundMs)) : undefined;
 }
 
-/**
- * Returns the old primary's last probe of the stream that the successor replicated. If the replication ID of `newest` is
- * neither in status nor the successor's, it shows a restarted process, and would hide the last writes of the one before.
- */
+/** Returns the old primary's last probe of the stream that the successor replicated. */
 function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, newest: LastSeen): LastSeen {
   const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(newest.replicationId))
     return newest;
+  // `newest` has another ID, so it shows a restarted process, and would hide the last writes of the one before.
   return endedHistories(group, from).find((one) => one.replicationId === recorded.replicationId) ?? recorded;
 }
 

@@ -94,6 +94,7 @@ function branchPoint({ startTime: time }: Transition, successor: History | undef
 export function recountLosses(group: GroupFacts): Status {
   const { status } = group;
   const { transition: open, lastTransition: last, history = [] } = status;
+  // A finished failover is recounted only while its epoch is the current one, apart from a raise by a `snapshotQuestion`.
   const change = open ?? (last?.epoch === epochBeforeQuestion(status, last?.to ?? '') ? last : undefined);
   if (change?.kind !== 'Failover' || !hasReturned(group, change)) return status;
   const { primary } = nodeOf(group, change.to);

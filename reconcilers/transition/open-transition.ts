@@ -101,15 +101,13 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
   return 'StartUnits';
 }
 
-/**
- * Returns status with a new epoch if another controller process began the open transition, or else undefined. Its
- * commands can take effect until the nodes know that epoch, so this pass only announces it and the next probe decides.
- */
+/** Returns status with a new epoch if another controller process began the open transition, or else undefined. */
 export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;
   const { transition } = status;
   if (transition === undefined || spec.paused || group.progress !== undefined) return undefined;
   // safeguard: takeover-epoch
   const epoch = highestEpoch(group) + 1;
+  // That process's commands can take effect until the nodes know this epoch. So announce it, and let the next probe decide.
   return { ...status, epoch, transition: { ...transition, epoch } };
 }

@@ -18,19 +18,19 @@ interface Loss {
   readonly lostBytes: number;
 }
 
-/**
- * Returns the writes that the recorded primary was last seen with and that `current`, the primary from now on, lacks. This
- * is a lower bound, since later writes were not seen. `cancelled` is a change of primary that was just abandoned.
- */
+/** Returns what `current`, the primary from now on, lacks of the positions at which the group's data was last seen. */
 export function lossFound(
   group: GroupFacts,
   current: NodeFacts,
+  // A change of primary that was just abandoned, and so will not count its own loss.
   cancelled?: Transition,
 ): Pick<TransitionRecord, 'lastSeen' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'> {
   const { name, primary: view } = current;
   if (view === undefined) return {};
+  // Positions of the primary that status names: `current` itself before a restart, or the node that it replaces.
   const recorded = positionsOfRecordedPrimary(group);
   const isSameNode = group.status.currentPrimary === name;
+  // Positions seen on the replicas of `current`, and its own when a cancelled failover away from it began.
   const positions = [
     ...uncountedStreams(group, name),
     ...(isBackWithNewId(current, cancelled) ? [cancelled.lastSeen] : []),
@@ -42,18 +42,20 @@ export function lossFound(
     ...positions.map((seen) => lossSince(group, seen, view, seen.offset)),
     ...(cancelled === undefined ? [] : writesOfFailedTarget(group, view, cancelled)),
   ];
+  // The losses may overlap, so only the greatest is reported. It is a lower bound, since later writes were not seen.
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
   if (greatest === undefined || greatest.lostBytes === 0) return {};
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
 }
 
-/** Returns the positions seen on the node's replicas. It omits the old primary's own stream, which the failover counts. */
+/** Returns the positions seen on the node's replicas, except one whose loss the failover to this node counts itself. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const onReplicas = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
   // Omit nothing if this node may have restarted since its promotion: the stream that it lost also branched from `lastSeen`.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
+  // Omit the old primary's present ID if that continues `lastSeen`, unless the old primary has rejoined as a replica.
   const { data, recorded } = nodeOf(group, from);
   return onReplicas.filter(
     ({ replicationId: id }) =>
@@ -73,10 +75,7 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
   );
 }
 
-/**
- * Returns what the primary (`view`) lacks of `lastSeen`. If only key counts relate the two, and it has most of the keys,
- * it is assumed to have the stream up to `assumedOffset`: all of its own, or as much as a replica can have received.
- */
+/** Returns what the primary (`view`) lacks of `lastSeen`. `assumedOffset`: how much it has if nothing shows that. */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
   // A restored node's file has the backup's offset, which inflates the estimate. Cap it at the stream since the restore.
@@ -89,6 +88,7 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, ass
       lastSeen,
       lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
     };
+  // Only key counts compare, and they show no loss. Assume that it has its own writes, and whatever replicas received.
   const isUnrelated = kind === 'unknown' && by === 'keys';
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - assumedOffset) : bytes };
 }
@@ -123,13 +123,11 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
   ];
 }
 
-/**
- * Returns an entry for `status.history` if the recorded primary restarted with older data and no other node has the rest.
- * `cancelled` is a failover to a node that still had the rest, but resynced from the older data before its promotion.
- */
+/** Returns a `status.history` entry if the recorded primary restarted with older data and no other node has the rest. */
 export function lossByRestart(
   group: GroupFacts,
   current: NodeFacts,
+  // An abandoned change, such as a failover to a node that had the rest, but resynced from the older data first.
   cancelled?: Transition,
 ): TransitionRecord | undefined {
   const { status } = group;
