@@ -35,7 +35,7 @@ async function chooseStateDir(folder: string, defaultDir: string | undefined, gi
     const warning = `The state is kept in ${folder}, where Git can delete it, because this user has no writable home directory. ${useStateDir}`;
     return { current: defaultDir ?? folder, warning: defaultDir === undefined ? warning : undefined };
   }
-  // In a container the home directory is not persistent, so it must not hold the only copy.
+  // Only systemd's StateDirectory= may hold the only copy: in a container, the home directory is not persistent.
   if (defaultDir === undefined || !process.env.STATE_DIRECTORY)
     throw new UnderstudyError(
       'BadUsage',
@@ -108,7 +108,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
           throw new UnderstudyError('BadUsage', `${dir} is not writable (${codeOf(cause)}). ${useStateDir}`, {
             cause,
           });
-        // Another user's lock file cannot be tested.
+        // This lock is optional. If its file exists but cannot be opened, ask the socket whether a controller is running.
         const exists = await succeeds(stat(join(dir, name)));
         return !(exists && (await isControllerRunning(path)));
       });

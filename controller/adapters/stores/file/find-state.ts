@@ -11,7 +11,7 @@ import { peekStatusFile, type StatusRecord, statusFileOf } from './status-file.t
 
 const claimSchema = z.object({ folder: z.string(), stateDir: z.string(), time: z.number() });
 
-/** What a controller writes into its lock files. It stays there after the controller has exited. */
+/** Tells others where a controller keeps a folder's state. It is written into the lock files, and stays after an exit. */
 export type Claim = z.infer<typeof claimSchema>;
 
 /** Reads the claims in a folder's lock files with these names, newest first. */
@@ -96,6 +96,7 @@ export async function newestRecord(
   group?: FailoverGroup,
 ): Promise<FoundRecord | undefined> {
   const siblingPath = statusFileOf(file);
+  // Beside the file, the group's name or a shared server suffices. Elsewhere, a server and a name must both match.
   const belongsToGroup = ({ path, record }: FoundRecord): boolean => {
     if (group === undefined) return true;
     const hasName = record.group === group.metadata.name;

@@ -127,10 +127,7 @@ export class GroupFile {
   }
 }
 
-/**
- * Saves the last valid text of a group's file beside its status. A controller that starts while the file is invalid uses
- * this text. Otherwise there would be no failover until somebody fixes the file.
- */
+/** Saves a file's last valid text, so that a controller that starts while the file is invalid can still fail over. */
 export class KeptText {
   readonly #file: string;
   /** The status files that may have a text beside them: the current one first, then the copy beside the file. */
@@ -146,7 +143,7 @@ export class KeptText {
     ];
   }
 
-  /** The group that was in force when the last controller exited, and no older one. Never rejects. */
+  /** The group last in force: a saved text counts only if it matches the newest status's `specHash`. Never rejects. */
   async lastValid(): Promise<FailoverGroup | undefined> {
     const newest = await newestRecord(this.#file, this.#statusFiles);
     for (const record of newest === undefined ? [] : this.#statusFiles) {

@@ -4,11 +4,10 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 export const definedTwice = (first: string, second: string, { metadata }: FailoverGroup): string =>
   `${first} and ${second} both define the group ${metadata.name}. Remove one of them.`;
 
-/** Checks that no two files of a folder define the same group. */
+/** Checks that no two files of a folder define the same group. `add` throws UnderstudyError at the second one. */
 export class GroupNames {
   readonly #files = new Map<string, string>();
 
-  /** Throws UnderstudyError if an earlier file has defined the group. */
   add(file: string, group: FailoverGroup): void {
     const first = this.#files.get(group.metadata.name);
     if (first !== undefined) throw new UnderstudyError('GroupInvalid', definedTwice(first, file, group));

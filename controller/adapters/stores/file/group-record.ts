@@ -23,7 +23,11 @@ import {
   writeStatusFile,
 } from './status-file.ts';
 
-/** Reads and writes one group's status file (its record) in the state directory, and a copy beside the group's file. */
+/**
+ * Reads and writes one group's status file (its record) in the state directory, and a copy beside the group's file.
+ * `version` is a hash of the status file's text, by which a write detects another writer. The record's `revision` says
+ * which of two copies is newer, and its `generation` counts the changes of the spec.
+ */
 export class GroupRecord {
   readonly #file: string;
   readonly #path: string;
@@ -34,7 +38,7 @@ export class GroupRecord {
   #problem: string | undefined;
   /** The record was found elsewhere, and is not in the state directory yet. */
   #isCarriedOver = false;
-  /** The only record is the copy, which cannot be read. */
+  /** No record was found, and the copy beside the group's file cannot be read. Writes are refused until it can. */
   #isCopyUnreadable = false;
   #copyStamp: unknown;
   readonly #writes = new PQueue({ concurrency: 1 });
@@ -110,7 +114,7 @@ export class GroupRecord {
       if (this.#version === unreadableVersion || Object.keys(this.#record.status).length === 0) return;
       const { status, revision } = this.#record;
       if (this.#isCarriedOver) await this.#write(status, this.#version);
-      // Under the same revision the version stays, so a pass that is under way gets no conflict.
+      // Keeping the revision gives the same text and version, so a pass that is under way gets no conflict.
       else if (stampOfSync(this.#path) === 'missing') await this.#write(status, this.#version, revision);
       else if (this.#copyPath !== undefined) await this.#repairCopy(this.#copyPath).catch(() => undefined);
     });

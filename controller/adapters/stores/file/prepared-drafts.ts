@@ -31,8 +31,9 @@ interface Draft {
 }
 
 /**
- * Replaces a file and its copy durably, with only one wait for the disk. Empty temporary files (drafts) are created and
- * synced in advance. Text synced into one survives under its name or the file's, so nothing waits for the rename.
+ * Replaces a file and its copy durably, with only one wait for the disk. `prepare` creates and syncs empty temporary files
+ * (drafts) in advance. `commit` syncs the text into them and renames them, but does not wait until the rename is durable.
+ * If a power loss undoes the rename, readers find the text in the draft (`unrenamedRecord` in find-state.ts).
  */
 export class PreparedDrafts {
   readonly #files: readonly string[];
@@ -43,7 +44,7 @@ export class PreparedDrafts {
     this.#files = copy === undefined ? [file] : [file, copy];
   }
 
-  /** Creates the empty drafts. Call it only after a successful write, since it discards earlier drafts. Never rejects. */
+  /** Creates empty drafts. Call it only after a successful write: an old draft may hold the newest text. Never rejects. */
   async prepare(): Promise<void> {
     if (this.#drafts.length > 0) return;
     this.#preparing ??= Promise.allSettled(this.#files.map(createDraft)).then((results) => {

@@ -32,7 +32,7 @@ export function requestFilesOf({ file, group, stateDirs }: RequestPlace): string
   return [...new Set([dirname(file), ...stateDirs])].map((dir) => join(dir, name));
 }
 
-/** Reads and merges all copies. `damaged`: a copy that cannot be used, if no other can. Never rejects. */
+/** Reads and merges all copies. `damaged` names an unreadable copy, but only if no copy could be used. Never rejects. */
 export async function readRequests(
   place: RequestPlace,
 ): Promise<{ overlay: Overlay; damaged: string | undefined }> {
@@ -111,7 +111,7 @@ export async function changeRequest(
   const isInUse =
     stateDir !== undefined || [lockNameOf(file), folderLockName].some((name) => existsSync(join(dir, name)));
   const isWritable = await succeeds(access(folder, constants.W_OK));
-  // A request that is only in a directory which no controller is known to read could be lost.
+  // Never store a request only in a state directory that no controller is known to read, since it could be lost.
   const place = { file, group, stateDirs: isInUse || isWritable ? [dir] : [] };
   let isChanged = false;
   const errors = await updateRequests(place, (overlay) => {

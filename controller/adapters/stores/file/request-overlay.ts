@@ -13,7 +13,11 @@ const requestSchema = z.looseObject({
 
 export const overlaySchema = z.record(z.string(), requestSchema);
 
-/** The changes that commands such as `hold` and `drain` make to the annotations of a group's file, by annotation name. */
+/**
+ * The changes that commands such as `hold` and `drain` make to a group's annotations, by annotation name. They are stored
+ * apart from the group's file. The value in force is the file's entries, minus `hidden`, plus `added`. For example, if the
+ * file says "a, b" and commands withdraw a and add c, then `hidden` is [a], `added` is [c], and "b, c" is in force.
+ */
 export type Overlay = Readonly<z.infer<typeof overlaySchema>>;
 
 const isListAnnotation = (name: string): boolean => name === holdAnnotation || name === drainAnnotation;
@@ -30,7 +34,7 @@ const entriesInFile = (group: FailoverGroup, name: string): string[] =>
 const without = (entries: readonly string[], others: readonly string[]): string[] =>
   entries.filter((entry) => !others.includes(entry));
 
-/** Adapts the overlay to an edited file: it stops hiding removed entries, and a new single value replaces the request. */
+/** Adapts to an edited file: forgets hidden entries that are gone. Except in a list, a new value cancels the request. */
 export function rebase(overlay: Overlay, group: FailoverGroup): Overlay {
   const entries = Object.entries(overlay).map(([name, request]) => {
     const present = entriesInFile(group, name);
@@ -68,7 +72,7 @@ export function withValue(
   return { ...overlay, [name]: request };
 }
 
-/** Withdrawals outside understudy.dev/ expire after an hour. Each request there has a new name, so they would pile up. */
+/** A withdrawn request outside understudy.dev/ is forgotten after an hour: each has a new name, so they would pile up. */
 function isExpired([name, { added, hidden, revision }]: [string, Overlay[string]]): boolean {
   const isWithdrawn = added.length + hidden.length === 0;
   return isWithdrawn && !name.startsWith('understudy.dev/') && Date.now() - revision > 3_600_000;

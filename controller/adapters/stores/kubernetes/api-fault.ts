@@ -2,7 +2,6 @@ import { type Outcome, refused, unknown } from '../../../../reconcilers/action.t
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { attempt, firstError } from '../../../ports/error-code.ts';
 
-/** Every way in which a request to the API server can fail. */
 export type ApiFaultCode =
   | 'NotFound'
   /** The object has changed since the version that was given, or exists already. */

@@ -97,7 +97,7 @@ function failedRequest({ conditions = [], transition }: Status): Condition | und
 
 /** Converts status for the API server. Adds what the reconciler never sees: Stalled, `lastValidSpec` and `lastCheckTime`. */
 export function toStored(status: Status, lastValidSpec: string | undefined): object {
-  // A CRD that drops primaryLastSeen also rejects new condition types.
+  // An old CRD that drops primaryLastSeen also rejects new condition types, so Stalled is left out there.
   const failed = status.primaryLastSeen === undefined ? undefined : failedRequest(status);
   return {
     ...withFormerNames(status),

@@ -117,7 +117,6 @@ export class KubeAccess {
     return new KubeAccess(config, options);
   }
 
-  /** The cluster and the user of the present context. */
   get peers(): { readonly cluster: Cluster | null; readonly user: User | null } {
     return { cluster: this.#config.getCurrentCluster(), user: this.#config.getCurrentUser() };
   }
@@ -130,7 +129,7 @@ export class KubeAccess {
       this.#onCall({ method: call.method, resource: resourceOf(call.path), code });
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
-    // A write must not outlast the Lease, so only a read's timeout is extended by the time that this process was stalled.
+    // A stall of this process extends only the default timeout of a read, because a write must not outlast the Lease.
     const ignoresStalls = call.method === 'GET' && call.timeoutMs === undefined;
     // A timeout closes only this connection: a late answer, as from a slow webhook, says nothing about the others.
     const cancel = (ignoresStalls ? deadline.ignoreStalls() : deadline).onExpiry(() => request.abort());
@@ -154,8 +153,8 @@ export class KubeAccess {
 
   /**
    * Runs one watch, with bookmarks, until the server ends it or `signal` is aborted. Rejects with ApiFault if it fails. A
-   * dead connection is noticed within 30 s. Returns 'cut' if it did not end at the requested time, because the server has
-   * shut down or this process was frozen.
+   * dead connection is noticed within 30 s. Returns 'cut' if it ended at least `watchSlackMs` early or late, because the
+   * server has shut down or this process was frozen. The caller then lists again, instead of resuming the watch.
    */
   async watch(
     path: string,

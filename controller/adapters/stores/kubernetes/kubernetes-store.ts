@@ -35,7 +35,7 @@ const refreshWaitMs = 100;
 interface CachedGroup {
   readonly raw: KubeObject;
   readonly object: GroupObject;
-  /** The version that the loop sees. A change of `lastCheckTime` alone keeps it, and so invalidates no decision. */
+  /** The resourceVersion shown to the loop. It ignores changes of `lastCheckTime` alone, so they invalidate no decision. */
   readonly version: string;
   /** The last valid document of this object; not of an earlier object with the same name. */
   readonly good: FailoverGroup | undefined;
@@ -117,7 +117,7 @@ export class KubernetesStore implements StorePort {
     this.#onChange = () => undefined;
   }
 
-  /** Ends the mirror too. */
+  /** Stops reporting changes and, unlike `stop`, also ends the watch that fills the mirror. */
   async close(): Promise<void> {
     await this.stop();
     await this.#reflector.stop();
@@ -200,6 +200,7 @@ export class KubernetesStore implements StorePort {
     return refreshed === sent || refreshed === version ? outcome : this.#putStatus(key, status, refreshed);
   }
 
+  /** Translates the loop's `version` into the server's, which differs if only `lastCheckTime` has changed since. */
   #resourceVersion(key: string, version: string): string {
     const cached = this.#groups.get(key);
     return cached?.version === version ? cached.object.version : version;
@@ -215,7 +216,7 @@ export class KubernetesStore implements StorePort {
     const validSpec = this.#groups.get(key)?.spec;
     const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec) };
     this.#writtenAt.set(key, performance.now());
-    // Clients wait until a change of primary has finished, or a write fence is lifted.
+    // These writes go first, because clients wait until a change of primary has finished or a write fence is lifted.
     const isUrgent = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
@@ -235,7 +236,7 @@ export class KubernetesStore implements StorePort {
     return performance.now() - (this.#writtenAt.get(key) ?? Number.NEGATIVE_INFINITY) > saveSpecMs;
   }
 
-  /** Adds our finalizer to the group, and saves `lastValidSpec` if that is due. */
+  /** Adds our finalizer to the group, and saves `lastValidSpec` if that is due. It is unrelated to a shard's `Claim`. */
   async claim(key: string): Promise<Outcome> {
     const stored = this.#needsSpecSaved(key) ? this.get(key) : undefined;
     if (stored !== undefined) await this.writeStatus(key, stored.status, stored.version);
@@ -330,7 +331,7 @@ export class KubernetesStore implements StorePort {
     for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaitedVersions.get(key);
     if (this.#reflector.isListing) {
-      // A list without changes needs no relist, which would overlap the next writes in turn.
+      // Set `listed` only if the object changed. Otherwise each relist could overlap a write, and so cause another.
       for (const flight of flights) flight.listed ||= version !== this.#groups.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaitedVersions.delete(key);

@@ -11,7 +11,7 @@ import { patchFor } from './object-patch.ts';
 export interface Desired {
   readonly uid: string;
   readonly object: OwnedObject | undefined;
-  /** True: do not delete an object without an owner. A group's Services are off, so somebody may have taken them over. */
+  /** Set while the group's Services are off. An object without an owner is then kept: somebody may have taken it over. */
   readonly sparesOrphan?: boolean;
 }
 
@@ -102,7 +102,7 @@ export class ObjectReconciler {
   #reconcile(urgent: boolean): void {
     if (this.#stopped) return;
     if (this.#busy) {
-      // A write uses the newest wanted object at the time when it begins.
+      // If the work is still queued, an urgent request starts it now, with the newest desired state. Otherwise run again.
       if (urgent && this.#begin !== undefined) this.#begin();
       else this.#rerun = { urgent: urgent || this.#rerun?.urgent === true };
       return;
@@ -110,7 +110,7 @@ export class ObjectReconciler {
     clearTimeout(this.#timer);
     if (this.#desired === undefined) return;
     if (!this.#isNameTaken() && this.#nextCall(this.#desired) === undefined) {
-      // A deposed leader would report every object as newer.
+      // Report only while leading: a deposed leader would report every object as written under a higher epoch.
       if (this.#hasLeaseTime()) this.#options.emit(this.#stateEvent());
       return;
     }

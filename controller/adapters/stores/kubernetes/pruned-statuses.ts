@@ -11,10 +11,7 @@ interface PrunedStatus {
 /** After this long (ms) the whole status is written again, since the CRD may have been updated. */
 const rememberMs = 60_000;
 
-/**
- * Remembers the status fields that the API server has pruned because an outdated CRD does not know them. Otherwise every
- * pass would miss those fields and write them again.
- */
+/** Remembers the status fields that the API server drops under an outdated CRD, or every pass would write them again. */
 export class PrunedStatuses {
   readonly #pruned = new Map<string, PrunedStatus>();
 
@@ -24,13 +21,13 @@ export class PrunedStatuses {
     if (field === undefined) this.#pruned.delete(key);
     else {
       const { primaryLastSeen, ...others } = written;
-      // reconcilers/report/conditions.ts infers from this field which conditions the CRD accepts.
+      // Never restore a pruned primaryLastSeen: reconcilers/report/conditions.ts takes it as proof of a newer CRD.
       const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
       this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
     }
   }
 
-  /** The status as written, if the server shows exactly the part that it stored. Otherwise the status that it shows. */
+  /** Restores the pruned fields if `shown` is still what the server kept of our last write. Otherwise returns `shown`. */
   unpruned(key: string, shown: Status): Status {
     const pruned = this.#pruned.get(key);
     if (pruned === undefined || performance.now() - pruned.at > rememberMs) return shown;

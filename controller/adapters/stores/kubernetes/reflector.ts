@@ -23,7 +23,6 @@ const pageLength = 500;
 const firstBackoffMs = 100;
 const maxBackoffMs = 5_000;
 
-/** `namespace/name`, or just the name for an object without a namespace. */
 function keyOf({ metadata: { namespace, name } }: KubeObject): string {
   return namespace === undefined ? name : `${namespace}/${name}`;
 }

@@ -1,16 +1,17 @@
 /**
- * SQL for heartbeats (beats). To show that it is alive, a row's writer advances a sequence instead of rewriting the row. A
- * sequence is changed in place, so an open transaction keeps no old versions of it, and only every 32nd step is logged. It
- * follows the database's clock (ms), so that a command can tell a row's age. Controllers only compare it for equality.
+ * SQL for heartbeats (beats), which renew the leader's lease and each controller's row (docs/design/database.md#beats).
+ * A beat advances the row's own sequence instead of rewriting the row. PostgreSQL changes a sequence in place, so an open
+ * transaction keeps no old versions of it, and only every 32nd step goes into the WAL. The sequence's value follows the
+ * database's clock (ms), so that a command can tell a row's age. Controllers only check whether the value has changed.
  */
 import type { Statement } from './database.ts';
 
 /** The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the clock. */
 const stepMs = 250;
-/** A sequence that is further behind the clock than this (ms) is set, not stepped. */
+/** A sequence further behind the clock than this (ms) catches up by setval. One that is this far ahead gets no beat. */
 const maxDriftMs = 2_500;
 
-/** How far (ms) a beating lease's revision is ahead of the clock: commands up to 0.4.0 read the lease's age from it. */
+/** A beating lease's revision is set this far (ms) ahead of the clock. Commands up to 0.4.0 read its age from that. */
 export const revisionAheadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
@@ -24,17 +25,21 @@ export const sequence = `(SELECT named FROM to_regclass(${sequenceNameOf('group_
 
 export const lastBeat = `pg_sequence_last_value(${sequence})`;
 
-/** A sequence cannot be locked, so a beat of the lease and a change of its holder take this lock. */
+/** A beat of the lease and a takeover both take this lock, so only one succeeds. A sequence itself cannot be locked. */
 export const leaseLock = (group: string): string =>
   `SELECT pg_advisory_xact_lock(hashtext('understudy_state'), hashtext(${group}));`;
 
-/** Lets this transaction's change of holder past the trigger. */
+/** Tells the trigger below that this transaction checks the last beat, and so may change the lease's holder. */
 export const beatsChecked = 'SET LOCAL understudy.beats_checked = on;';
 
 const trigger = 'understudy_guard_lease';
 const hasTrigger = `SELECT FROM pg_trigger WHERE tgrelid = 'understudy_state'::regclass AND tgname = '${trigger}'`;
 
-/** SQL that advances a row's sequence and returns the new beat, or nothing if the row has to be written instead. */
+/**
+ * SQL that advances a row's sequence to about the current time, and returns the new beat. It returns nothing if the caller
+ * must write the row instead: the revision has changed, or the sequence is unusable or too far ahead. A lease must also be
+ * written once the clock has reached its revision (see `revisionAheadMs`), or if the trigger below is not enabled.
+ */
 export const beatStatement =
   (group: string, kind: string, revision: number): Statement =>
   (quote) => {
@@ -44,7 +49,7 @@ export const beatStatement =
       : 'true';
     // setval is always logged. So a server that has lost its synchronous standby, which may be promoted, renews no lease.
     const mustLog = isLease ? "current_setting('synchronous_standby_names') <> ''" : 'false';
-    // The table's lock makes a beat fail or wait where a write would. The row is read after the locks were granted.
+    // LOCK makes a beat fail or wait whenever a write would. READ COMMITTED reads the row after the locks are granted.
     return `SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
       LOCK understudy_state IN ROW EXCLUSIVE MODE; ${isLease ? leaseLock(quote(group)) : ''}
       WITH own AS MATERIALIZED (
@@ -58,7 +63,7 @@ export const beatStatement =
 
 /**
  * A controller that cannot see beats (it lacks the rights, or is release 0.4.0) mistakes a beating lease for expired. This
- * trigger turns its takeover into an update that ends the beats, so it waits for one more lease duration.
+ * trigger cancels its takeover, and rewrites the lease without `beats`. That looks like a renewal, so it waits again.
  */
 const triggerBody = `BEGIN
   EXECUTE format('UPDATE %I.%I SET revision = revision + 1, value = $1 WHERE group_name = $2 AND kind = $3', TG_TABLE_SCHEMA, TG_TABLE_NAME)
@@ -66,7 +71,7 @@ const triggerBody = `BEGIN
   RETURN NULL;
 END`;
 
-/** Only a lease's value is parsed: PostgreSQL refuses some escapes that the other rows may hold. */
+/** The trigger's condition. It parses only a lease's value: PostgreSQL refuses some escapes that other rows may hold. */
 const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' = 'true'
   AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
   AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
@@ -101,7 +106,7 @@ export const installStatement =
         CREATE TRIGGER ${trigger} BEFORE UPDATE ON understudy_state FOR EACH ROW WHEN (%4$s) EXECUTE FUNCTION %1$s.${trigger}()',
         place, owner, ${quote(triggerBody)}, ${quote(isBlindTakeover)});
     END`;
-    // Renewals queue behind a CREATE TRIGGER that waits for its lock.
+    // The lock timeout is short, because renewals queue behind a CREATE TRIGGER that waits for its lock.
     return `SELECT pg_advisory_xact_lock(hashtext('understudy_state')); SET LOCAL lock_timeout = 200;
       DO ${quote(body)}; DO ${quote(grantReading)}`;
   };

@@ -17,7 +17,7 @@ const slowMs = 1_000;
 /** How long (ms) a slow or failed write counts as recent. */
 const degradedMs = 15_000;
 
-/** These rows are never deleted, and their revisions only grow. A lower one shows that the database was restored. */
+/** Spec and status rows are never deleted and their revisions only grow, so a lower one reveals a database restore. */
 const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
 
 /** Caches the PostgreSQL table by polling. If a database restore undoes a spec or status, it writes the newer row back. */
@@ -84,7 +84,7 @@ export class Mirror {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Reads the table, over the connection that writes the row `viaRow`. Rejects with DatabaseFault. */
+  /** Reads the table, and writes back what a restore undid. `viaRow` picks the connection. Rejects with DatabaseFault. */
   async refresh(limitMs?: number, viaRow?: RowKey): Promise<void> {
     const table = viaRow === undefined ? this.table : this.#connections.for(viaRow);
     const before = new Map(this.#rows);
@@ -150,8 +150,9 @@ export class Mirror {
   }
 
   /**
-   * Caches a row from a reply, unless it is outdated. Replies on different connections may arrive out of order, so a lower
-   * revision shows a restore only if the higher one was known `before` the query was sent.
+   * Caches a row from a reply if it is newer. An older spec or status is never cached: `refresh` writes the newer one back.
+   * Any other older row is cached only if the cache still holds `before`, its row when the query was sent. The database was
+   * then restored. If the cache has changed meanwhile, the reply may just have been overtaken on another connection.
    */
   #cacheResponse(row: Row, before: Row | undefined): void {
     const known = this.get(row);

@@ -33,20 +33,19 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
     .filter((row) => row.group === group && row.kind.startsWith(kindPrefix))
     .flatMap(({ value }) => memberSchema.safeParse(value).data ?? []);
 
-/** After this long (ms), a controller that cannot see heartbeats, or has shut down, is no longer expected back. */
+/** A peer whose row has not changed for this long (ms) counts as gone, and `mayBeat` ignores it. */
 const returnMs = 60_000;
-/** A crash of the database advances every sequence once. So a beat after a longer gap than this (ms) proves nothing. */
+/** A database crash advances every sequence once. So a beat proves life only within this time (ms) of the last change. */
 const maxGapMs = 15_000;
-/** How often (ms) missing sequences are created. A fault starts that time again: a restore may be about to create them. */
+/** How often (ms) missing sequences are created. A fault restarts the wait, since a running restore may create them. */
 const reinstallMs = 600_000;
-/** The shorter retry delay (ms) after a lock timeout. */
 const lockRetryMs = 15_000;
 
 interface LastObservation {
   readonly revision: number;
   /** When (ms) the row was first seen, or last seen to change. */
   readonly changedAt: number;
-  /** When (ms) a change of the row last proved its writer alive. */
+  /** When (ms) a new revision or a timely beat last proved the writer alive. The first sight of a row proves nothing. */
   readonly heard?: { readonly identity: string; readonly at: number } | undefined;
 }
 
@@ -70,7 +69,7 @@ export class Roster {
     this.stop = mirror.onChange((key) => this.#observe(mirror.get(key)));
   }
 
-  /** True if all controllers that may be running can see heartbeats. A stopped one may return as an older release. */
+  /** Whether to use beats: every recent peer sees them, and none has shut down, as it may return as an older release. */
   get mayBeat(): boolean {
     return [...this.#observations].every(([kind, { changedAt }]) => {
       if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;

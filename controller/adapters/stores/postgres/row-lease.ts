@@ -26,7 +26,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mayBeat: () => boolean;
   #maxRevision = 0;
 
-  /** `mayBeat`: whether the other controllers would see beats. Safety does not depend on it. */
+  /** `mayBeat`: whether the peers would see beats. If it is wrong, the trigger in beats.ts still keeps the lease safe. */
   constructor(mirror: Mirror, group: string, mayBeat: () => boolean = () => true) {
     this.#mayBeat = mayBeat;
     this.#mirror = mirror;
@@ -63,7 +63,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const put = (value: object, expected: Condition['expected']): Promise<Row | undefined> =>
       this.#mirror.put(this.#key, value, { ...condition, expected, limitMs: deadline.left });
     const written = renewed ?? (await put({ ...record, beats }, condition.expected));
-    // If the role has just lost access to the sequence, a peer that still polls it has seen no renewal.
+    // If the role has just lost access to the sequence, peers that watch it saw no renewal. Write again without `beats`.
     return written !== undefined && written.beat === undefined ? put(record, written.revision) : written;
   }
 
@@ -87,7 +87,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const holderIdentity = row.revision < this.#maxRevision ? unknownHolder : record.holderIdentity;
     if (beatsIn(row.value) !== true || row.beat === undefined)
       return { version: String(row.revision), record: { ...record, holderIdentity } };
-    // The election notices a renewal by a change of the record.
+    // The election notices a renewal by a change of the record, so the last beat is shown as `renewTime`.
     const version = `${row.revision} ${row.beat}`;
     const renewTime = new Date(row.beat).toISOString();
     return { version, record: { ...record, holderIdentity, renewTime } };

@@ -18,7 +18,8 @@ import { type Database, DatabaseFault } from './database.ts';
  * - `lease`: the fields of a Kubernetes Lease.
  * - `controller/NAME`: see roster.ts. Each controller renews its own every second.
  *
- * The last two may have the field `beats`: the write has set the row's sequence. If it is true, beats renew the row.
+ * The last two may have the field `beats`, if their writer can use the row's sequence (beats.ts). A write with that field
+ * sets the sequence to the clock. `true` means that heartbeats renew the row, and `false` that it is still rewritten.
  */
 export interface RowKey {
   readonly group: string;
@@ -46,11 +47,11 @@ export interface Condition {
   readonly expected: number | 'any';
   /** The new revision exceeds this one, too. */
   readonly above?: number;
-  /** Gives the row this revision instead of a new one. */
+  /** Gives the row this revision instead of a new one, to write it back after a restore of the database. */
   readonly exactly?: number;
   /** Writes only while the group's lease names this holder. */
   readonly heldBy?: string | undefined;
-  /** Replaces a beating lease only while this is its last beat. */
+  /** For a takeover: writes only if this is still the lease's last beat, so its holder has not renewed it since. */
   readonly lastBeat?: number | undefined;
   readonly limitMs?: number;
 }
@@ -73,7 +74,7 @@ const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
   ...(beat === null ? {} : { beat: Number(beat) }),
 });
 
-/** A row's age (ms). Unlike a revision, a beat follows a clock that steps back, so one in the future is not recent. */
+/** A row's age (ms), by its beat or else its revision. Beats follow a clock that steps back, so a future one is old. */
 const ageOf = ({ value, revision, beat }: Row, at: number): number =>
   beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 
@@ -161,7 +162,6 @@ export class Table {
     return this.list(known);
   }
 
-  /** Creates the heartbeat sequences of these rows, if the role may. */
   async allowBeats(group: string, kinds: readonly string[]): Promise<void> {
     await this.database.run(installStatement(group, kinds));
   }
@@ -171,7 +171,7 @@ export class Table {
     await this.database.run(removeStatement(group, kind, revision));
   }
 
-  /** Renews a row without writing it. Resolves with undefined if it has changed, or is due to be written. */
+  /** Renews a row by a heartbeat, and returns the beat. undefined: use `put` instead (`beatStatement` says when). */
   async beat(row: Row, limitMs?: number): Promise<number | undefined> {
     const [found] = await this.database.run<{ beat: string }>(
       beatStatement(row.group, row.kind, row.revision),
@@ -188,7 +188,8 @@ export class Table {
     const [row] = await this.database.run<StoredStamp>((quote) => {
       const nextRevision = (before: string): string =>
         String(exactly ?? `greatest(${before} + 1, ${above + 1}, ${now} + ${aheadMs})`);
-      // A change of holder waits for this lock, so a successor reads this status or has prevented it. A renewal does not.
+      // A change of holder locks the lease row FOR UPDATE (`lock`), which conflicts with this FOR KEY SHARE. So the next
+      // leader either reads this status or has prevented its write. A renewal keeps the holder, and does not wait.
       const holdsLease =
         heldBy === undefined
           ? 'true'

@@ -9,14 +9,11 @@ const systemLookUp: LookUp = async (host) =>
 
 interface Resolution {
   readonly ips: readonly string[];
-  /** The last try failed, so the addresses are older ones. */
+  /** The last lookup failed. The name then keeps the addresses that it had before, if any. */
   readonly failed: boolean;
 }
 
-/**
- * Resolves the nodes' host names in advance and caches them, so that a promotion never waits for DNS. A name that suddenly
- * cannot be resolved keeps its last addresses.
- */
+/** Resolves the nodes' host names in advance and caches them, so that a promotion never waits for DNS. */
 export class HostAddresses {
   readonly #lookUp: LookUp;
   readonly #cache = new Map<string, Resolution>();

@@ -203,7 +203,6 @@ function hostEvent(
 const withoutFigures = (fault: Finding | undefined) =>
   fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
 
-/** Returns a finding if the object could not be brought to its desired state. */
 function objectFault(id: string, event: Exclude<ObjectEvent, { kind: 'written' }>): Finding | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {
@@ -217,7 +216,6 @@ function objectFault(id: string, event: Exclude<ObjectEvent, { kind: 'written' }
   return { reason: Reason.EndpointsNotWritten, message };
 }
 
-/** Reports the Services' names when they do not begin with the group's name. */
 function nameEvent({ primary, replicas, nodes }: ServiceNames): KubeEvent {
   const message = `The group's name is not valid for a Service, so its Services are called ${primary}, ${replicas} and ${nodes}.`;
   return { type: 'Normal', reason: Reason.ServiceNameShortened, message };

@@ -31,16 +31,13 @@ const maxSeries = 2_000;
 /** Retry backoff after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
 
-/**
- * Writes core/v1 Events, as client-go does. A message that repeats within 10 minutes is one Event with a count. Each object
- * may have 75 Events at once, then one every 10 s. Callers never wait, and rejected Events are dropped.
- */
+/** Writes core/v1 Events as client-go does, with a rate limit. Callers never wait, and rejected Events are dropped. */
 export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #options: Required<RecorderOptions>;
   readonly #series = new Map<string, Series>();
   readonly #queue = new PQueue({ concurrency: 1 });
-  /** Each finding is an Event, so one failover and the return of its old primary take about 20. */
+  /** Per object, 75 Events at once, then one every 10 s. A failover and rejoin take about 20, as each finding is one. */
   readonly #buckets = new TokenBuckets(75, 10_000);
   #lastStamp = 0n;
   readonly #stopping = new AbortController();

@@ -6,7 +6,7 @@ const challengeAnnotation = 'shard.understudy.dev/challenge';
 /** The holder value of a released group. A missing annotation does not prove a release: `kubectl replace` drops it. */
 export const released = '';
 
-/** Says which shard (the controllers with one label selector) may manage a group. It is stored in two annotations. */
+/** Says which shard (the controllers with one label selector) may manage a group (docs/design/kubernetes.md#shards). */
 export interface Claim {
   readonly uid: string;
   readonly version: string;
@@ -39,14 +39,14 @@ export const challengedWith = (token: string): Annotations => ({ [challengeAnnot
 
 /** A shard may act on a group for this long (ms) after it sent a request that confirmed its claim. */
 export const holdMs = 20_000;
-/** An unanswered challenge wins after this long (ms). The margin covers requests in flight and clock drift. */
+/** An unanswered challenge wins after this long (ms): `holdMs`, plus a margin for requests in flight and clock drift. */
 export const takeoverMs = holdMs + 5_000;
-/** A live shard releases, takes or answers for a group within this time (ms), so a shorter wait stays out of status. */
+/** A live shard releases a group, takes it or answers a challenge within this time (ms). Status shows only longer waits. */
 export const quietMs = 2_000;
 /** The delay (ms) after an answered challenge. It limits the writes that overlapping selectors cause. */
 const challengeAgainMs = 30_000;
 
-/** `overlap`: the holder has answered the challenge, so its selector matches too. */
+/** `report`: show the wait in status. `overlap`: the holder has removed the challenge, so its selector matches too. */
 type ContestStep = 'challenge' | 'wait' | 'report' | 'take' | 'overlap';
 
 /** Decides how to take a group from another shard: write a challenge, and take over unless the holder removes it. */

@@ -33,12 +33,13 @@ const reviewMs = 1_000;
 const renewMs = 5_000;
 
 /**
- * Ensures that only one shard manages a group. While this controller leads (`term`), it takes, renews and releases its
- * shard's claims, which are annotations on the groups. Every write is conditional on the resourceVersion.
+ * Lets only one shard manage a group. While this controller leads its shard (`term`), it takes, renews and releases
+ * claims, which are annotations on the groups (claim.ts). Every write is conditional on the resourceVersion. A confirmed
+ * claim gives a `Hold`: this process's right to act on the group for `holdMs`. That is unrelated to the hold of a program.
  */
 export class ShardClaims {
   readonly #options: ClaimsOptions;
-  /** The right to act on each claimed group. An expired hold stays until `handOver`, so no new one begins during a pass. */
+  /** By group. An expired hold stays here until `handOver`, so that no new one begins while a pass is still running. */
   readonly #holds = new Map<string, Hold>();
   readonly #contests = new Map<string, Contest>();
   readonly #reviewing = new Set<string>();
@@ -132,7 +133,7 @@ export class ShardClaims {
 
   async #renew(): Promise<void> {
     const { api, shard } = this.#options;
-    // The answer says nothing about holds that begin after the request.
+    // A read renews the holds whose claim is unchallenged. Its answer says nothing about holds that begin after it.
     const holds = [...this.#holds];
     if (holds.length === 0) return;
     const since = new Stopwatch();
