@@ -114,7 +114,7 @@ export class Election<Fault> {
     return holder === '' ? 0 : Math.max(0, this.#times.leaseMs - (performance.now() - this.#changedAt));
   }
 
-  /** Tries once to acquire the lease, or to renew it if it still has the version in `last`. */
+  /** Tries once to acquire the lease, or to renew `last`. 'taken': another holder or a write conflict. 'failed': a fault. */
   async #tryWrite(timeoutMs: number, last?: SeenLease): Promise<OwnLease | 'taken' | 'failed'> {
     const { identity, emit } = this.#options;
     try {
@@ -191,7 +191,7 @@ export class Election<Fault> {
     const { retryMs, renewDeadlineMs } = this.#times;
     const untilDeadline = (): number => renewDeadlineMs - held().since.elapsedMs;
     let mustReread = false;
-    // Counted from the start of an attempt: after a slow one, the deadline leaves no time for a pause.
+    // The pause counts from the start of the last attempt, so that a slow one is retried at once, before the deadline.
     for (let attempt = held().since; ; ) {
       const pauseMs = Math.max(Math.min(retryMs - attempt.elapsedMs, untilDeadline()), 0);
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);

@@ -7,8 +7,9 @@ import { isIdle } from '../../../reconcilers/requests/exclusions.ts';
 import type { ElectionTimes } from './election.ts';
 
 /**
- * Election timing for controllers that run on the nodes. A successor must lead within 5 s after the primary starts to refuse
- * writes for want of a replica. A leader must step down while it may still renew the nodes' leases (3 s).
+ * Election timing for controllers that run on the nodes (docs/design/database.md#election). The lease is short because a
+ * primary that loses its standby and the leader together refuses writes until a successor leads. A leader steps down 3 s
+ * before its lease ends, since its last command to a host, such as a renewal of that node's lease, may take 3 s to arrive.
  */
 export const nodeElectionTimes: ElectionTimes = {
   leaseMs: 5_500 /* safeguard: election-lease */,

@@ -18,7 +18,7 @@ import { RedisReason } from './refusals.ts';
 import type { Connection, Wire } from './transport/connection.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 
-/** Ends the tripwire connection's name (see below). Every release reads it as epoch 0; a real claim has one zero. */
+/** Ends the tripwire's name (see below). Every release parses it as epoch 0, yet it differs from a real claim's `:0`. */
 const tripwireSuffix = ':00';
 
 export const isTripwire = ({ name }: Pick<ListedClient, 'name'>): boolean => name.endsWith(tripwireSuffix);
@@ -75,13 +75,14 @@ export class ControllerList {
     if (failure !== undefined) return failure;
     const [count, listed] = reply.kind === 'answered' ? reply.answers.slice(-2) : [];
     const present = controllersIn(listed);
-    // The scan is current only while every tripwire in it lives, not just ours. While another controller's tripwire lived,
-    // that controller may have reconnected and claimed from its own older scan, which does not show our tripwire.
+    // The scan is current only while every tripwire in it is connected. Ours alone is not enough: a controller that relies
+    // on an older scan does not know our tripwire, so it can reconnect and claim without killing it. Our own claim kills
+    // that controller's tripwire, and so leads to a new scan.
     const isCurrent = scan?.found
       .filter(isTripwire)
       .every((wire) => present.some(({ id, address }) => id === wire.id && address === wire.address));
     if (!isCurrent && this.#scan === scan) this.#scan = undefined;
-    // A claim (which passes `first`) needs only the controllers that have claimed, so a current scan is enough.
+    // Only a claim passes `first`. A current scan is enough for it; other callers also want controllers without a claim.
     const isEnough = isCurrent && first.length > 0;
     if (!isEnough && clientCountIn(count) <= fewClients)
       return this.#omitOwnTripwire(await readAll(connection, [], deadline));

@@ -32,10 +32,7 @@ export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin)
   return client;
 }
 
-/**
- * Returns the first of these variants of one password that any server accepts. The password file does not tell whether white
- * space or a byte order mark belongs to the password, or was added by an editor.
- */
+/** Returns the first spelling that any server accepts. An editor may add white space or a BOM to a password file. */
 export async function acceptedSpelling(
   spellings: readonly Secret[],
   servers: readonly Endpoint[],

@@ -8,7 +8,6 @@ import { RedisReason } from './refusals.ts';
 import { explainErrorReply, type NoAnswer, reasonOfErrorReply } from './transport/classify-fault.ts';
 import type { Wire } from './transport/connection.ts';
 
-/** A connection that is ready for commands, or why nothing may be sent. */
 export type Ready = { readonly kind: 'ready'; readonly connection: Wire } | Failure;
 
 interface ConnectionSource {
@@ -142,7 +141,6 @@ function failureOfAnswer(answer: Extract<Answer, { error: string }>): Failure {
   return refused(reasonOfErrorReply(answer.error), explainErrorReply(answer.error));
 }
 
-/** A connection of some controller of this group that has announced an epoch. */
 interface AnnouncedClaim {
   readonly clientId: number;
   readonly epoch: number;

@@ -27,7 +27,7 @@ export class NodePassword {
   readonly #current: Secret;
   readonly #former: readonly Secret[];
   readonly #mayHaveOthers: boolean;
-  /** True if a rotation request added the current password, so that any other is a previous one. */
+  /** True if the current password is the one that a rotation request added. The node's others then count as previous. */
   readonly #isNew: boolean;
   readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
@@ -62,7 +62,7 @@ export class NodePassword {
     return ['acl', 'GETUSER', this.#username ?? 'default'];
   }
 
-  /** Tells how far the node is in a rotation. undefined: its passwords are hidden or managed elsewhere, so not rotated. */
+  /** Reads the reply to `probeCommand`. undefined: the passwords are hidden or managed elsewhere, and are not rotated. */
   standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
     if (loggedInWithFormer) return 'former';
     const answer = this.probeCommand === undefined ? undefined : answers.at(-1);
@@ -82,7 +82,7 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
-  /** True if `directive` needs the reply to `getUserCommand`, in case ACL LIST is denied. */
+  /** Like `isRotating`, but also once a request has added a password. `directive` then needs GETUSER if LIST is denied. */
   get isChanging(): boolean {
     return this.#mayHaveOthers || this.#addedHash !== undefined;
   }

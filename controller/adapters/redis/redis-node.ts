@@ -180,7 +180,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#controllers.retryAfterScan(() => this.#claim.claim(epoch, this.#deadline().ignoreStalls()));
   }
 
-  /** Lists all controllers' connections, ours included. Waits for a client scan only on first contact (`hasArrived`). */
+  /** Lists all controllers' connections, ours too. Waits for a background scan only if we just connected (`hasArrived`). */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
     if (opened.kind !== 'ready') return opened;
@@ -316,7 +316,6 @@ export class RedisNode implements Required<RedisNodePort> {
     return { kind: 'done' };
   }
 
-  /** CONFIG SET masterauth and masteruser; the server's refusal is reported without the secret. */
   async setReplicationLogin(): Promise<Outcome> {
     return this.#login === undefined ? noPassword : this.#guard.correctLogin(this.#login);
   }
@@ -418,7 +417,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return reply.kind === 'done' ? { kind: 'done' } : reply;
   }
 
-  /** Sends a change under the claimed epoch. 'onlyAsProbed' refuses it if the connection is newer than the last probe. */
+  /** Sends a change under the claimed epoch. 'onlyAsProbed' refuses it if Redis may have restarted since the last probe. */
   async #send(
     commands: readonly Command[],
     how?: 'countsAsProbe' | 'onlyAsProbed',
@@ -432,6 +431,7 @@ export class RedisNode implements Required<RedisNodePort> {
     const reply = await runWithPadding(ready.connection, commands, deadline.left);
     const failure = failureOf(reply);
     if (failure !== undefined) return failure;
+    // These commands have read the server's position, so a role change may rely on them as on a probe.
     if (how === 'countsAsProbe') this.#lastProbe.noteConnection(ready.connection);
     return { kind: 'done', value: reply.kind === 'answered' ? reply.answers : [] };
   }

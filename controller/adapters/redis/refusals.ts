@@ -10,9 +10,7 @@ export const RedisReason = {
   NotConnected: 'NotConnected',
   NotAuthorised: 'NotAuthorised',
   StillLoading: 'StillLoading',
-  /** CONFIG REWRITE at a server that was started without a config file. */
   NoConfigFile: 'NoConfigFile',
-  /** CONFIG SET with a name or value that the server does not accept. */
   InvalidSetting: 'InvalidSetting',
   /** A snapshot, or the append-only file, is being written: no other snapshot can begin. */
   SaveBusy: 'SaveBusy',

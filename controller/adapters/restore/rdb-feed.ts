@@ -50,6 +50,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
       if (command === 'PING') socket.write('+PONG\r\n');
       else if (!isAuthenticated) return;
       else if (command === 'PSYNC') {
+        // A replica that asks with our replication ID has already loaded the backup, so hang up and report no failure.
         if (args[0] === replicationId && options.laterWrites === undefined) return;
         if (isSent) return onFailure('notLoaded');
         isSent = true;

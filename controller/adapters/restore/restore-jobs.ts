@@ -71,7 +71,7 @@ async function prepare(job: Job): Promise<void> {
   }
   const failure = await whyNoFeed(job);
   if (failure !== undefined) return job.report({ failure });
-  // A lost primary has no data to back up.
+  // `before`, the backup for --undo, is already set if the primary's data was lost. Then there is nothing to back up.
   const ahead = restore.before === undefined ? await backUpAhead(job, copy.id) : undefined;
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes }, ahead });
 }
@@ -108,6 +108,7 @@ const undoOptions = (job: Job) => ({
   signal: job.signal,
 });
 
+/** Completes the backup for --undo with the tail from Prepare. If that is absent or truncated, it calls `saveCurrent`. */
 async function finishUndoBackup(job: Job): Promise<void> {
   const before = job.restore.backup ?? '';
   const { tail, stored } = tails.get(job.lifetime) ?? {};
@@ -124,14 +125,16 @@ async function finishUndoBackup(job: Job): Promise<void> {
 async function serveBackup(job: Job): Promise<void> {
   const { group, secrets, status, restore, signal, report } = job;
   const { to, failure, backup, before } = restore;
+  // After a failure this step is the rollback, and serves the backup of the replaced data (`before`).
   const copy = await findCopy(storeOf(job), status, failure === undefined ? backup : before);
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
   const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
   const { laterWrites } = copy;
-  // A fixed seed lets a new controller recognise a finished load. A backup with later writes is loaded again instead.
+  // A repeated step serves the same replication ID, by which a new controller recognises a finished load. A backup with
+  // later writes gets a random ID instead, so it is loaded again.
   const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
   const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
-  // The RDB stays on the node's disk with its own offset. After a restart, that must not look newer than the replicas.
+  // Start above the offset inside the RDB. That file stays on the node, and must not look ahead of replicas after a restart.
   const offset = Math.max(copy.offset ?? 0, status.primaryLastSeen?.offset ?? 0) + 1;
   const end = laterWrites && { offset: offset + (await byteCount(laterWrites())) };
   const port: number = await serveRdb({
@@ -157,6 +160,7 @@ async function serveBackup(job: Job): Promise<void> {
   report({ feed: { host, port, replicationId, ...end } });
 }
 
+/** Marks backup `id`, the replaced data, for --undo. As in a manifest, `before` here names the backup that was restored. */
 async function recordUndoBackup(job: Job): Promise<void> {
   const { before: id, backup: before, ahead, failure } = job.restore;
   if (id !== undefined && failure === undefined)

@@ -12,7 +12,7 @@ import { restoreEnded } from './restore-work.ts';
 const checkMs = 500;
 /** Wait for this many bytes in the backlog before reading: each read is a connection that the primary logs. */
 const batchBytes = 262_144;
-/** A smaller batch is read after this many checks, since a crash of the primary would lose it. */
+/** After this many checks, anything longer than a PING is read, since a crash of the primary would lose it. */
 const maxChecks = 4;
 
 /**
@@ -38,8 +38,8 @@ export class Tail {
   }
 
   /**
-   * Stores the writes until `end` is called or no more can be read, and reads the file back. Returns true if it has them
-   * all. A process that abandons an unfinished restore stores nothing, since its successor may store them all.
+   * Stores the writes until `end` is called, and verifies the file. If a read fails or the restore ends first, it stores
+   * a part and returns false. If this process gives the restore up, it stores nothing: a successor may store them all.
    */
   async storeIn(store: BackupStore): Promise<boolean> {
     await store.write(partNames(this.first.id).writes, this.#gzippedWrites(store));

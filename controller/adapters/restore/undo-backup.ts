@@ -31,7 +31,7 @@ export async function saveAhead(options: Options): Promise<Backup> {
   const view = await options.primary.redis.observe();
   if (view.state !== 'answers') return backUp(options);
   const { version = '', usedMemoryBytes } = view;
-  // Redis 6.2 replicates TTLs as durations, which a replay would extend. It takes a server to join the two parts.
+  // Two parts need a local server to join them, and Redis 7: 6.2 replicates TTLs as durations, which a replay extends.
   return backUp(
     options,
     !version.startsWith('Redis 6.') && canLoad(usedMemoryBytes) && (await hasServerLike(version)),

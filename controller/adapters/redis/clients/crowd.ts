@@ -83,7 +83,7 @@ export class Crowd {
     if (total <= blocked.length + killedAnyway) this.#listValid = new Deadline(listValidMs);
   }
 
-  /** The clients to disconnect before REPLICAOF. undefined: all, since any of them may be blocked. */
+  /** The clients to disconnect before REPLICAOF. undefined means all: the list is too old, or may miss a blocked client. */
   get beforeDemotion(): readonly number[] | undefined {
     if ((this.#listValid?.left ?? 0) === 0) return undefined;
     const pausedWriters = new Set(this.#held);

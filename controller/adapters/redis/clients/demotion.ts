@@ -22,13 +22,14 @@ interface Server {
 }
 
 /**
- * Decides which clients of a demoted primary are disconnected, and when.
+ * Decides which clients of a demoted primary are disconnected, and when (docs/design/switchover.md#the-handover).
  *
- * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So the clients that may be
- * blocked are disconnected first, in the same write. Subscribers follow after the promotion, when no write waits for them.
+ * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So `begin` kills the
+ * clients that may be blocked first, in the same write. `dropClients` kills the rest, including subscribers, after the
+ * promotion, when that delays no write. In later passes, `dropLateClients` kills those that come back.
  *
- * While a fork of Redis holds their sockets, killed clients would hang until it exits. So they stay connected,
- * get UNBLOCKED or READONLY at once, and are disconnected afterwards.
+ * Before Redis 7.2, a fork holds the clients' sockets, so killed clients would hang until it exits. While one runs, they
+ * stay connected and get UNBLOCKED or READONLY at once. `note` disconnects them when a probe shows that it has exited.
  */
 export class Demotion {
   readonly #server: Server;
@@ -123,8 +124,8 @@ export class Demotion {
   }
 
   /**
-   * Kills clients that came back to a primary replaced `seconds` ago. After another controller's demotion it claims no
-   * epoch: at worst, clients reconnect.
+   * Kills clients that came back to this demoted primary. `seconds` is how long ago it was replaced. It lets us
+   * follow up on another controller's demotion. That needs no claim of the epoch: at worst, clients reconnect.
    */
   async dropLateClients(seconds?: number): Promise<Outcome> {
     if (this.#isChecking || this.#forkHoldsSockets || !this.#isReplica)

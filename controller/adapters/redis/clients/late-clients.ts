@@ -27,7 +27,7 @@ const isPublisher = (line: ClientLine): boolean =>
 
 /**
  * Decides when to disconnect clients that a stale address has led back to a demoted primary. Times are in ms.
- * - Many writers stay despite READONLY. So when INFO counts more refused writes, all clients are disconnected.
+ * - Some libraries stay connected despite READONLY. So when INFO counts more refused writes, all clients are disconnected.
  * - Subscribers get no error at all, so they are disconnected at fixed times, the sweeps.
  * - Publishers get no error either. Until the last sweep, CLIENT LIST finds them if INFO counts more messages.
  */

@@ -11,10 +11,7 @@ const maxStateAgeMs = 1_000;
 export const isDenial = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'error' in answer && /^(NOPERM|ERR unknown command)/.test(answer.error);
 
-/**
- * Reads the state of a server's resync guard during a full probe. The guard gives each replica its own ACL user, which the
- * controller enables only when a resync would lose no data.
- */
+/** Reads a server's resync guard in a full probe: `commands` lists the queries, `take` stores and `view` parses replies. */
 export class GuardProbe {
   static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
 
@@ -29,7 +26,7 @@ export class GuardProbe {
     this.options = options;
   }
 
-  /** Returns the commands to add to a full probe. Call it once per probe, since it counts them. */
+  /** Also tests our ACL permissions, until they pass on this connection. Call it once per probe, since it counts them. */
   commands(connection: object): readonly Command[] {
     if (this.#permittedOn === connection) return [listUsers, countCommands];
     this.#probesLeft -= 1;

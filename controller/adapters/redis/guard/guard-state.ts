@@ -29,10 +29,10 @@ interface SaveStamp {
 
 export type SaveKind = 'configRewrites' | 'aclSaves';
 
-/** The width of each field after the run ID, in hex digits. Release 0.2.0 wrote zeros for the two in the middle. */
+/** Widths in hex digits. With the run ID they fill a SHA-256 hash. 0.2.0 left `hasAclSaveFailed` and `aclLoads` zero. */
 const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves: 6 } as const;
 
-/** A count that no server reaches. Storing it forces a save, for a file that may have enabled guard users. */
+/** Stored in place of a count if a file may enable guard users. It differs from the real count, which forces a save. */
 export const unsafeCount = 16 ** digits.aclSaves - 1;
 
 /** Reads the current counts from INFO server and INFO commandstats. */
@@ -41,6 +41,7 @@ export function stampOfInfo(info: string, counts: string = info): SaveStamp {
   return {
     runId: /^run_id:(\w+)/m.exec(info)?.[1] ?? '',
     configRewrites: Number(/^cmdstat_config\|rewrite:calls=(\d+)/m.exec(counts)?.[1] ?? 0),
+    // The modulo makes the count fit its field, and wrap around before it would equal `unsafeCount`.
     aclSaves: Number(/^cmdstat_acl\|save:calls=(\d+)/m.exec(counts)?.[1] ?? 0) % unsafeCount,
     // Ignore failed loads, which mean that somebody is still editing the file.
     aclLoads: (Number(loads) - Number(failed)) % 16 ** digits.aclLoads,
@@ -92,15 +93,18 @@ interface Replies {
 }
 
 /**
- * Computes `GuardState.safe`. That is normally the stored stamp. But after a restart or ACL LOAD, the users in memory show
- * what the files hold: the current counts are safe if no replica is admitted, and otherwise `unsafeCount` forces a save.
- * ACL LOAD affects only the ACL counts. Its own count reveals it, since a file exported from ACL LIST restores the stamp.
+ * Returns the save counts at which the files enabled no guard user. That is the stored stamp, unless Redis has read its
+ * users from disk since. The users in memory then show what it read: if a guard user is enabled (`isAdmitting`), the file
+ * gets `unsafeCount`, and otherwise its current count. After a restart, or without a stamp, this applies to both the config
+ * file and the ACL file. After ACL LOAD it applies only to the ACL file. Loads are counted because they do not always
+ * remove the stamp: a file exported from ACL LIST contains it.
  */
 function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
   if (stored.runId !== current.runId)
     return isAdmitting ? { ...current, configRewrites: unsafeCount, aclSaves: unsafeCount } : current;
   if (stored.aclLoads === current.aclLoads) return stored;
   const { configRewrites } = stored;
+  // A stored `unsafeCount` is a save that is still due. A load does not cancel it, at the cost of one ACL SAVE at worst.
   const isUnsafe = isAdmitting || stored.aclSaves === unsafeCount;
   return { ...current, configRewrites, ...(isUnsafe && { aclSaves: unsafeCount }) };
 }
@@ -158,6 +162,7 @@ export class GuardState {
     return this.safe.aclSaves !== this.current.aclSaves;
   }
 
+  /** True if a peer has no guard user or wrong passwords, or a guard user has wrong permissions. `admit` repairs that. */
   get #isOutdated(): boolean {
     const { node, peers } = this.#options;
     if (this.#users.get(guardUser(node))?.hasGuardRules === false) return true;
@@ -168,12 +173,13 @@ export class GuardState {
   }
 
   /**
-   * Returns the right `masterauth`. With the guard on, it starts with the group's ID (its mark). By default the password is
-   * kept, since a password rotation changes it in a step of its own.
+   * Returns the right `masterauth`: the mark and the password with the guard on, and no mark with it off, since only guard
+   * users accept one. `password` defaults to the one that the server has, because a rotation changes it in a separate step.
    */
   masterauthFor(isOn: boolean, password: string = withoutMark(this.#masterauth)): string {
     const hasPassword = this.#options.password !== undefined;
     if (!isOn) return hasPassword ? password : '';
+    // The server lacks the group's password, and the mark alone is no valid login. `ResyncGuard.correctLogin` sets both.
     if (password === '' && hasPassword) return '';
     return this.#markOf(this.#options.node) + (hasPassword ? password : placeholderPassword);
   }
@@ -182,7 +188,7 @@ export class GuardState {
     return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
   }
 
-  /** Returns a peer's password hashes, with and without the mark: the peer may have started from an older config file. */
+  /** Returns the hashes that a peer's user accepts. It may restart from an old file, so unmarked passwords work too. */
   #passwordsOf(peer: string): readonly string[] {
     const mark = this.#markOf(peer);
     if (mark === '') return this.#passwords;
@@ -191,7 +197,8 @@ export class GuardState {
       .map((one) => one.reveal())
       .filter((one) => this.#passwords.includes(hashRule(one)));
     const plainPasswords = [password?.reveal() ?? placeholderPassword, ...former];
-    // Keep the existing hashes if we know a previous password only by its hash, since we cannot add the mark to that.
+    // In a rotation, the controller's user may have a previous password that we know only by its hash. The hash of the mark
+    // plus that password cannot be computed, so keep the peer's existing hashes: it may still log in with one of them.
     const lacksFormer = isRotating === true && this.#passwords.length > plainPasswords.length;
     const existingHashes = lacksFormer ? (this.#users.get(guardUser(peer))?.passwords ?? []) : [];
     const rules = [
@@ -199,6 +206,7 @@ export class GuardState {
       ...existingHashes,
       ...plainPasswords.flatMap((one) => [hashRule(one), hashRule(mark + one)]),
     ];
+    // Drop `nopass`, which would also let in a replica with another group's mark.
     return [...new Set(rules)].filter((rule) => rule !== 'nopass').sort();
   }
 
@@ -207,13 +215,14 @@ export class GuardState {
     return this.#users.has(guardUser(this.#options.node));
   }
 
-  /** The commands that admit only `replicas`. Every peer gets a user, which `take-over` can enable without a password. */
+  /** Returns the commands that enable the guard users of `replicas`, and disable all others. */
   admit(replicas: readonly string[]): Command[] {
     const { node, peers } = this.#options;
     const removed = this.admitted.filter((name) => name !== node && !peers.includes(name));
     return [
       this.stamp({}),
       ...removed.map((name) => defineUser(name, { isEnabled: false, passwords: [] })),
+      // Disabled users get their passwords too, so that the node script's `take-over` only has to switch them on.
       ...peers.map((peer) =>
         defineUser(peer, { isEnabled: replicas.includes(peer), passwords: this.#passwordsOf(peer) }),
       ),

@@ -68,10 +68,7 @@ export const switchUser = (node: string, state: 'on' | 'off'): Command => [
 /** Tests the right to ACL SETUSER, and changes nothing: Redis checks it first, and then rejects the space in the name. */
 export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];
 
-/**
- * The credentials that replicas use (masterauth, masteruser): the group's password, with its user or a guard user.
- * The values never leave this object. Callers learn only whether a node has the right ones.
- */
+/** The replicas' `masterauth` and `masteruser`. A probe reports only whether a node has the right ones, never the values. */
 export class ReplicationLogin {
   readonly #username: string;
   readonly #password: Secret;

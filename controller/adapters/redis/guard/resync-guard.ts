@@ -65,13 +65,14 @@ export class ResyncGuard {
     return cachedState === undefined ? this.#withState(step) : step(cachedState, opened.value, false);
   }
 
-  /** Turns the guard on or off by setting `masteruser`. The caller rewrites the config file, and retries until it works. */
+  /** Turns the guard on or off by setting `masteruser`. Saves the ACL file if needed, but not the config file. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#withState(async (state, run, hasAclFile, link) => {
       // With the guard on, the ACL file must admit no replica. With it off, the file must keep the admitted ones.
       const isAclFileOutdated = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
+      // Record the config file as safe already, because the caller rewrites it next, and retries until that works.
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       // Restart a pending handshake: its old login would bypass the guard, and a new password stalls it until repl-timeout.
       const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
@@ -108,6 +109,7 @@ export class ResyncGuard {
         kind: 'done',
         value: reply.value.filter((answer) => !isWithoutAclFile(answer)),
       });
+      // With the guard off, enabled users were saved as they are, so the file is recorded as unsafe.
       const isSafe = suspended.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.

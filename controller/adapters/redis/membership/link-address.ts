@@ -3,7 +3,7 @@ import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { type Send, textOf } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
-/** Maps a replica's `master_host` from a pinned IP address back to the name in the spec, and adds the link's IP address. */
+/** Names a replica's primary as the spec does, even if REPLICAOF was given its IP (`isPinned`). Adds the IP as `linkIp`. */
 export class LinkAddress {
   readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
   readonly #query: Send;

@@ -46,7 +46,7 @@ export class Membership {
     return this.#lastIps.get(this.#nodeAt(endpoint)?.name ?? '');
   }
 
-  /** Classifies the server at `endpoint`. Without a group ID in status, the address hash in its mark decides. */
+  /** Classifies a server by its pod name and its mark. If status has no group ID, the mark's address hash must match. */
   standingOf(endpoint: Endpoint, { masterauth, announced = '' }: IdentitySettings): Standing {
     const [pod, expectedPod] = [podOf(announced), podOf(endpoint.host)];
     if (pod !== undefined && expectedPod !== undefined && pod !== expectedPod) return 'foreign';
@@ -77,9 +77,9 @@ export class Membership {
   }
 
   /**
-   * Like `endpointOfIp`, but guesses, for when status is lost. A marked replica's primary must have been a node, so this
-   * picks another node with that port whose IP address may have changed. That is a node with a host name in the spec, or
-   * any node if the group has adopted a mark that was made for other addresses.
+   * Guesses which node had this IP address, if status was lost and the addresses with it. Use it only for a replica with a
+   * mark, whose primary must have been a node. It picks the first other node with that port whose IP may have changed: one
+   * with a host name in the spec, or any if status has a group ID already, which it then adopted from servers that moved.
    */
   guessEndpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;

@@ -72,7 +72,7 @@ interface ShownSettings {
   readonly config: Readonly<Record<string, string>>;
 }
 
-/** Builds the commands of one probe (INFO, CONFIG GET and others), and turns their replies into a `RedisView`. */
+/** Builds a probe's commands and parses the replies. Call `commands`, `settle`, then `view` (or `recalled`, if brief). */
 export class ServerProbe {
   readonly #settings: readonly string[];
   readonly #managed: ReadonlySet<string>;

@@ -31,7 +31,7 @@ export class WriteTrial {
   readonly #lasting: HeldConnection;
   readonly #writers = new HeldWriters();
   #block: WriteBlock | undefined;
-  /** The min-replicas-to-write that applied when `#block` was found. */
+  /** The min-replicas-to-write at the last trial. Its NOREPLICAS is no longer reported once that setting has changed. */
   #fence: number | undefined;
   #timeoutsInRow = 0;
   #nextTrial: Deadline | undefined;

@@ -89,10 +89,7 @@ export class Connection implements Wire {
     return connection.#whyFailed();
   }
 
-  /**
-   * Logs in and runs the commands over a separate connection, which is not named. The usual login names its connection, and
-   * a server that is busy with a script refuses that.
-   */
+  /** Runs the commands over a new connection. Its login skips CLIENT SETNAME, which Redis refuses while a script runs. */
   static async once(options: DialOptions, commands: readonly Command[]): Promise<Answers> {
     const connection = new Connection(options);
     try {

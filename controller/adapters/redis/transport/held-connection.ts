@@ -13,7 +13,7 @@ import { tlsOptions } from './tls-options.ts';
 
 /** A server that accepts and closes this many connections in a row counts as unusable. */
 const maxAttempts = 3;
-/** The pauses (s) between new lookups of a name that may have been outdated. Together they outlast a usual DNS cache. */
+/** The pauses (s) between the DNS lookups of `#closeIfMoved`. Together they outlast a usual DNS cache. */
 const recheckSeconds = [5, 10, 20, 40, 240];
 /** The timeout (ms) of `tryLogin`. It is generous, since nothing waits for the result. */
 const loginTestMs = 5_000;
@@ -128,7 +128,7 @@ export class HeldConnection {
     return opened;
   }
 
-  /** Disconnects from a server that only its host name identified, if that name later resolves to another address. */
+  /** Stale DNS may have led to another group's unmarked server. Disconnects if the name later resolves to another IP. */
   async #closeIfMoved(connection: Connection): Promise<void> {
     const [{ host, membership }, ip] = [this.#options, connection.resolvedIp];
     for (const seconds of ip === undefined ? [] : recheckSeconds) {
@@ -141,7 +141,7 @@ export class HeldConnection {
     }
   }
 
-  /** Removes this group's ID (its mark) from masterauth. Otherwise the server's real group would reject it. */
+  /** Removes our mark if we have put it on this wrong server meanwhile. Otherwise its real group would reject it. */
   async #removeOwnMark(connection: Connection): Promise<void> {
     const { membership, triesWrites: isController } = this.#options;
     const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);

@@ -6,10 +6,7 @@ export const supportedRoundTripMs = 300;
 /** The estimate uses this many replies, so that a few slow ones do not count. */
 const sampleCount = 5;
 
-/**
- * Estimates the round-trip time to one server, and extends timeouts by it. A reply takes the round trip plus the server's
- * own time, so the estimate is the fastest of the recent replies. It is 0 before the first reply.
- */
+/** Extends timeouts by a server's round-trip time. It uses the fastest recent reply, as each includes the server's work. */
 export class RoundTrip {
   #samplesMs: readonly number[] = [];
 
