@@ -47,7 +47,12 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
   const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
     isWithheld(group, node, setting),
   );
-  // If the primary refuses all writes, apply its settings first: programs must be able to write when they start.
+  // Actions run in the listed order, and action-order.ts says which ones a failure skips. These positions matter:
+  // - Pauses end, and a closed primary gets its `settings`, before the programs start, so that these can write.
+  // - Otherwise `settings` come last, because a failed `applyConfig` on the primary would skip a later `startUnits`.
+  // - `stops` precede `start`, so that no program runs twice. `persist` follows it, to leave the CPU to the programs.
+  // - `standbyAssignments` precede `restarts`, so that an old primary starts as a standby.
+  // - `guardActions` precede `replicas`, so that the admissions are in place when a node is repointed.
   const refusesWrites = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
   const mainActions: readonly Effect[] = [
     ...(refusesWrites ? settings : []),
@@ -128,8 +133,9 @@ function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   return [...group.held, ...hung, ...stopping].map(({ name }) => name);
 }
 
-/** Resumes the primary's writes, if they were paused to copy its data before it turned out to be the recorded primary. */
+/** Ends the write pause that preserve.ts began on this node for a snapshot, before it turned out to be the primary. */
 function endCopyPause({ name, primary, memory }: NodeFacts, now: number): Effect[] {
   const isPaused = primary !== undefined && (memory.preserving?.heldUntil ?? 0) > now;
+  // On a node that is primary already, `promote` changes no role. It only lifts the write fence and resumes writes.
   return isPaused ? [{ kind: 'promote', node: name, evenWhileSyncing: false }] : [];
 }

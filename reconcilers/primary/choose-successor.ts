@@ -6,10 +6,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import { whyNotTakeOver } from './candidate.ts';
 import { isStale } from './stale-primary.ts';
 
-/**
- * Chooses the node to promote in place of the failed primary `from`, or returns why each node is refused. The most data
- * wins, since any write may have been confirmed to WAIT. Ties go to the `requested` node, then follow `byPreference`.
- */
+/** Chooses the node to promote in place of the failed primary `from`, or returns why each node is refused. */
 export function chooseSuccessor(
   group: GroupFacts,
   from: NodeFacts,
@@ -39,6 +36,7 @@ export function chooseSuccessor(
   // An operator's choice also wins over a drained node with more data.
   const isChosenByPerson = eligible.some(({ name }) => name === requested || isDataAccepted(group, name));
   const drainedNodes = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
+  // The most data wins, since any write may have been confirmed to WAIT. Ties go to `requested`, then by preference.
   const preferred = byPreference(group, [...eligible, ...drainedNodes], from);
   const freshest = withMostData(group, preferred);
   if (freshest === undefined) return { refusals };

@@ -36,6 +36,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
     return hasOnlyItsDisk(data) && data.runId !== onRecord?.runId ? onRecord : undefined;
   const runId = memory.run?.runId;
   const stop = { node: name, replicationId, ...(runId === undefined ? {} : { runId }) };
+  // While Redis still answers, record only that it is about to stop. The offset is added once it no longer does.
   if (data !== undefined) return isAboutToStop(node, onRecord) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
   if (journaled === undefined && !seemsCleanlyStopped(group, node, onRecord)) return undefined;
@@ -54,7 +55,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   };
 }
 
-/** True if a Redis that still answers is shutting down. If sshd has exited first, the stop on record decides. */
+/** True if a Redis that still answers is shutting down. If sshd exits first, a stop recorded for this process holds. */
 function isAboutToStop({ isLeaving, host, data }: NodeFacts, onRecord: CleanStop | undefined): boolean {
   const evidence = processEvidence(host);
   return isLeaving || evidence === 'stopping' || (evidence === undefined && onRecord?.runId === data?.runId);

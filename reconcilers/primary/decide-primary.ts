@@ -192,7 +192,7 @@ function decideSwitchover(group: GroupFacts, current: NodeFacts): VerdictPart {
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }
 
-/** True if the request would keep the primary on a node that it should leave, because the target is drained or not ready. */
+/** True if the primary must leave its node, but the target of `asked` is drained or unready. `asked` then goes last. */
 function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
   if (from.isDrained && nodeOf(group, asked.to).isDrained) return true;
   // A node that has left the spec may stop at any moment, so it does not wait for the target while another is ready.

@@ -42,7 +42,7 @@ export interface Candidacy extends Succession {
 /** Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a fence. */
 export const maxUnreplicatedSeconds = 30;
 
-/** Rejects a candidate that lacks more than `failover.maxLagBytes` of the old primary's last known data. */
+/** Limits the loss in bytes: rejects a candidate more than `failover.maxLagBytes` behind the old primary's last probe. */
 export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const { maxLagBytes } = group.spec.failover;
@@ -54,6 +54,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const finding = hasReturned ? whyLacksOwnData(group, node, data) : undefined;
   if (finding !== undefined) return finding;
   const fromData = dataIfNotReplaced(group, from);
+  // Compare with `from` as it is now, or else as this process last saw it, or else with the position in status.
   const reference =
     fromData ??
     latestObservation(group, from.name, from.lastSeen) ??
@@ -77,7 +78,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   });
 };
 
-/** Returns the node's data, unless it has restarted as a replica and no replication ID links that to what it had. */
+/** Returns the node's data, unless it restarted as a replica with data that no replication ID links to its last probe. */
 function dataIfNotReplaced(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
   const lastSeen = lastSeenOf(group.status, node);
@@ -87,7 +88,7 @@ function dataIfNotReplaced(group: GroupFacts, node: NodeFacts): ServerView | und
     : data;
 }
 
-/** Compares a primary that restarted as a replica with its own last probe, since it may have loaded an old snapshot. */
+/** Rejects a primary that is back as a replica without the data of its own last probe, as after loading an old RDB. */
 function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const ownLastSeen = lastSeenOf(group.status, node);
@@ -109,7 +110,7 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   };
 }
 
-/** True if a switchover demoted the node, it restarted, and its successor may have accepted writes for too long since. */
+/** True if the node restarted during a switchover from it, whose target may have had writes for over `toleratedMs`. */
 function hasHandedOverLongAgo(
   { status, spec, now, wall }: GroupFacts,
   name: string,
@@ -136,7 +137,7 @@ export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Findin
   return { ...finding, ...say`${finding} ${advice}`, asksForData: true };
 }
 
-/** Rejects a candidate that lost its link long before the primary died, which may have accepted many writes in between. */
+/** Limits in time the loss that no probe saw: rejects a candidate whose link failed long before the primary did. */
 export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;

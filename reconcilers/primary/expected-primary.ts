@@ -22,7 +22,7 @@ import { assignedEpoch, assignedPrimary, runsPrograms } from './assigned-primary
 import { byPreference } from './choose-successor.ts';
 import { followsOlderData } from './stale-primary.ts';
 
-/** `adopted` is set if the choice does not come from status. `byHand`: promoted without the controller. Else `first`. */
+/** `adopted` marks a node that status does not name: `byHand` if it was promoted without the controller, else `first`. */
 export type ExpectedPrimary =
   | { readonly kind: 'node'; readonly node: string; readonly adopted?: 'first' | 'byHand' }
   | { readonly kind: 'none'; readonly finding: Finding };
@@ -44,14 +44,15 @@ export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
     : afterDemotion(group, recorded, recorded.replica);
 }
 
-/** Handles a standby that was promoted by hand and written to while the recorded primary was away. undefined: none. */
+/** Handles a standby that was promoted by hand and written to. undefined: there is none, so the recorded primary stays. */
 function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // True if it cannot have accepted writes while away. A closing by the controller came later, so it does not count.
+  // True if its write fence kept it from accepting writes meanwhile. A closing by the controller came too late for that.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
+  // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
     .map((node) => ({
@@ -75,7 +76,8 @@ function primaryOfNewerEpoch(group: GroupFacts, recorded: NodeFacts): NodeFacts 
   if (recorded.replica !== undefined || highestEpoch(group) <= epochOf(group.status)) return undefined;
   const assigned = assignedPrimary(group);
   if (assigned !== undefined && assigned !== recorded && assignedEpoch(assigned) > epochOf(group.status)) {
-    // The higher epoch may predate a loss of status, so keep a writable recorded primary unless only the other is in use.
+    // The higher epoch may be left from before a loss of status, and so be the older one. A recorded primary that
+    // accepts writes is therefore replaced only if it is not in use, while the assigned one is.
     const isWritable = recorded.primary !== undefined && !refusesAll(recorded.primary);
     if (isWritable && (isInUse(group, recorded) || !isInUse(group, assigned))) return undefined;
     const remembered = assignedOrItsReplica(group, assigned);
@@ -89,6 +91,7 @@ function primaryOfNewerEpoch(group: GroupFacts, recorded: NodeFacts): NodeFacts 
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;
 }
 
+/** True if the target of the change in progress counts as the primary, though status may still name the old one. */
 function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);
@@ -103,7 +106,7 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
   return progress?.promotedAt !== undefined && to.data === undefined;
 }
 
-/** Finds the primary when the recorded one answers as a replica. */
+/** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */
 function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): ExpectedPrimary {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
@@ -226,20 +229,18 @@ function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
   );
 }
 
-/**
- * Returns the only node that replicates from itself, as a restarted primary pod does, for when replication IDs cannot
- * decide (after a start from an AOF). All others must be replicas behind the resync guard, which protects their data.
- */
+/** Finds a restarted primary pod, which replicates from itself. After an AOF load, replication IDs cannot identify it. */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);
   const own = pod?.data;
   if (pod === undefined || own === undefined || second !== undefined) return undefined;
+  // Every other node must be a replica that is not clearly ahead, and whose data the resync guard protects.
   const wasStandby = (node: NodeFacts): boolean =>
     node.replica !== undefined && isGuarded(node) && !hasOutlasted(pastOf(group), node.replica, own);
   return othersThan(group.nodes, pod).every(wasStandby) ? pod : undefined;
 }
 
-/** Returns whichever of the assigned primary and its replicas has all their data. undefined: another may have more. */
+/** Picks the node with all the data among the assigned primary and its replicas, unless some other node may have more. */
 function assignedOrItsReplica(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
   const cohort = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
   const choice = nodeWithAllData({ ...group, nodes: cohort });
@@ -248,8 +249,9 @@ function assignedOrItsReplica(group: GroupFacts, assigned: NodeFacts): NodeFacts
   const isUsed = isInUse(group, assigned);
   const mayHaveMore = (node: NodeFacts): boolean => {
     const { data } = node;
-    // An unreachable node may have replaced the assigned one, or have data that it lost in a restart. Wait for it if the
-    // choice is empty. Otherwise trust a primary in use, or one that kept its data if that node's stored role is known.
+    // An unreachable node may have replaced the assigned primary, or hold data that the primary lost in a restart.
+    // It is ignored only if `choice` has keys, and either the assigned primary is in use, or that primary has kept its
+    // data and the unreachable node's stored role is known.
     if (data === undefined)
       return own.keys === 0 || !(isUsed || (assignmentOf(node) !== undefined && hasKeptItsData(assigned)));
     return lacksMostOf(pastOf(group), own, data) || (isAheadOf(pastOf(group), data, own) && !isUsed);

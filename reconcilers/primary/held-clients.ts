@@ -6,10 +6,7 @@ import type { Request } from './request.ts';
 /** A child process that has run this long may be stuck, and delays no switchover. */
 const maxChildSeconds = 300;
 
-/**
- * Delays a non-urgent switchover while the primary runs BGSAVE or an AOF rewrite. Before Redis 7.2 the child process holds
- * the clients' sockets, so CLIENT KILL cannot disconnect them (docs/design/switchover.md#during-a-snapshot).
- */
+/** Delays a non-urgent switchover during a BGSAVE or an AOF rewrite (docs/design/switchover.md#during-a-snapshot). */
 export function waitForSnapshot(
   { status }: Pick<GroupFacts, 'status'>,
   { name, data, isLeaving }: NodeFacts,
@@ -17,6 +14,7 @@ export function waitForSnapshot(
 ): Finding | undefined {
   // A switchover that has begun goes on, since its programs may have stopped.
   if (status.transition !== undefined || isLeaving || !switchoverCause(cause).canWait) return undefined;
+  // Before Redis 7.2 the primary's child process holds the clients' sockets, so CLIENT KILL cannot disconnect them.
   if ((data?.socketsHeldSeconds ?? maxChildSeconds) >= maxChildSeconds) return undefined;
   return {
     reason: Reason.WaitingForSnapshot,

@@ -110,7 +110,7 @@ function nextStep(
   const isSourceSuspect = shared.length > 1 && shared.every((one) => isOverdue(one));
   if (isSourceSuspect && !isOverdue(program, 2)) return 'wait';
   const { restarts = 0, lastStep } = record ?? {};
-  // After a step, wait for the startup time, plus `staleAfterSeconds` for each restart so far.
+  // After a restart or a move, wait for `startupSeconds`, plus `staleAfterSeconds` for each restart so far.
   const pauseMs = (startupSeconds + restarts * staleAfterSeconds) * 1000;
   if (lastStep !== undefined && observedMs(group, pastInstantOf(group, lastStep)) < pauseMs) return 'wait';
   if (restarts < maxRestartsBeforeMove)
@@ -170,7 +170,7 @@ function asHang(group: GroupFacts, node: NodeFacts, { name, since, record }: Hun
 const helpfulTargets = (group: GroupFacts, from: NodeFacts, problem: ProgramProblem): NodeFacts[] =>
   successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, problem }));
 
-/** When (ms) the problem began, for a program with no better node yet (`stay`). Its check is then due on every node. */
+/** When (ms) the problem of a program in state `stay` began. rehearsals.ts then runs its check, to compare the nodes. */
 export function problemSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
   const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
@@ -214,7 +214,7 @@ function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   );
 }
 
-/** Identifies the unit's current process on the node, if that has written a heartbeat. Its startup time is then over. */
+/** Returns an ID of the unit's process once that has written a heartbeat, which ends its `startupSeconds` early. */
 export function startedUpProcess(
   { memory, status }: Pick<GroupFacts, 'memory' | 'status'>,
   { host, memory: { unitRuns } }: NodeFacts,

@@ -55,7 +55,7 @@ function isSuperseded(
   return isDone && transition.to === current && transition.to !== change.to;
 }
 
-/** Catches up with the hosts' epoch, unless the group is paused or a change is due, which gets a new epoch anyway. */
+/** Without a live primary, catches up with the hosts' epoch, unless paused or a change is due, which raises it anyway. */
 const unsettledStatus = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
@@ -86,7 +86,7 @@ function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, curren
   const { change } = verdict;
   const abandoned = transition?.to === name ? undefined : transition;
   if (abandoned !== undefined && change === undefined) status = withoutChange({ ...probed, status }, verdict);
-  // A continuing failover counts its own lost writes. If a switchover replaces it, they must be counted here.
+  // A failover that continues counts its own lost writes. Those of an `abandoned` one must be counted here.
   const isFailingOver = change !== undefined && !isPlanned(change);
   status = withRestartLoss({ ...probed, status }, current, isFailingOver ? undefined : abandoned);
   if (status.currentPrimary !== name) status = withPrimary(before, status, { verdict, current });

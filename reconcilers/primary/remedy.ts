@@ -30,15 +30,13 @@ export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | und
   return isStranded ? { kind: 'makeRoom', node: name } : undefined;
 }
 
-/**
- * Chooses a Redis to start when no node can replace the dead primary, preferably that primary. It must have crashed or been
- * fenced, not stopped by an operator. No start may overwrite the newer data of the primary or of `others`.
- */
+/** Chooses a Redis to start when no node can replace the dead primary, preferably that primary. */
 export function redisToStart(
   { nodes, status, now }: Pick<GroupFacts, 'nodes' | 'status' | 'now'>,
   primary: NodeFacts,
   others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Remedy | undefined {
+  // It must have failed or been fenced, not stopped by an operator. No start may overwrite another node's newer data.
   const down = [primary, ...others].filter((node) => hasUnitFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),

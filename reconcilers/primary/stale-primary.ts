@@ -27,10 +27,7 @@ import { type Advice, Reason } from '../reasons.ts';
 export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
   status.currentPrimary === name && hasBranchedOff(view, status.primaryReplicationId);
 
-/**
- * True if the primary restarted with less data than a replica still has, which that replica would lose in its next sync. A
- * restarted primary continues its old replication ID only up to its last snapshot (the RDB has ID and offset, an AOF not).
- */
+/** True if the primary, or the target of a change, restarted with less data than one of its replicas still has. */
 export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const { name, primary } = node;
   const { status } = group;
@@ -43,6 +40,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
     const { data, follows } = other;
     if (data === undefined || (!isCurrent && isOnOldStream(group, data, primary))) return false;
     if (isCurrent && follows === name && isChosenOverPrimary(group, other)) return true;
+    // A restart continues the old replication ID only up to the last RDB (an AOF stores no ID), so a replica may be ahead.
     const wasItsReplica =
       data.role === 'replica'
         ? follows === name
@@ -83,7 +81,7 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/** True if `view` still has the replication ID from before this failover. Its lead then does not come from a restart. */
+/** True if `view` is still on the failed primary's stream. If it is ahead of the new one, no restart is the cause. */
 function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
@@ -152,7 +150,7 @@ function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): bo
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/** Says whether the restart lost writes. A probe in status may be hours old, so matching it alone is not `whole`. */
+/** Says whether the restart lost writes, by comparing the primary's data with its last probe before that restart. */
 function verdictAtRestart(
   group: GroupFacts,
   name: string,
@@ -164,6 +162,7 @@ function verdictAtRestart(
   const { kind } = verdictOn(ledgerOf(group), primary, seen);
   if (last !== undefined || kind === 'lacksWrites') return kind;
   if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
+  // A probe from status may be hours old. So `whole` needs proof that the primary has that stream to its very end.
   const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
   return verdictOn(ledgerOf(group), primary, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
 }

@@ -230,10 +230,7 @@ const withStoppedUnits = (node: NodeFacts): NodeFacts => {
   return { ...node, activeUnits: [], host: { ...host, units } };
 };
 
-/**
- * Splits the facts into those with only the virtual IP's unit (undefined without an IP), and those with only the programs.
- * In a change of primary, the IP moves without waiting for programs to stop.
- */
+/** Splits the facts between the virtual IP's unit, if any, and the programs, so the IP need not wait for them to stop. */
 export function addressAndPrograms(
   group: GroupFacts,
 ): readonly [address: GroupFacts | undefined, programs: GroupFacts] {

@@ -1,6 +1,6 @@
 /**
  * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory` below the
- * memory in use. It is applied once per edit of that value in the spec. Drift is corrected only if `isCostAcceptable`.
+ * memory in use. An edit of that value is applied once, whatever it costs. Without an edit, `isCostAcceptable` decides.
  */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -16,10 +16,7 @@ type Group = Pick<GroupFacts, 'spec' | 'status' | 'generation' | 'nodes'>;
 const costlySettings = ({ redis }: FailoverGroupSpec): [name: string, wanted: string][] =>
   Object.entries(redis.config).filter(([name]) => mayCost(name));
 
-/**
- * Returns the fields for `status.settings`. `wanted` is the spec's value, by which a later pass notices an edit. `edit` is
- * set while the node has yet to get the edited value: `from` is the spec's old value, and `replaces` is the node's.
- */
+/** Returns the node's fields in `status.settings`. `edit` is present while an edited value has yet to reach the node. */
 export function editOnRecord(
   group: Group,
   { name: node, data }: NodeFacts,
@@ -30,6 +27,7 @@ export function editOnRecord(
   if (wanted === undefined || !mayCost(name)) return {};
   const entries = (status.settings ?? []).filter((one) => one.name === name);
   const nodeEntry = entries.find((one) => one.node === node);
+  // Status keeps the spec's value as `wanted`, so a different value in the spec now shows an edit.
   const last = nodeEntry ?? entries[0];
   // Assume no edit if the previous value is unknown: in a new group, after a loss of status, or from an earlier release.
   const isEdited =
@@ -37,7 +35,7 @@ export function editOnRecord(
       ? (status.observedGeneration ?? generation) !== generation
       : last.leftOver !== undefined || canonical(last.wanted ?? wanted) !== canonical(wanted);
   const from = nodeEntry?.edit === undefined ? last?.wanted : nodeEntry.edit.from;
-  // An edit that is taken back before it was applied is no edit.
+  // `from` is the spec's value before the edit. A return to it before the edit was applied cancels that edit.
   const isReverted =
     from !== undefined && last?.leftOver === undefined && canonical(from) === canonical(wanted);
   const newEdit: Setting['edit'] = from === undefined ? {} : { from };
@@ -46,7 +44,7 @@ export function editOnRecord(
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
   const { replaces = shown } = edit;
-  // The edit ends once it is applied, or once somebody has set another value on the node.
+  // `replaces` is the node's value at the time of the edit. The edit ends once it is applied, or somebody changes that.
   const hasEnded = replaces !== shown || canonical(shown) === canonical(wanted);
   return hasEnded ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
@@ -129,7 +127,7 @@ const valueToSave = (view: ServerView, name: string): string | undefined =>
     ? 'no'
     : view.config[name];
 
-/** Returns the server's values of costly settings that differ from the spec. Its next start must keep them too. */
+/** Returns the server's values of costly settings that differ from the spec. They are saved, so a restart keeps them. */
 export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (readonly [string, string])[] {
   return costlySettings(spec).flatMap(([name, wanted]) => {
     const value = valueToSave(view, name);

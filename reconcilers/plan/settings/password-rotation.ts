@@ -1,4 +1,8 @@
-/** Changes the Redis password without downtime: adds the new one on every node, and later revokes the old one. */
+/**
+ * Changes the Redis password without downtime, in two phases. In the first (`status.newPassword`), every node accepts the
+ * new password before the secret changes, so that no crash locks the controller out. The second
+ * (`status.passwordRotation`) follows the change of the secret: replicas switch passwords, and the old one is revoked.
+ */
 import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { Effect } from '../../action.ts';
@@ -17,10 +21,7 @@ function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: 
 
 const isRunning = ({ step }: NewPassword): boolean => step === 'Adding' || step === 'Removing';
 
-/**
- * Advances `status.newPassword` (Adding, Added, InUse; or Removing, Removed), the first phase of a password rotation. Every
- * node must accept the new password before the secret changes, so that no crash locks the controller out.
- */
+/** Advances `status.newPassword`: Adding, Added, InUse. A failure or a cancellation leads to Removing, then Removed. */
 export function withNewPassword(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
   const { newPassword: known, ...rest } = status;
@@ -140,18 +141,16 @@ function isRevokeDue(group: GroupFacts): boolean {
   );
 }
 
-/**
- * Plans the next stage of a rotation. First every reachable node accepts both passwords. Then `applyConfig` updates
- * `masterauth`. The old password is revoked only when all nodes have got that far and `keepFormerSeconds` has passed. So
- * replication never uses a password that the other side refuses.
- */
+/** Plans the next stage of a rotation, in an order in which replication never uses a password that its peer refuses. */
 export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;
   const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
     ({ kind: 'rotatePassword', node: node.name, stage }) as const;
   const outdatedNodes = nodesOnOldPassword(nodes);
+  // First every reachable node accepts both passwords. Then redis-config.ts updates `masterauth`.
   if (outdatedNodes.length > 0) return outdatedNodes.map(rotate('accept'));
   if (isOldPasswordGone(nodes)) return disconnects(group);
+  // Revoke the old password once all nodes have got that far, and `keepFormerSeconds` has passed (`formerUntil`).
   if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
   return mayStart(group, 'revokePassword') ? nodes.filter(hasExtraPassword).map(rotate('retire')) : [];
 }

@@ -38,7 +38,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   return withTemporaryValues(status, [...temporaryValues(status), record]);
 }
 
-/** Returns the handover's raised backlog. If the backlog is too small, writes stay paused until the old primary connects. */
+/** Returns the handover's backlog size. If it could wrap before the old primary connects, writes stay paused meanwhile. */
 export function streamOptions(
   group: GroupFacts,
   to: NodeFacts,
@@ -73,6 +73,7 @@ function backupSource({ status }: GroupFacts): string | undefined {
 export const isBacklogNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
   backupSource(group) === node.name || isForSwitchover(group, node);
 
+/** Returns the backlog size for a full restore only. The size for a switchover is recorded by `withBacklogFor`. */
 export const restoreBacklog = (group: GroupFacts, node: NodeFacts): string | undefined =>
   backupSource(group) === node.name
     ? raisedSize(node, (group.status.restores?.open?.bytes ?? 0) / 4)

@@ -113,7 +113,8 @@ export function configActions(
     if (data === undefined || changesRole(name)) return [];
     const fence =
       isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, isReplaceable) };
-    // The keepalive comes before repl-backlog-ttl, so that an interrupted change is repeated.
+    // `old` is spread twice. The first sets the keepalive before `repl-backlog-ttl`, so that an interrupted change is
+    // repeated. The second makes its values win over `everywhere`.
     const old = withoutOldKeepalive(spec, node);
     const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
       ([key]) =>
