@@ -68,7 +68,7 @@ export class HeldPorts {
     if (inherited !== undefined) await this.#release(inherited);
   }
 
-  /** Deletes the `unserved` marker. ExecStopPost= creates it, and closes the ports if a crash loop leaves it for 6 s. */
+  /** Deletes the `unserved` file. ExecStopPost= creates it, and closes the ports if a crash loop leaves it for 6 s. */
   async markServed(): Promise<void> {
     const folder = process.env.RUNTIME_DIRECTORY;
     if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);

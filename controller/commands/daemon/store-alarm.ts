@@ -126,14 +126,14 @@ export class StoreAlarm {
   }
 }
 
-/** Tracks whether the watchdog has stopped or restarted the programs. Returns `previous` if the primary is unreachable. */
+/** Whether the alert says that the watchdog has stopped the programs, or started them again. Undefined: neither. */
 function programsAfter(previous: Programs | undefined, situation: Situation): Programs | undefined {
   const { spec, status, observation } = situation;
   const primary = observation.nodes.find(({ name }) => name === status.currentPrimary);
   if (primary?.host.state !== 'answers') return previous;
   const { name: node, host } = primary;
   const lease = host.lease?.state;
-  // In any other lease state, a leader has renewed the lease, or an operator has taken over.
+  // Both states mean that the lease ran out. In any other, a leader has renewed it, or an operator has taken over.
   if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
   const wantedUnits = unitsToRun({ spec, held: heldUnits(situation) });
   const units = host.units.filter(({ name }) => wantedUnits.includes(name));
@@ -156,10 +156,10 @@ export function whyNotWritable(stateDir: string): string | undefined {
 /** How long (ms) a fault counts as recent. A failing election tries again within 6 s. */
 const recentFaultMs = 8_000;
 
-/** If store faults cost the leadership twice within this time (ms), that counts as one outage. */
+/** If store faults cost the leadership twice within this time (ms), the store is `flapping`, which counts as an outage. */
 const flapMs = 30_000;
 
-/** Detects store outages from the events of the leader election, which uses the store all the time. */
+/** Detects store outages from the leader election, which always uses the store: two faults in a row, or `flapping`. */
 export class LeaseProbe<Fault> {
   readonly #describe: (fault: Fault) => string;
   #failedAt = Number.NEGATIVE_INFINITY;
@@ -191,7 +191,6 @@ export class LeaseProbe<Fault> {
     return this.flapping ?? (this.#hasRecentFault ? this.#problem : undefined);
   }
 
-  /** Set while the leader keeps losing its lease. */
   get flapping(): string | undefined {
     return this.#hasJustLost ? this.#flapping : undefined;
   }

@@ -11,7 +11,7 @@ import { openToWrites } from './roles.ts';
 
 /** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
 const maxBusyPolls = 50;
-/** The longest time (ms) that the new primary's writes wait for the old one to connect. */
+/** With `holdsWrites`, the longest pause (ms) of the new primary's writes while the old one connects as its replica. */
 const writePauseMs = 3_000;
 
 type Options = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
@@ -45,9 +45,10 @@ export async function handOver(
 }
 
 async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: Options): Promise<Outcome> {
-  // The pause is longer by the round trips of the handover's own commands, so the replica keeps its whole budget.
+  // CLIENT PAUSE lasts `budgetMs + linkMs`. The extra time is for our own round trips, so the replica keeps its budget.
   const linkMs = Math.floor(linkAllowanceMs(from) + Math.max(linkAllowanceMs(from), linkAllowanceMs(to)));
-  // The demotion takes effect at most one command timeout after the clock was last read. That timeout may grow meanwhile.
+  // The demotion must take effect within the pause, so one command timeout of the pause is held in reserve. That timeout
+  // follows the link's latency and may grow. `linkMs` is subtracted because the state machine counts only `budgetMs`.
   const reserveMs = (): number => reach.commandTimeoutMs + linkAllowanceMs(from) - linkMs;
   let step = beginHandOver(reach.clock.now(), options.budgetMs, reserveMs(), options.history);
   const { knownErrorReplies, knownEvictedKeys } = options;
@@ -152,8 +153,8 @@ async function demote(from: GroupNode, to: GroupNode): Promise<HandOverReply> {
 }
 
 /**
- * Promotes the node. With a pause, a refusal becomes `unknown` unless the node is still a replica. Redis may have refused
- * only CLIENT PAUSE, and a rollback would then make a second primary.
+ * Promotes the node, and pauses its writes in the same round trip if `pauseMs` is set. A refusal may then concern only the
+ * pause, and a rollback would make a second primary. So it is returned as `unknown`, unless the node is still a replica.
  */
 async function promote({ redis }: GroupNode, pauseMs: number | undefined): Promise<Outcome> {
   const outcome = await redis.promote(pauseMs);

@@ -61,7 +61,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
 }
 
-/** Enforces the write fence until the next pass. `min-replicas-max-lag 0` disables it, and must not reach redis.conf. */
+/** Turns a dormant write fence on until the next pass, because CONFIG REWRITE must not save it in its disabled form. */
 async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
   // safeguard: saved-fence
   if (host === undefined) return done;
@@ -82,9 +82,8 @@ function notPersisted(outcome: Failure): Outcome {
 }
 
 /**
- * Checks whether the node would start with its new role. CONFIG REWRITE does not change files that redis.conf includes:
- * a replicaof in one of them gives the node its old role back at the next start. The outcome is `done` either way; its
- * detail names the file.
+ * Checks whether the node would start with its new role. CONFIG REWRITE does not change included files, so a replicaof
+ * in one of them brings the old role back. The outcome is `done` either way; its detail names such a file.
  */
 async function checkRoleAtStart(node: GroupNode): Promise<Outcome> {
   if (node.host?.roleAtStart === undefined) return done;

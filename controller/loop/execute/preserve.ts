@@ -11,12 +11,13 @@ import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 
 type Preserve = EffectOf<'preserve'>;
 
-/** An action is carried out at most this long (ms) after the probe that it is based on. */
+/** The longest time (ms) between a probe and its action. It bounds how far PINGs alone can have moved an offset since. */
 export const probeAgeMs = 5_000;
 
 /**
- * Runs one step of saving a node's diverged data as an RDB, before a full resync. No step waits for Redis or the disk:
- * later probes show the progress. Writes stay paused until the node's demotion, so it gets no data that the RDB lacks.
+ * Runs one step of saving a node's diverged data as an RDB, before a full resync. Every step blocks its writes until the
+ * demotion, so that the RDB misses none. `hold` does only that. `save` also starts BGSAVE, `copy` has the host copy that
+ * file, and `pull` fetches the data over the Redis port. No step waits for the disk: later probes show the progress.
  */
 export async function preserve(node: GroupNode, action: Preserve, epoch: number): Promise<Outcome> {
   const { host, redis } = node;

@@ -67,7 +67,7 @@ export function recheckAhead(
   return isShared ? nodes.get(next.node)?.redis.observe() : undefined;
 }
 
-/** Checks that the new primary still has the data it was chosen for: just before, it may have copied a worse data set. */
+/** Rechecks a node that was promoted while syncing: the resync may have replaced its data just before the promotion. */
 async function verifyData(node: GroupNode, expected: ExpectedData | undefined): Promise<Outcome> {
   if (expected === undefined) return done;
   const view = await node.redis.observe();
@@ -101,9 +101,9 @@ export async function openToWrites(node: GroupNode, view: RedisView): Promise<Ou
   return isFenced ? node.redis.setConfig(fenceOff) : done;
 }
 
-/** How long (ms) disconnected clients have to reconnect before the new primary is blocked by CONFIG REWRITE. */
+/** How long (ms) a new primary waits before it saves its role, so that disconnected clients can reconnect first. */
 const reconnectMs = 60;
-/** The wait (ms) after a failover has started programs: saving, and the next pass's repairs, would take their CPU. */
+/** The longer wait (ms) if a failover has just started programs. The save and the next pass would compete for their CPU. */
 const programStartMs = 300;
 
 /** Saves the role for the next start. A primary waits first: CONFIG REWRITE blocks all clients for its fsync (3–25 ms). */
@@ -122,7 +122,7 @@ export async function persistRole(
   return persist(node, epoch);
 }
 
-/** Makes a node a replica of `to`, the primary or (`beforePromotion`) the next one. Disconnects an old primary's clients. */
+/** Makes a node a replica of `to`, which must be a primary unless the plan expects it to be down or not yet promoted. */
 export async function repoint(
   node: GroupNode,
   to: GroupNode,
@@ -156,7 +156,7 @@ export async function repoint(
     : saved;
 }
 
-/** Disconnects the clients, which would get READONLY, then unpauses even if that failed: a pause blocks replication. */
+/** Disconnects a demoted node's clients, which would get READONLY. Always unpauses, since a pause blocks replication. */
 async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
   const dropped = await redis.dropClients('demoted');
   const resumed = await redis.resumeWrites();
@@ -164,8 +164,8 @@ async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
 }
 
 /**
- * Refuses when the node was promoted since the last probe, or has new data that its new primary lacks: that data would
- * be lost without a snapshot. A primary's writes stay paused from here until its demotion.
+ * Refuses a repoint if the node was promoted since the probe, or has writes beyond `expectedOffset` that the resync would
+ * discard. PINGs and expiring keys do not count. A primary is paused for that check, and stays paused until its demotion.
  */
 async function pauseAndRecheck(
   node: GroupNode,
@@ -187,7 +187,7 @@ async function pauseAndRecheck(
   if (replicationId === target?.replicationId || offset <= expectedOffset) return done;
   if (closed === true && isMovedByPings(expectedOffset, offset, probeAgeMs)) return done;
   if (await hasAcceptedNoWrite(node, options)) return done;
-  // `closed`: the node was made to refuse writes for a snapshot. Keep it paused, as the snapshot would lack new writes.
+  // The repoint is off, so unpause. A node that was closed for a snapshot stays paused: the snapshot would lack new writes.
   if (isPrimary && closed !== true) await node.redis.resumeWrites();
   return refused(Reason.RoleChanged, `${node.name} has new data since it was checked.`);
 }

@@ -16,8 +16,8 @@ const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
 const hostCommandMs = 3_000;
 
 /**
- * Wraps a group's connections so that only the elected leader can change a node. Such a call is refused with NotLeading
- * unless the leader's lease has enough time left. Without that time, probes still run, but renew no node's lease.
+ * Wraps a group's connections so that only the leader can change a node. A change is refused with NotLeading unless the
+ * leader's lease outlasts the time that it may take to arrive. Probes always run, but then renew no node's lease.
  */
 export function guardedConnect(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));

@@ -8,9 +8,9 @@ import { Jobs, type Lifetime } from './pollers/jobs.ts';
 const configPollMs = 60_000;
 
 /**
- * Reads each node's redis.conf through its host, to learn the role in which Redis would restart. A person may have changed
- * roles while no controller ran, and tools such as Ansible put an older redis.conf back. The read runs in the background. It
- * also yields `tcp-keepalive`, and the replicas that the file would allow to resync.
+ * Reads each node's redis.conf through its host, in the background, to learn the role in which Redis would restart. That
+ * role can be wrong: a person may have changed roles while no controller ran, or Ansible may have put an older file back.
+ * The same read serves `SavedAdmissions`, and finds the `tcp-keepalive` to restore where an earlier release overrode it.
  */
 export class ConfigFileRoles {
   readonly #admissions: SavedAdmissions;
@@ -63,7 +63,10 @@ interface AdmissionCheck {
   isNew: boolean;
 }
 
-/** Finds a redis.conf or ACL file that enables a resync guard user: after a restart, its replica could resync unchecked. */
+/**
+ * The resync guard admits a replica by enabling its ACL user, in memory only. This finds files in which such a user was
+ * saved as enabled, so that its replica could resync unchecked after a restart (docs/design/resync-guard.md).
+ */
 class SavedAdmissions {
   readonly #checks: Jobs<AdmissionCheck>;
 
@@ -85,10 +88,10 @@ class SavedAdmissions {
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
-    // Ask for a save once per result, and only for redis.conf. Other files may have edits that Redis has not loaded yet.
+    // Have the planner rewrite redis.conf, once per result. Other files may have edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const pollsFast = guard.hidesSaves === true || admitting.length > 0;
-    // Without an ACL file the users are in redis.conf, so check whenever that is being read anyway (0), and not otherwise.
+    // Without an ACL file the users are in redis.conf. The check is then due (0) only when a read of that has just begun.
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
     const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
     job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {

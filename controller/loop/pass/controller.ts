@@ -345,6 +345,7 @@ export class Controller {
     this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), probeAgainInMs));
   }
 
+  /** Under load, a probe that the planner asks for may be delayed, but not past its next timeout or the routine probe. */
   #scheduleProbe(
     key: string,
     { phase }: ConnectedGroup,

@@ -6,7 +6,7 @@ import { identityOf } from '../../../reconcilers/plan/repeated-actions.ts';
 export const firstBackoffMs = 20;
 export const maxBackoffMs = 5_000;
 
-/** Tracks an exponential backoff for each failing action. The loop itself never waits longer than a probe interval. */
+/** Backs off each failing action alone. Up to a probe interval the whole loop waits; beyond that, the action is skipped. */
 export class FailingActions {
   readonly #probeMs: number;
   #failures = new Map<string, Attempts>();

@@ -14,10 +14,10 @@ import type { PathProbes } from './path-probes.ts';
 /** How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay the others. */
 const unreachableGraceMs = 20;
 
-/** Every Nth probe is a full one; the others may reuse settings (`mayRecall`). All nodes get it together, for comparison. */
+/** Every Nth probe rereads the settings, on all nodes at once so that they can be compared. The others may reuse them. */
 const fullProbeEvery = 5;
 
-/** Answers are stale if this process was frozen for `absence` ms, or its delays stretched a timeout to `timeout` ms. */
+/** A probe is stale if this process was frozen for over `absence` ms, or if it has a timeout and took over `timeout` ms. */
 const staleAfterMs = { absence: 1_500, timeout: 5_000 };
 const maxAttempts = 3;
 
@@ -39,8 +39,8 @@ export class Observer {
   }
 
   /**
-   * Probes all nodes, and renews the given `leases`. Repeats the probe if its answers are stale, or if a node timed out
-   * while this process was frozen (an "absence"), which proves nothing. `askedAt` in the result is that of the last attempt.
+   * Probes all nodes, and renews the given `leases`. A freeze of this process (an "absence") makes answers stale, and can
+   * make a healthy node time out. The probe is then repeated. The result, with its `askedAt`, is that of the last attempt.
    */
   async observe(
     nodes: Iterable<GroupNode>,

@@ -15,7 +15,7 @@ import type { StoredGroup } from '../../ports/store.ts';
 const touchEveryMs = 2_500;
 /** We stop resetting the idle time if a pass is stuck for this long, so that another controller can take over. */
 const maxTouchMs = 60_000;
-/** After this long without contact, another controller may have taken over. Redis rounds idle times to seconds. */
+/** After this long without contact (`#contactAt`), a rival may count us as gone. Redis rounds idle times, hence the 1 s. */
 const absenceMs = (expiredSeconds - 1) * 1_000;
 /** How often the owner (the controller that manages the servers) checks for other controllers. */
 const recheckMs = 10_000;
@@ -41,8 +41,9 @@ interface Wait {
 }
 
 /**
- * Keeps two controllers from managing the same Redis servers. Each names its connections and then lists those of other
- * controllers ("rivals"). Of two that reach one server, at least one sees the other, disconnects and waits.
+ * Keeps two controllers from managing the same Redis servers. Each names its connections, and then looks in CLIENT LIST for
+ * those of other controllers ("rivals"), so at least one of two sees the other. That one disconnects and waits.
+ * The owner calls `mayAct` in every pass. A waiting controller calls `poll` instead, until the rival is gone.
  */
 export class Ownership {
   readonly #timers: Timers;
@@ -80,7 +81,7 @@ export class Ownership {
     if (this.#wait !== undefined) this.#wait.isRecorded = true;
   }
 
-  /** Called before acting. False if a rival is not ruled out yet, or was found (then `isWaiting`: disconnect and `poll`). */
+  /** False if the pass must not act: we have just connected and got no CLIENT LIST yet, or found a rival and now wait. */
   async mayAct(answering: readonly Node[]): Promise<boolean> {
     this.stop();
     const nodes = answering.filter(({ presence }) => presence !== undefined);
@@ -98,14 +99,13 @@ export class Ownership {
       this.#contactAt.clear();
       return false;
     }
-    // If we have only just connected, do not act until at least one server has listed its controllers.
     if (hasJustConnected && this.#checkedAt.size === 0) return false;
     for (const { name } of nodes) this.#contactAt.set(name, now);
     this.#keepTouching(nodes, now + this.#probeMs + maxTouchMs);
     return true;
   }
 
-  /** Ends the wait once no rival is live: at once if none was confirmed, or else `restartGraceMs` after its last activity. */
+  /** Ends the wait if no rival is live. A confirmed rival may only be restarting, so it first gets `restartGraceMs`. */
   async poll(nodes: readonly Node[]): Promise<void> {
     const wait = this.#wait;
     if (wait === undefined) return;

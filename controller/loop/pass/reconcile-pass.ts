@@ -58,7 +58,7 @@ export async function reconcilePass(
   memory: Memory,
 ): Promise<PassResult> {
   const { clock, observer, nodes, emit, slow } = dependencies;
-  // Collect the slow actions that an earlier pass left running and that have finished since.
+  // Continue the actions that an earlier pass suspended, if the calls that they were waiting for have returned.
   const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
   // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
@@ -108,7 +108,7 @@ export async function reconcilePass(
   emit({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
-  // Pass on the status that is stored first, so a new group's servers get their resync guard and group ID at once.
+  // The plan records the new status first, so its actions may use it: a new group's servers get guard and mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.

@@ -35,7 +35,7 @@ export async function probeForRelease(released: ReleasedGroup, now: number): Pro
   return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
 
-/** Restores the Redis settings that the controller overrode. Resolves with a message for each node that may keep ours. */
+/** Restores overridden settings: all if `released`, else only temporary ones. Warns of each node that may keep ours. */
 export async function restoreSettings(
   group: GroupFacts,
   nodes: ReleasedGroup['nodes'],
@@ -71,9 +71,9 @@ async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
 }
 
 /**
- * Returns a group to ordinary replication: restores its settings and turns the resync guard off. Resolves with warnings. A
- * paused group keeps its lasting settings, and its guard if any node has the start hook, which admits replicas without a
- * controller. For an unreachable Redis, `understudy-node release` lifts the write fence and the guard.
+ * Returns a group to ordinary replication: restores its settings and turns the resync guard off. Resolves with warnings.
+ * For a paused group, only temporary settings are restored, and the guard stays if a node may have the start hook, which
+ * admits replicas by itself. For an unreachable Redis, `understudy-node release` lifts the write fence and the guard.
  */
 export async function releaseNodes(
   released: ReleasedGroup,

@@ -43,7 +43,8 @@ export class Retirement {
     const connection = await this.#groups.reach(key, stored).catch(() => undefined);
     const { group, status } = stored;
     const { isWaiting, rival } = this.#owners.of(stored);
-    // Another controller manages the servers. Hosts keep leases by group name, so the leases may be its own: leave them.
+    // If another controller manages the servers, Redis is left alone. So are the watchdogs, unless its group is known to
+    // have another name: hosts keep leases by group name, so the leases could be that controller's.
     if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
     const managedNodes = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);

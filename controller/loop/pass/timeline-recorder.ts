@@ -24,7 +24,7 @@ import {
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';
 
-/** The events in one status write. `derived`: those computed from the difference between the old and the new status. */
+/** The events in one status write. `pending` were noted during passes; `derived` come from comparing old and new status. */
 interface Write {
   readonly pending: readonly GroupEvent[];
   readonly derived: readonly GroupEvent[];
@@ -44,7 +44,7 @@ export class TimelineRecorder {
   #startEvent: GroupEvent;
   /** Unwritten events that cannot be derived from a change of status, such as the outcomes of actions. */
   #pending: readonly GroupEvent[] = [];
-  /** Writes with an unknown outcome. */
+  /** Writes with an unknown outcome. Their events stay pending until the stored status shows that one has succeeded. */
   #unconfirmed: readonly Write[] = [];
   /** Each action's last reported failure and skipped dependents, so that a repeated failure adds no event. */
   readonly #reportedFailures = new Map<string, string>();
@@ -102,8 +102,8 @@ export class TimelineRecorder {
   }
 
   /**
-   * True if the pending events need a status write of their own after this pass. A new event in a healthy, idle group is
-   * written at once. Repeated events, and all events during a failure, wait for `flushMs`.
+   * True if the caller must now write status just for the pending events. A healthy, idle group writes a new event at once.
+   * Repeats wait for `flushMs`, and so do all events during a failure, so that the write does not delay a failover.
    */
   takeFlush({ status, unknownToCrd }: StoredGroup, result: PassResult['result'], now: number): boolean {
     // An old CRD has dropped the timeline, and only a write shows whether it has been updated since.

@@ -4,13 +4,13 @@ import { agreedWall, type Wall } from '../../../reconcilers/facts/time/wall-cloc
 import type { Decision } from '../../../reconcilers/reconcile.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** Tracks the wall clock's offset from the loop's clock, so that a clock step does not distort a group's recorded times. */
+/** Keeps timeouts that count from a time in status correct when the wall clock steps, as by NTP (docs/design/clocks.md). */
 export class WallTracker {
   readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
   /** As of the last `read`. */
   wall: Wall = agreedWall;
   #status: Status | undefined;
-  /** The last decision has times that may not be in the store yet. */
+  /** Its times need the same correction after a clock step, and may not be in the store yet. */
   lastDecision: Pick<Decision, 'status' | 'memory'> | undefined;
 
   constructor(clock: Pick<Clock, 'now' | 'wallAheadMs'>) {

@@ -1,10 +1,10 @@
 import type { Timers } from '../../ports/clock.ts';
 
-/** A failing key goes before routine work for this long (ms). After that, it waits for something other than the CPU. */
+/** Routine work yields for this long (ms) after a failure begins. A longer failure is not waiting for the CPU. */
 const precedenceMs = 1_000;
 /** How often (ms) routine work that waits for a failure checks whether that is over. */
 const recheckMs = 100;
-/** Up to this many keys can poll at the rate that they ask for. */
+/** Up to this many keys poll at the rate that they ask for. More keys share that rate: twice as many poll half as often. */
 const fullRatePolls = 2;
 
 /**
@@ -60,7 +60,7 @@ export class WorkQueue {
     this.#setTimer(key, milliseconds, onDue);
   }
 
-  /** Marks a key as failing, which gives it precedence over routine work, or clears the mark. */
+  /** Marks a group that may need a failover or the lift of a write fence, so that it goes first, or clears the mark. */
   setFailing(key: string, isFailing: boolean): void {
     if (!isFailing) this.#failing.delete(key);
     else if (!this.#failing.has(key)) this.#failing.set(key, this.#timing.now());

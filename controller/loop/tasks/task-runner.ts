@@ -107,7 +107,7 @@ export class TaskRunner {
           status.tasks?.find((one) => one.id === id),
         ),
     );
-    // An uncollected result stays until its request has certainly expired.
+    // Keep an uncollected result until its request has certainly expired. Without the result, the task would run again.
     const started = runs.filter(
       ({ isStarted, endedAt }) =>
         isStarted && (endedAt === undefined || Math.abs(clock.now() - endedAt) < 2 * taskRequestMs),

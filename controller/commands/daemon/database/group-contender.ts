@@ -186,7 +186,7 @@ export class GroupContender {
       peers: this.#roster.peers(identity),
       now: performance.now(),
     });
-    // Hand over only after a probe. While a foreign controller owns the servers, a peer could not probe them either.
+    // Hand over only once this term has tried a probe, and not while a rival owns the servers: a peer would wait as well.
     let probeState: 'pending' | 'made' | 'impossible' = 'pending';
     const timer = setInterval(() => {
       const stored = this.#options.store.get(key);

@@ -23,7 +23,7 @@ const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.Pee
 
 /** The leader's warnings that no peer controller could take over, or that the database or backups depend on one machine. */
 export class PeerFindings {
-  /** When (ms) a peer was last able to take over: it reached the same nodes and had the same secrets. */
+  /** The start (ms) of the grace period: when a peer was last "fit" to take over, with our reach and our secrets. */
   #fitAt: number | undefined;
   #hasSeenReadyPeer = false;
 
@@ -40,11 +40,11 @@ export class PeerFindings {
     const fit = livePeers.filter(
       (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
     );
-    // Other findings report an unreachable node, and a peer behind a partition cannot reach this one.
+    // No peer is blamed while a host is unreachable: other findings report that, and a partition limits its reach too.
     const isHostLost = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
     this.#fitAt = Math.max(isHostLost ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
     this.#hasSeenReadyPeer ||= fit.length > 0;
-    // During the grace period, keep the previous leader's findings, unless a peer was ready or a host is unreachable.
+    // The grace period has no findings, except that a new leader repeats its predecessor's until it knows better.
     if (now - this.#fitAt < graceMs)
       return this.#hasSeenReadyPeer || isHostLost
         ? []

@@ -116,7 +116,6 @@ export class Replica {
     );
   }
 
-  /** Runs the loop for one term as leader. */
   async lead(term: Term): Promise<void> {
     const { log, metrics, probeMs, over = withoutLocalHosts } = this.#options;
     const eventLog = new EventLog(log);
@@ -175,7 +174,6 @@ export class Replica {
     });
   }
 
-  /** Sends the remaining Events and ends every mirror. */
   async stop(): Promise<void> {
     await this.#recorder.flush(flushMs);
     await this.#publisher.stop();

@@ -20,7 +20,6 @@ import type { SerialQueue } from '../../../ports/task.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
-/** How long (ms) a backup waits for a drill that may be due at the same minute. */
 const drillFirstMs = 20_000;
 
 const reportOf = ({ time, id, bytes, keys, problem, replicationId, offset }: Backup): BackupReport => ({
@@ -74,13 +73,13 @@ export class BackupPoller {
     const due = this.#calendar.lastDue({ schedule, timeZone }, wall);
     const lastRunTime = this.#lastReport?.time ?? backups?.last?.time ?? backups?.since;
     const clocks = { now: this.#clock.now(), wall };
-    // A backup that is dated in the future is of unknown age, so another one is made.
+    // Due if the schedule has fired since the last run, the planner asks for a retry, or that run's date is in the future.
     const isDue =
       due !== undefined &&
       lastRunTime !== undefined &&
       (due.at > (recordedRun(clocks, lastRunTime, due) ?? 0) ||
         isBackupRetryOpen(status, lastRunTime, clocks));
-    // A drill that may be due at the same minute goes first: it would close the connection that transfers the backup.
+    // Wait briefly, so that a drill due at the same minute goes first: it would cut the backup's connection.
     const waitsForDrill =
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
     // While a restore makes the nodes refuse writes, they may have old data, which must not become the latest backup.
@@ -121,7 +120,7 @@ export class BackupPoller {
     });
   }
 
-  /** Looks in the store for a good backup since the failure: the operator may have made one while no controller ran. */
+  /** Runs once at the start if the last backup failed: the operator may have made a good one while no controller ran. */
   async #adoptNewerBackup(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
     const listing = await knownBackups(source).catch(() => undefined);
     const newest = listing?.backups.find(
@@ -151,7 +150,7 @@ export class BackupPoller {
       this.#lastReport = reportOf({ ...backup, time });
     } catch (cause) {
       const problem = cause instanceof Error ? cause.message : 'It failed.';
-      // A reconnect may have closed the connection before the copy began. The backup then stays due.
+      // Report no failure if the group reconnected and nothing was stored. The backup then stays due, and is tried again.
       if (nodes === this.#nodes || stored.id !== undefined) this.#lastReport = { time, ...stored, problem };
     }
     this.#runningSince = undefined;

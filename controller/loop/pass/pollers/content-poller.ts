@@ -6,14 +6,15 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { InSyncProbes } from './in-sync-probes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
-/** A disconnected or promoted replica and its primary, whose replication IDs do not show how their data relates. */
+/** A disconnected replica and its primary, if replication IDs cannot relate their data, as after a restart from an AOF. */
 export interface Pair {
   readonly replica: string;
   readonly primary: string;
   readonly replicaRunId: string;
   readonly primaryRunId: string;
-  /** The replica's replication ID and, unless it is promoted, its offset. */
+  /** The replica's replication ID and, unless it is promoted, its offset. A change of any field starts a new comparison. */
   readonly position: string;
+  /** Both are primaries by now. No keys are read: the result only says whether `primary` had a write since its start. */
   readonly isPromoted?: boolean;
 }
 
@@ -24,7 +25,7 @@ interface Comparison {
   readonly result: ContentResult;
 }
 
-/** Compares a replica's keys with its primary's, in the background, when replication IDs and offsets cannot relate them. */
+/** Compares the keys of each `Pair` in the background, so that the planner knows whether a resync would lose data. */
 export class ContentPoller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Comparison>;
@@ -35,7 +36,6 @@ export class ContentPoller {
     this.#jobs = new Jobs(lifetime);
   }
 
-  /** Starts due comparisons and returns results. A result counts only for its own pair, and until `isOutdated`. */
   take(
     nodes: ReadonlyMap<string, GroupNode>,
     seen: Observation,
@@ -90,8 +90,8 @@ function changesOf(node: string, seen: Observation): number | undefined {
 }
 
 /**
- * True if a node's comparison must be cancelled, and its result discarded. Without a pair, as after a missed probe, only
- * `different` is kept: a failure may only mean that a node was unreachable. A failure is also dropped after a reconnect.
+ * True if a node's comparison must be cancelled and forgotten. If this probe shows no pair, as when a node missed it, only
+ * `different` is kept: a failure may only mean that a node was unreachable. A failure is also retried after a reconnect.
  */
 function isOutdated(
   comparison: Comparison | undefined,
@@ -102,7 +102,7 @@ function isOutdated(
     return pair === undefined && comparison?.result.state !== 'different';
   const { result, changes } = comparison;
   if (result.state !== 'different') return result.state !== 'equal' && comparison.nodes !== nodes;
-  // For two primaries, "the primary is unchanged" holds only until its next write.
+  // A promoted pair's result may say that `primary` had no write since its start. Its first write makes that untrue.
   return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
 

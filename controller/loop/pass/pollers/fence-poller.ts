@@ -9,7 +9,7 @@ import { Jobs, type Lifetime } from './jobs.ts';
 const minPollMs = 1_000;
 const maxPollMs = 30_000;
 
-/** A node's reachability; a change speeds up the checks. Ignores Redis on a live host: a check would slow the failover. */
+/** A node's reachability. It ignores Redis on a live host, since checking fences after a crash would slow the failover. */
 const machineState = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
 
@@ -23,12 +23,12 @@ interface FencePoll {
 
 /**
  * Polls each power fence (STONITH device) for its node's power state, so that a broken fence is known before it is needed.
- * The checks run in the background: the first probe that begins after an answer includes it.
+ * The checks run in the background. An answer goes to the first probe that begins after it, which can disprove an "off".
  */
 export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
-  /** All nodes' `machineState`, and since when (ms). A container that was moved comes back with the wrong fence. */
+  /** All nodes' `machineState`. A change speeds up the checks, since a moved container comes back with the wrong fence. */
   #reachability = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {
@@ -36,7 +36,6 @@ export class FencePoller {
     this.#monitors = new Jobs(lifetime);
   }
 
-  /** Returns the answers that arrived before this probe began, and starts the checks that are due. */
   take(nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Pick<Observation, 'fences'> {
     const nodesWithFence = [...nodes.values()].filter(({ fence }) => fence !== undefined);
     if (nodesWithFence.length === 0) return {};

@@ -19,7 +19,7 @@ const hasStableAof = (redis: RedisView | undefined): redis is ServerWithAof =>
 /** Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same offset. */
 export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
-  /** When the previous probe was noted, so before this one read its sizes. On the wall clock, like the files' times. */
+  /** A wall-clock time before this probe read its sizes. An AOF whose base file is newer may have been rewritten since. */
   #previousProbeAt = 0;
   #previousTick = 0;
 
@@ -36,7 +36,7 @@ export class InSyncProbes {
     }
   }
 
-  /** Returns that probe and the growth of the replica's AOF since, to check whether a restarted primary has lost writes. */
+  /** Returns what `hasSameAppends` needs to prove that a restarted primary lost no write. Undefined if it is not known. */
   since(pair: { replica: string; primary: string }, { nodes }: Observation): SinceInSync | undefined {
     const probe = this.#probes.get(pair.replica);
     const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;
@@ -44,7 +44,7 @@ export class InSyncProbes {
     if (probe?.primaryName !== pair.primary || !hasStableAof(viewOf(pair.primary))) return undefined;
     if (!hasStableAof(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
       return undefined;
-    // If the wall clock has been set back, files that were written since bear earlier times.
+    // If the wall clock has been set back, a later AOF rewrite bears an earlier time. So move `time` back by as much.
     const time = Math.min(probe.time, Date.now() - (performance.now() - probe.tick));
     return { ...probe, time, appendedBytes: replica.aofBytes - probe.replica.aofBytes };
   }

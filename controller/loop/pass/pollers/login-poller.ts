@@ -9,7 +9,7 @@ export const loginPauses = {
   healthy: 300,
   /** A renewed certificate shows only in a new handshake. */
   expiring: 60,
-  /** Shorter than the finding `ConnectionsRejected` lasts, so that our own attempts do not make it come and go. */
+  /** A rejected attempt raises the finding `ConnectionsRejected`. The next comes before that ends, so it does not flap. */
   failing: 20,
   /** Each attempt leaves lines in the host's log. */
   failingSsh: 60,
@@ -88,7 +88,7 @@ export class LoginPoller {
     return failedLogins === undefined ? {} : { failedLogins };
   }
 
-  /** The login's attempts. Clears their failures if a connection made since the last attempt has answered this probe. */
+  /** Returns the login's state. A reconnect since the last attempt counts as a success, once a probe has used it. */
   #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
     const attempts = this.#attempts.get(login) ?? this.#shareAttempts(login);
     const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;

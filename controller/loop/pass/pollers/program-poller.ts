@@ -57,7 +57,7 @@ interface Beat {
   readonly tookMs: number;
 }
 
-/** Of two readings of one timestamp, keeps the first if they disagree: a clock step at the source is not a new heartbeat. */
+/** Two readings of one timestamp should give the same `beatAt`. If not, the source's clock has stepped: keep the first. */
 function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
   return Math.abs(beat.beatAt - beatAt) <= 1_000 + tookMs + beat.tookMs ? beat : { beatAt, tookMs };
@@ -75,7 +75,6 @@ export class HeartbeatPoller {
     this.#read = read;
   }
 
-  /** Returns the latest readings, and starts the reads that are due. */
   take(group: FailoverGroup, primary: GroupNode | undefined, endsOutage = false): readonly HeartbeatView[] {
     return group.spec.units.flatMap((unit) => {
       const { name, heartbeat } = unit;

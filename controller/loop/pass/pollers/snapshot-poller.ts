@@ -181,8 +181,8 @@ function primaryIn({ currentPrimary }: Status, { nodes }: Observation): PrimaryV
 }
 
 /**
- * Whether the snapshot can be read, and its node has resynced. Until then the node would be preserved again as soon as the
- * snapshot is gone. A snapshot of the primary itself waits for any replica, so that the data stays on two nodes.
+ * Whether the snapshot can be read, and its node is a replica of the primary again. If it were deleted earlier, the node
+ * would only be preserved again. A snapshot of the primary itself waits for any replica, so the data stays on two nodes.
  */
 function isAvailable(snapshot: PreservedSnapshot, primary: PrimaryView, { nodes }: Observation): boolean {
   const snapshotNode = nodes.find(({ name }) => name === snapshot.node);
