@@ -5,15 +5,16 @@ import type { Ledger } from '../lineage/history.ts';
 import type { Finding } from '../reasons.ts';
 import type { InForce } from './in-force.ts';
 import type { FenceMemory, NodeMemory, Progress } from './memory.ts';
-import type {
-  HostView,
-  Observation,
-  PrimaryView,
-  RedisView,
-  RehearsalView,
-  ReplicaView,
-  ServerView,
-  SnapshotDisk,
+import {
+  type HostView,
+  type Observation,
+  type PrimaryView,
+  type RedisView,
+  type RehearsalView,
+  type ReplicaView,
+  type ServerView,
+  type SnapshotDisk,
+  unitsOn,
 } from './observation.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import { epochOf, type Situation } from './situation.ts';
@@ -115,6 +116,10 @@ export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status
 /** Returns the role that a controller has stored on the host for Redis's next start. Epoch 0 is only a default. */
 export const assignmentOf = ({ host }: NodeFacts): Extract<HostView, { state: 'answers' }>['assignment'] =>
   host.state === 'answers' && host.assignment?.epoch !== 0 ? host.assignment : undefined;
+
+/** `activeUnits` without those that only have a queued systemd job. They have not run, and the job may even be a stop. */
+export const startedUnits = ({ activeUnits = [], host }: NodeFacts): string[] =>
+  activeUnits.filter((name) => !unitsOn(host).some((unit) => unit.name === name && unit.isQueued === true));
 
 const epochOn = (host: HostView): number =>
   host.state === 'answers' ? Math.max(host.epoch, host.assignment?.epoch ?? 0) : 0;

@@ -4,7 +4,7 @@ import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import { fenceSetting } from '../facts/closed-to-writes.ts';
 import { isTrue } from '../facts/condition-of.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, startedUnits } from '../facts/group-facts.ts';
 import type { ManualChange } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
@@ -41,11 +41,11 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
 
 /** Returns the units that somebody else has started on a standby, or stopped cleanly on the primary. */
 function unitChanges(group: GroupFacts, node: NodeFacts): ManualChange[] {
-  const { host, memory, recorded, activeUnits = [] } = node;
+  const { host, memory, recorded } = node;
   if (host.state !== 'answers' || memory.hostAnswers !== true || host.lease?.state === 'expired') return [];
   const wasPlaced = isTrue(group.status, 'UnitsPlaced');
   if (node.name !== group.status.currentPrimary)
-    return wasPlaced ? activeUnits.map((name) => ({ kind: 'start', name })) : [];
+    return wasPlaced ? startedUnits(node).map((name) => ({ kind: 'start', name })) : [];
   return host.units
     .filter((unit) => {
       const { name, state, result } = unit;

@@ -1,6 +1,6 @@
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan, startedUnits } from '../facts/group-facts.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
 import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts';
@@ -19,7 +19,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   const movedAt = status.lastTransition === undefined ? 0 : instantOf(wall, status.lastTransition.startTime);
   const newFindings = othersThan(nodes, primary).flatMap((node): Found[] => {
     const stoppedAt = lateStopAt(group, node);
-    const units = primaryUnits.filter((unit) => stoppedAt !== undefined || node.activeUnits?.includes(unit));
+    const units = primaryUnits.filter((unit) => stoppedAt !== undefined || startedUnits(node).includes(unit));
     // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the rounding.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>

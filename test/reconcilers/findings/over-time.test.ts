@@ -41,6 +41,16 @@ for (const [what, act, instead] of manual)
     assert.deepEqual([undone(group), group.statusWrites], [[], statusWrites]);
   });
 
+test('a queued systemd job on a standby is cancelled, and is reported as neither a start nor an overlap', async () => {
+  const group = await settledGroup(['a', 'b']);
+  const unit = group.world.host('b').units.get(bot) ?? assert.fail('no unit');
+  // This is also how a probe shows a queued stop that ends between its two calls of systemctl.
+  Object.assign(unit, { state: 'starting', queuedUntil: group.world.now + 60_000 });
+  await runPasses(group, 3);
+  assert.equal(unit.state, 'stopped');
+  assert.deepEqual(group.status.findings?.map(({ reason }) => reason) ?? [], []);
+});
+
 test('a switchover, a hold, crashes and a reboot are no manual changes', async () => {
   const group = await settledGroup(['a', 'b'], 15);
   const { world, spec } = group;
