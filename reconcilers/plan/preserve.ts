@@ -64,7 +64,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
 }
 
 /** True if the policy skips snapshots. Not while paused, when no failover would rescue a replica with the better data. */
-export const discardsData = ({ spec }: Pick<GroupFacts, 'spec'>): boolean =>
+export const discardsData = ({ spec }: GroupFacts): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
 /** Returns the disk for the snapshot: the host's, or `pulled` without host access. undefined while the host is unusable. */

@@ -7,7 +7,6 @@ import type { Status } from '../../../../crd/status.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { groupInForce } from '../../../../reconcilers/facts/members.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { discardsData } from '../../../../reconcilers/plan/preserve.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { expectsController, whyPending } from '../../operations/who-acts.ts';
@@ -23,8 +22,8 @@ const noSnapshot = 'It saves no snapshot of them, because spec.divergedData.poli
 const answers = {
   'accept-data-of': {
     annotation: acceptDataOfAnnotation,
-    effect: (node: string, isDiscarded: boolean) =>
-      `The controller continues with the data of ${node} and gives up writes that only other nodes have. ${isDiscarded ? noSnapshot : snapshotFirst} This answer applies only once.`,
+    effect: (node: string, policy?: string) =>
+      `The controller continues with the data of ${node} and gives up writes that only other nodes have. ${policy === 'Discard' ? noSnapshot : snapshotFirst} This answer applies only once.`,
   },
   'confirm-off': {
     annotation: confirmFencedAnnotation,
@@ -60,7 +59,7 @@ export async function answerCommand(
   await access.request(annotation, () => value);
   const idleReason = await whyPending(access);
   const end = (isDone: boolean, state: string) =>
-    (isDone ? done : timedOut)(`${effect(node, discardsData(group))} ${state}`, { node, epoch });
+    (isDone ? done : timedOut)(`${effect(node, group.spec.divergedData?.policy)} ${state}`, { node, epoch });
   if (options.wait !== true) return end(true, idleReason ?? 'The controller acts on it now.');
   if (idleReason !== undefined) return end(false, idleReason);
   if (await untilTrue(access, options.timeout, isServing))

@@ -77,4 +77,11 @@ test('accept-data-of promises a snapshot only if the policy keeps one', async (t
   const { out } = await stage.command('accept-data-of', 'b');
   assert.match(out, /saves no snapshot of them, because spec.divergedData.policy is Discard/);
   assert.doesNotMatch(out, /first saves/);
+
+  // A paused group acts on the answer only after `resume`, when the policy applies.
+  await writeFile(
+    stage.file,
+    text.replace(/^spec:\n/m, '$&  divergedData: { policy: Discard }\n  paused: true\n'),
+  );
+  assert.match((await stage.command('accept-data-of', 'b')).out, /saves no snapshot of them/);
 });
