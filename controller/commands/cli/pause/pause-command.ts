@@ -9,7 +9,7 @@ import { requestedOutcome, withGitWarning } from '../spec-edit.ts';
 import type { Terminal } from '../terminal.ts';
 
 const stoppedControllerNote =
-  'If you stop the controller and the primary then crashes, its replicas may wait until the controller is back. If no node has the start hook, stopping the controller turns the guard off instead.';
+  'You may stop the controller. If the primary then crashes, its replicas may have to wait for the controller before they resync. Only a group without the start hook, which setup installs, loses the resync guard while the controller is stopped.';
 
 /** Sets spec.paused and waits until the controller has read it. */
 export function pauseCommand(
