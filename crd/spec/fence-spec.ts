@@ -90,6 +90,5 @@ export const fenceLimitMs = ({ timeoutSeconds = defaultFenceTimeoutSeconds }: Fe
 export const canPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent !== undefined || powerOn !== undefined;
 
-/** Whether the spec wants a fenced machine powered on after the failover. */
 export const wantsPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent?.powerOn === true || powerOn !== undefined;

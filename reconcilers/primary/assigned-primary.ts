@@ -25,18 +25,18 @@ function areOfOneGroup(nodes: readonly NodeFacts[]): boolean {
   return groupIds.size <= 1 && !nodes.some(({ redis }) => 'isForeign' in redis);
 }
 
-/** Whether the node shows a change that came after the assignment of `latest`. A change by hand raises no epoch. */
+/** Whether this node may have become primary after `latest` did. A promotion by hand raises no epoch, so any sign counts. */
 function showsLaterChange(node: NodeFacts, latest: NodeFacts): boolean {
   const { primary, replica, follows, host } = node;
   if (follows === latest.name) return false;
   const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);
   if (epochsAhead > 0) return true;
   if (replica !== undefined) return false;
-  // A manual `take-over` shows as a promotion in the journal or, if the node was primary already, as running programs.
+  // Signs of `understudy-node take-over`: a promotion in the node's own log of Redis, or programs that run only there.
   if (showsPromotion(host)) return true;
   if (runsPrograms(node) && !runsPrograms(latest)) return true;
   const role = assignmentOf(node)?.role;
   if (role === 'primary') return epochsAhead === 0;
-  // The start hook closes a replaced primary. Any other may be newer: its promotion is unsaved, or it has no hook.
+  // A replaced primary restarts closed to writes. An open one, or one without a stored role, may have been promoted later.
   return primary !== undefined && (role === undefined || !isClosedSinceStart(primary));
 }

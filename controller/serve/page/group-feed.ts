@@ -7,7 +7,6 @@ import { describeFault } from '../telemetry/event-log.ts';
 import { LagHistory } from './lag-history.ts';
 import { type PageView, pageView, problemRow } from './page-view.ts';
 
-/** Finds a group by its key; undefined if it no longer exists. */
 export type FindDocument = (key: string) => GroupDocument | undefined;
 
 interface Fault {

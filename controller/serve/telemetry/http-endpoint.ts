@@ -12,7 +12,6 @@ const { createServer } = process.getBuiltinModule('node:http');
 
 /** The handlers for Kubernetes probes, Prometheus, load balancers and the web UI. */
 export interface HttpHandlers {
-  /** Why the controller is not ready yet, or nothing. */
   readonly whyNotReady: () => string | undefined;
   readonly metrics: () => Promise<{ readonly type: string; readonly text: string }>;
   /** Answers a proxy's health check of a node; undefined if the URL is not one. */

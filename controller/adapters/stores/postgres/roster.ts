@@ -35,9 +35,9 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
 
 /** A peer whose row has not changed for this long (ms) counts as gone, and `mayBeat` ignores it. */
 const returnMs = 60_000;
-/** A database crash advances every sequence once. So a beat proves life only within this time (ms) of the last change. */
+/** A database crash advances every sequence, like a beat of a dead peer. So ignore a beat after this much (ms) silence. */
 const maxGapMs = 15_000;
-/** How often (ms) missing sequences are created. A fault restarts the wait, since a running restore may create them. */
+/** How often (ms) missing sequences are created. A fault restarts the wait, since pg_restore may be creating them. */
 const reinstallMs = 600_000;
 const lockRetryMs = 15_000;
 
@@ -69,7 +69,7 @@ export class Roster {
     this.stop = mirror.onChange((key) => this.#observe(mirror.get(key)));
   }
 
-  /** Whether to use beats: every recent peer sees them, and none has shut down, as it may return as an older release. */
+  /** Whether to use beats: every recent peer can read them, and none has shut down, as it may return as an older release. */
   get mayBeat(): boolean {
     return [...this.#observations].every(([kind, { changedAt }]) => {
       if (kind === this.#ownKind || performance.now() - changedAt > returnMs) return true;
@@ -103,6 +103,7 @@ export class Roster {
     });
   }
 
+  /** Beats if nothing has changed, else writes the row. Its `beats` is absent: cannot read beats; false: can; true: beats. */
   async #write(key: RowKey, member: Member): Promise<void> {
     const row = this.#mirror.get(key);
     const value = row?.beat === undefined ? member : { ...member, beats: this.mayBeat };
@@ -126,7 +127,7 @@ export class Roster {
       if (row === undefined) this.#observations.delete(kind);
       const isStale = kind !== this.#ownKind && performance.now() - changedAt > this.#forgetMs;
       if (row === undefined || !isStale || this.#memberOf(row)?.node !== undefined) continue;
-      // One attempt for each process: the role may lack the right.
+      // One attempt for each process: the database role may lack DELETE.
       this.#observations.delete(kind);
       await this.#mirror.remove(row);
     }
