@@ -7,7 +7,7 @@ import { RealGroup } from './real-group.ts';
 const waits = [
   [['BGSAVE'], 'busy with a snapshot'],
   [['BGREWRITEAOF'], 'busy with an AOF rewrite'],
-  [['CONFIG', 'SET', 'repl-diskless-sync-delay', '60'], 'after repl-diskless-sync-delay'],
+  [['CONFIG', 'SET', 'repl-diskless-sync-delay', '60'], 'Redis delays its start'],
 ] as const;
 
 for (const [[command, ...args], cause] of waits)
