@@ -19,7 +19,8 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   const movedAt = status.lastTransition === undefined ? 0 : instantOf(wall, status.lastTransition.startTime);
   const newFindings = othersThan(nodes, primary).flatMap((node): Found[] => {
     const stoppedAt = lateStopAt(group, node);
-    const units = primaryUnits.filter((unit) => stoppedAt !== undefined || startedUnits(node).includes(unit));
+    const mayHaveRun = stoppedAt === undefined ? startedUnits(node) : primaryUnits;
+    const units = primaryUnits.filter((unit) => mayHaveRun.includes(unit));
     // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the rounding.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>

@@ -25,7 +25,7 @@ const leaseStates: Readonly<Record<string, LeaseView['state']>> = {
 
 /** Parses the output of `observe`. `names` lists the units, Redis's first. Returns undefined if the output is incomplete. */
 export function parseProbe(lines: readonly string[], names: readonly string[]): NodeProbe | undefined {
-  const { facts: byKey, shown: showBlocks, jobs } = groupLines(lines);
+  const { byKey, showBlocks, jobs } = groupLines(lines);
   const uptime = parseNumber(byKey.get('uptime'), /^\d+(\.\d+)?$/);
   const epoch = parseNumber(byKey.get('epoch'), /^\d{1,15}$/);
   const disk = parseNumber(byKey.get('disk'), /^\d+$/);
@@ -125,29 +125,29 @@ function parseCopies(
   };
 }
 
-/** `facts`: `KEY VALUE` lines. `shown`: each unit's `systemctl show` block. `jobs`: those of the services a timer runs. */
+/** `byKey`: `KEY VALUE` lines. `showBlocks`: each unit's `systemctl show`. `jobs`: that of each service a timer runs. */
 function groupLines(lines: readonly string[]): {
-  facts: ReadonlyMap<string, string>;
-  shown: ReadonlyMap<number, readonly string[]>;
+  byKey: ReadonlyMap<string, string>;
+  showBlocks: ReadonlyMap<number, readonly string[]>;
   jobs: ReadonlyMap<number, readonly (readonly string[])[]>;
 } {
-  const facts = new Map<string, string>();
-  const shown = new Map<number, string[]>();
+  const byKey = new Map<string, string>();
+  const showBlocks = new Map<number, string[]>();
   const jobs = new Map<number, string[][]>();
   let block: string[] | undefined;
   for (const line of lines) {
     const [, kind, index] = /^(unit|job) (\d+)$/.exec(line) ?? [];
     if (index !== undefined) {
       block = [];
-      if (kind === 'unit') shown.set(Number(index), block);
+      if (kind === 'unit') showBlocks.set(Number(index), block);
       else jobs.set(Number(index), [...(jobs.get(Number(index)) ?? []), block]);
     } else if (block !== undefined && line.includes('=')) block.push(line);
     else {
       const [word = '', ...rest] = line.split(' ');
-      if (word !== '') facts.set(word, rest.join(' '));
+      if (word !== '') byKey.set(word, rest.join(' '));
     }
   }
-  return { facts, shown, jobs };
+  return { byKey, showBlocks, jobs };
 }
 
 function parseNumber(text: string | undefined, shape: RegExp): number | undefined {
