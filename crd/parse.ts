@@ -158,7 +158,7 @@ function parseValue(
   return { ok: false, problems: sortProblems(problems) };
 }
 
-/** Keys that are not dropped when empty: an empty `tls` switches TLS on, and an absent `on` or `days` means all. */
+/** Not dropped when empty: an empty `tls` turns TLS on, and no `days` or `on` (`true` to kubectl) means all. */
 const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
 
 /** Reads `port: "6379"` and `paused: "false"`, as templates write them, and drops a section whose lines are all comments. */

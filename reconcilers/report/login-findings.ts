@@ -29,7 +29,7 @@ export function loginFindings(group: GroupFacts): Finding[] {
   });
 }
 
-/** The facts as they would be if every connection had to be made again. */
+/** The facts as they would be if every connection had to be made again. Failover readiness is checked on them too. */
 export function afterReconnect(group: GroupFacts): GroupFacts {
   const { failedLogins = {}, ...reports } = group.reports;
   const probes = group.nodes.map(({ name, redis, host, hasController }) => ({

@@ -34,7 +34,6 @@ export interface Log {
   readonly masker: Masker;
 }
 
-/** Creates a logger that writes one line per entry to stderr, as JSON or as text. */
 export function stderrLog(level: LogLevel, format: LogFormat = 'json'): Log {
   const stderr = new LineSink();
   stderr.masker.addArguments(process.argv);
@@ -90,7 +89,6 @@ class LineSink {
     this.#writeNext();
   }
 
-  /** Synchronously writes the buffered lines, or drops them. */
   flush(): void {
     const rest = Buffer.from(this.#buffered);
     this.#buffered = '';

@@ -27,7 +27,7 @@ export class NodePassword {
   readonly #current: Secret;
   readonly #former: readonly Secret[];
   readonly #mayHaveOthers: boolean;
-  /** True if the current password is the one that a rotation request added. The node's others then count as previous. */
+  /** True once the current password is the one that a request added (`addedHash`). All others are then previous. */
   readonly #isNew: boolean;
   readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
@@ -82,14 +82,16 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
-  /** Like `isRotating`, but also once a request has added a password. `directive` then needs GETUSER if LIST is denied. */
+  /** True in a rotation, or once a request has added a password. The caller of `directive` then also sends GETUSER. */
   get isChanging(): boolean {
     return this.#mayHaveOthers || this.#addedHash !== undefined;
   }
 
   /**
-   * Returns the `user …` line for a config file, with only the group's passwords. Other passwords are the administrator's,
-   * who revokes them in the file. During a rotation all are kept, since any of them may be the previous one.
+   * Returns the `user …` line with which the start hook starts Redis, or undefined if it would have no password. The
+   * rules come from ACL LIST. If that is denied, the line has only the hashes from GETUSER, or else the current one.
+   * Passwords that are not the group's are left out, so that the administrator can revoke them in the config file.
+   * During a rotation all are kept, since any of them may be the previous one.
    */
   directive(aclList: readonly string[], getUserReply: Answer | undefined): string | undefined {
     const start = `user ${this.#username ?? 'default'} `;

@@ -3,7 +3,7 @@ import type { Absence } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { onBeat } from './shared-beat.ts';
 
-/** A smaller difference (ms) between the two clocks is ignored, so that the times in messages stay the same. */
+/** A smaller step (ms) of the wall clock against this clock is ignored, so that times in messages stay the same. */
 const minStepMs = 500;
 
 /** Creates a clock that starts at the wall time and never jumps. It also reports clock steps and stalls (absences). */
@@ -25,7 +25,6 @@ export function monotonicClock(): Clock {
       await delay(milliseconds);
     },
     absences: () => {
-      // Start the timer on first use.
       log ??= startAbsenceLog(offset);
       return log.tick(offset + performance.now());
     },

@@ -56,12 +56,11 @@ export class FollowerProbe {
     return this.#prober.probe();
   }
 
-  /** Whether the last probe was for this spec and the current secrets. */
   fits(group: FailoverGroup): boolean {
     return this.#versionOf(group) === this.#version;
   }
 
-  /** Gives up its connections, which the caller must close. */
+  /** Hands over its connections, so that a new leader can reuse their SSH logins. The caller must close them. */
   release(): FollowerNodes {
     const [nodes, version] = [this.#nodes, this.#version];
     [this.#nodes, this.#prober] = [[], undefined];

@@ -8,8 +8,8 @@ import { withNodes } from '../operations/connect-nodes.ts';
 const pauseMs = 1_000;
 
 /**
- * Probes Redis, read-only, for the groups whose status alone cannot route clients. It takes one group at a time, since an
- * outage of the store concerns all of them at once.
+ * Lets a controller that does not lead a group route its clients when status may be out of date, as during a failover.
+ * It probes those groups' Redis read-only, and one group at a time, since a store outage affects all of them at once.
  */
 export async function keepProbingRoutes(
   directory: Directory,

@@ -53,7 +53,6 @@ export function unsavedNodes(
 /** How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync. */
 const settleMs = 30_000;
 
-/** Whether a setting that may soon change again was changed a moment ago. */
 export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
   const { passingSetAt } = memory;
   return passingSetAt !== undefined && now - passingSetAt < settleMs;

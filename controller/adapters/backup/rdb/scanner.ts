@@ -36,7 +36,6 @@ export class Scanner {
     return this.#next?.done === true && this.#at === this.#buffer.length && !this.#hasExtraInput;
   }
 
-  /** The number of buffered bytes that no token has consumed yet. */
   get pendingBytes(): number {
     return Math.max(0, this.#buffer.length - this.#at);
   }

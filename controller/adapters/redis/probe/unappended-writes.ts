@@ -3,8 +3,8 @@ import { isRedis6, mayBeOverhead } from '../../../../reconcilers/lineage/history
 import type { InfoFields } from './info.ts';
 
 /**
- * Corrects the AOF size that Redis 6.2 reports. While it writes its first AOF, as after a full resync, it appends nothing to
- * the old one. Counting those writes, as later versions do, makes a restart from the old file show as a loss.
+ * Redis 6.2 appends nothing to its old AOF while it writes a first one, as after a full resync. This adds those writes
+ * to `aofBytes`, as later versions do. After a restart from the old file the size is then lower, which shows the loss.
  */
 export class UnappendedWrites {
   #previousView: ServerView | undefined;

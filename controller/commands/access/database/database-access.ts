@@ -162,7 +162,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
         const before = applyOverlay(value.requests, declared).metadata.annotations?.[annotation] ?? '';
         const after = edit(before);
         if (after === before) return value;
-        // Empty entries can be dropped: a row has no older copy from which a withdrawn request could return.
+        // Drop withdrawn requests. The file store keeps them so that no older copy revives them, but a row has no copy.
         const requests = Object.entries(withValue(value.requests, declared, [annotation, after]));
         return {
           ...value,
