@@ -3,11 +3,11 @@ import type { Secret } from './secret.ts';
 
 export interface SecretValue {
   readonly current: Secret;
-  /** With `SecretPlace.passwordOf`: that group's previous passwords, from any source, the newest first. */
+  /** The group's previous passwords, from any source, the newest first. Set only for a read with `passwordOf`. */
   readonly former?: readonly Secret[];
   /** The value exactly as its source has it. It may differ from `current` in surrounding white space. */
   readonly saved?: Secret;
-  /** Records the variant of the password, with other surrounding white space, that the servers accept. */
+  /** Redis may accept the password only with other outer white space. This makes later reads return that variant. */
   readonly respell?: (accepted: Secret) => void;
 }
 
@@ -37,9 +37,8 @@ export interface SecretsPort {
   readonly loginBackoffs?: Map<string, object>;
   /** A value that changes whenever a secret of the group's connections does. Cheap. */
   version(group: FailoverGroup): string;
-  /** Whether a password's source differs from the value in use, which happens only for outer white space. Cheap. */
+  /** Whether a password's source was edited only in outer white space, which leaves the password as it is. Cheap. */
   differsInWhitespace?(source: SecretSource, namespace?: string): boolean;
-  /** Called when a secret that was read has changed. */
   onChange(listener: () => void): void;
   close(): void;
 }

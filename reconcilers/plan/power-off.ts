@@ -28,9 +28,9 @@ const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
     : [];
 
 /** Powers a failed primary off. If it may be rebooting, and will stop accepting writes anyway, only queries its state. */
-export function powerSteps(group: GroupFacts, from: NodeFacts, willLeaseProve: boolean): Effect[] {
+export function powerSteps(group: GroupFacts, from: NodeFacts, willRefuseWrites: boolean): Effect[] {
   if (!isFenceInUse(from)) return [];
-  const isSpared = hasWatchdog(from) && willLeaseProve && mayBeBooting(from, group.now);
+  const isSpared = hasWatchdog(from) && willRefuseWrites && mayBeBooting(from, group.now);
   return isSpared ? powerQuery(from, group.now) : powerOff(from);
 }
 
@@ -45,12 +45,13 @@ export function proofsByFence(
   return othersThan(nodes, primary)
     .filter(needsProofOfOff)
     .flatMap((node) => {
+      // `order` is an unconfirmed power-off. It has `until` once it is no longer planned, and is then not repeated.
       const command = node.powerFence?.order;
       return command !== undefined && command.until === undefined ? powerOff(node) : powerQuery(node, now);
     });
 }
 
-/** A machine that is on but unreachable for this long (ms) no longer counts as booting. */
+/** An unreachable machine no longer counts as booting once its fence has reported it as on for this long (ms). */
 const bootedMs = 60_000;
 
 /** Retries failed power-offs after lease expiry has moved the programs: a frozen machine would run them if it resumed. */
@@ -63,7 +64,7 @@ export function overduePowerOffs(
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&
     now - (powerFence.onSince ?? now) >= bootedMs;
-  // Without host access, only a refused connection shows that the machine runs.
+  // Without host access, a Redis that times out may be frozen, while a refused connection shows that the machine runs.
   const mayBeFrozen = (node: NodeFacts): boolean =>
     node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);
   return othersThan(nodes, primary)

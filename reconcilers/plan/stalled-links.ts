@@ -34,7 +34,7 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   const { name, replica, follows, host } = node;
   const { primary } = source;
   if (replica === undefined || primary?.backlog === undefined || follows !== source.name) return undefined;
-  // Only the replica's host can show that the partition has healed. An unreachable host may be about to answer again.
+  // Only the replica's host can test the path to the primary (`reachesPrimary`). A `silent` host may soon answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
   if (!mayRunCommands(replica, 'client|kill') || !mayRunCommands(primary, 'client|kill')) return undefined;
   if (!couldReconnect(node, source)) return undefined;

@@ -10,7 +10,7 @@ import { DirectoryStore } from './directory-store.ts';
 export interface StoreOptions {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /** A folder on this machine. Default: spec.backup.to. */
+  /** A folder on this machine. Default: spec.backup.to. The controller's service also uses that one (`isShared`). */
   readonly to?: string | undefined;
   /** A folder to open within the group's folder. */
   readonly subfolder?: string;

@@ -57,7 +57,7 @@ const isProbablySlow = (view: GroupView): boolean =>
   unreachableHosts(view).some(({ redis }) => redis.state === 'answers') ||
   (view.controllerRunning && hasUnconfirmedTimeout(view));
 
-/** Hosts that timed out although their machine is up and status has them as connected: this login is probably slow. */
+/** Hosts where this login is probably slow: Redis answers, and `units` in status shows that the controller got in. */
 const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
   unreachableHosts(view)
     .filter(({ redis }) => redis.state === 'answers')

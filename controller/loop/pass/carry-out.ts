@@ -95,7 +95,7 @@ export async function carryOut(
   return { remembered, failed };
 }
 
-/** Starts a background action. If it fails, the pass does not count as failed, and keeps its own deadlines. */
+/** Starts a background action. Its failure does not fail the pass, so the next pass still comes when planned. */
 async function startInBackground(
   dependencies: ActContext,
   memory: Memory,

@@ -46,7 +46,7 @@ function healthFrom(status: Status, unrecorded: readonly ReportedFinding[], now:
 export const isReady = ({ conditions, findings = [] }: Partial<GroupHealth> | Status): boolean =>
   isTrue({ conditions }, 'Ready') && findings.every(({ severity }) => severity !== 'critical');
 
-/** Why a condition is not True: its finding, or its own message where that sums up several. */
+/** Why a condition is not True: its finding or, if that is missing or caused by another, its own summary. */
 export function causeOf(health: GroupHealth, type: ConditionType): ReportedFinding | Advice | undefined {
   const condition = conditionOf(health, type);
   if (condition === undefined || condition.status === 'True') return undefined;

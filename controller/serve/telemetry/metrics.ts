@@ -8,7 +8,6 @@ import type { ControllerEvent } from '../../loop/pass/controller.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { addFindingGauge, addGroupGauges, LagClock, type LastPass } from './group-figures.ts';
 
-/** The health of one Kubernetes watch. */
 export interface WatchStats {
   readonly staleMs: number | undefined;
   readonly restarts: number;

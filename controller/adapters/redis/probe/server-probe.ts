@@ -19,7 +19,7 @@ import { UserList } from './user-list.ts';
 const sentinelChannel = '__sentinel__:hello';
 /** A pod's stop hook subscribes to this channel before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
-/** A pod that no controller has set up yet subscribes to this channel on the Redis of another pod. */
+/** A pod that no controller has set up subscribes to this channel on another pod's Redis. See PodNotListed. */
 const unlistedChannel = '__understudy__:unlisted';
 
 /** The sections of INFO that `viewOfInfo` reads from. */
@@ -79,6 +79,7 @@ export class ServerProbe {
   readonly #separate: readonly Command[];
   readonly #combined: readonly Command[];
   readonly #users = new UserList();
+  /** Tests whether Redis would accept the commands of a failover. */
   readonly #trial = new CommandTrial();
   readonly #commandCount = new CommandCount();
   readonly #brief = new BriefProbe();
@@ -147,7 +148,7 @@ export class ServerProbe {
     this.#brief.forget();
   }
 
-  /** Consumes the replies to the optional commands, and returns the other replies for `view`. */
+  /** Consumes the replies to the optional commands. Returns the others, for `view` or, if brief, `recalled`. */
   settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
     if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
@@ -163,7 +164,6 @@ export class ServerProbe {
     return required;
   }
 
-  /** The view from a full probe's answers, as returned by `settle`. */
   view(
     answers: readonly Answer[],
     login: ReplicationLogin | undefined,
@@ -200,6 +200,7 @@ export class ServerProbe {
     };
     if (changes !== this.#changes) this.#guard?.forget();
     const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
+    // Allow brief probes only on a steady Redis 7 or later, and not while each probe must check a password rotation.
     const over = this.#combinesOn;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#isRotating && changes === this.#changes)

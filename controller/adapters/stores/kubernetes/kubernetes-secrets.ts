@@ -107,6 +107,7 @@ export class KubernetesSecrets implements SecretsPort {
       const key = `${metadata.namespace ?? ''}/${secret?.name}/${secret?.key}`;
       return this.#watched.get(key)?.changes ?? 0;
     });
+    // If the saved previous passwords were loaded late, this changes the version, so that groups reconnect with them.
     return `${changes.join(' ')}${this.#passwords?.isLate === true ? ' late' : ''}`;
   }
 

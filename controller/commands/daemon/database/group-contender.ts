@@ -46,6 +46,7 @@ export interface ContenderOptions {
   readonly probeMs: number;
   /** The name of this controller. Default: its node, or else its host name. */
   readonly identity?: string | undefined;
+  /** Wraps the function that connects to the nodes. Outside tests, the wrapper refuses `local` hosts. */
   readonly over: (connect: ConnectGroup) => ConnectGroup;
   readonly loginBackoffs: FileSecrets['loginBackoffs'];
   readonly findingSources: readonly FindingSource[];
@@ -53,6 +54,7 @@ export interface ContenderOptions {
   readonly namesOf?: ControllerOptions['namesOf'];
   readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
+  /** Returns why database faults keep ending this controller's leadership, or undefined if they do not. */
   readonly flapping: () => string | undefined;
   /** Receives the events of the reconcile loop, and `waiting` when this controller stops leading. */
   readonly note: (event: ControllerEvent) => void;
@@ -103,6 +105,7 @@ export class GroupContender {
     const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
     const identity = `${name}_${randomBytes(8).toString('hex')}`;
     this.#member = { identity, reach: noReach };
+    // `mayBeat` says whether the lease may be renewed without rewriting its row (docs/design/database.md#beats).
     const election = new Election(new RowLease(mirror, this.#key, () => this.#roster.mayBeat), {
       identity,
       times: nodeElectionTimes,

@@ -42,7 +42,7 @@ export class ProgramPoller {
 /** A heartbeat is polled this many times per `staleAfterSeconds`, and at least every `maxPollMs`. */
 const pollsPerTimeout = 6;
 const maxPollMs = 10_000;
-/** The longest poll interval (ms) while the next heartbeat would end an outage. */
+/** The longest poll interval (ms) once writes or programs have resumed in an outage: a heartbeat may then end it. */
 const outagePollMs = 250;
 const maxProblemLength = 300;
 
