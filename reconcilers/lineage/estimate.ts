@@ -1,6 +1,7 @@
 /**
- * Estimates lost data across Redis restarts, where replication IDs prove nothing. The ledger records those restarts. An
- * estimate may choose a primary and report a loss, but must never allow a resync.
+ * Estimates lost data across Redis restarts, where replication IDs prove nothing. The ledger lists the past IDs.
+ * For an ID that began with a restart, its `restart` has the ID and offset before that restart, and the bytes it lost.
+ * An estimate may choose a primary and report a loss, but must never allow a resync.
  */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
@@ -60,7 +61,7 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/** Returns 0 if the missing `bytes` are only PINGs: all that follows `idleFrom`, and perhaps one PING just before it. */
+/** Returns 0 if `bytes` are only PINGs: all after `idleFrom`, the offset where writes ended, and perhaps one before. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
@@ -133,7 +134,7 @@ function writtenSince(before: LastSeen, replica: Server): number | undefined {
   const file = before.replicaFiles?.find((one) => one.runId === runId && one.aofBaseBytes === aofBaseBytes);
   if (file === undefined || role !== 'replica' || aofBytes === undefined || aofBytes < file.aofBytes)
     return undefined;
-  // No write is as short as a PING, so both files held the same writes then.
+  // The AOFs held the same writes at `before` only if the offsets were at most a PING apart: no write is that short.
   return Math.abs(before.offset - file.offset) <= pingBytes ? aofBytes - file.aofBytes : undefined;
 }
 

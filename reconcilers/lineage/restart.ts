@@ -26,7 +26,7 @@ export const allBytesOf = ({ offset, aofBytes = 0 }: DataSize): number => Math.m
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId } = before;
   const { aofBytes, keys } = server;
-  // Writes after the last probe show in the file.
+  // If the AOF has grown since the last probe, Redis accepted more writes before it stopped. Add them to the offset.
   const offset = before.offset + Math.max(0, (aofBytes ?? 0) - (before.aofBytes ?? Number.POSITIVE_INFINITY));
   const file = aofBytes === undefined ? {} : { aofBytes };
   return { replicationId, offset, lostBytes: lostAtRestart(before, server), keys, ...file };

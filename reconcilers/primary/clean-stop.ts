@@ -20,7 +20,7 @@ import { verdictOn } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
 import type { Candidacy } from './enough-data.ts';
 
-/** Computes `status.internal.cleanStop`: the offset that the primary saved at a clean stop. Kept until a primary is back. */
+/** Computes `status.internal.cleanStop`, the offset saved at a clean stop. A stop that fenced Redis does not count. */
 export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { status } = group;
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
@@ -31,7 +31,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { replicationId } = seen;
   const recorded = status.internal?.cleanStop;
   const onRecord = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
-  // Keep the record for a restarted pod, which returns as a replica and has yet to be promoted.
+  // Drop the record once the primary is back, unless it is a restarted pod, which is a replica until it is promoted.
   if (data?.role === 'replica')
     return hasOnlyItsDisk(data) && data.runId !== onRecord?.runId ? onRecord : undefined;
   const runId = memory.run?.runId;
@@ -40,7 +40,7 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   if (data !== undefined) return isAboutToStop(node, onRecord) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
   if (journaled === undefined && !seemsCleanlyStopped(group, node, onRecord)) return undefined;
-  // Replicas that were connected until the end show the final offset, which makes the record complete.
+  // A replica that was connected until the stop has the final offset. `isComplete` says that no write lies beyond it.
   const replicaOffsets = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&
     other.replica.replicationId === replicationId &&
@@ -55,13 +55,13 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   };
 }
 
-/** True if a Redis that still answers is shutting down. If sshd exits first, a stop recorded for this process holds. */
+/** True if a live Redis is shutting down. sshd may exit first, so with the host unreachable the record decides. */
 function isAboutToStop({ isLeaving, host, data }: NodeFacts, onRecord: CleanStop | undefined): boolean {
   const evidence = processEvidence(host);
   return isLeaving || evidence === 'stopping' || (evidence === undefined && onRecord?.runId === data?.runId);
 }
 
-/** The offset of a clean stop in the node's journal, which outlasts a reboot and a failed start. */
+/** The offset of a clean stop in the host's log of Redis starts and stops, which outlasts reboots and failed starts. */
 function journaledOffset({ host }: NodeFacts, replicationId: string): number | undefined {
   const last = journalOf(host)?.at(-1);
   const isClean = last?.event === 'stop' && last.isClean && last.replicationId === replicationId;
@@ -79,7 +79,7 @@ function seemsCleanlyStopped(
   const evidence = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
   // After a power loss the unit is inactive too, but has not run since the boot.
   const hasRun = host.state !== 'answers' || host.redisUnit?.endedSeconds !== undefined;
-  // A controller that has never seen the primary goes by the settings of the standbys.
+  // Only a Redis with persistence saves at a stop. If we never saw the primary's settings, go by the standbys'.
   const saves = memory.isPersistent ?? nodes.every(({ data }) => data === undefined || isPersistent(data));
   return saves && (evidence === 'stopping' || (evidence === 'stoppedCleanly' && hasRun));
 }

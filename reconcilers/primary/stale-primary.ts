@@ -35,6 +35,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const isPromoted = status.transition?.to === name;
   // safeguard: stale-after-promotion
   if (primary === undefined || !(isCurrent || isPromoted)) return false;
+  // A target that still has the replication ID from its promotion (`promotedAs`) has not restarted since.
   if (isPromoted && group.progress?.promotedAs === primary.replicationId) return false;
   return othersThan(group.nodes, node).some((other) => {
     const { data, follows } = other;
@@ -81,7 +82,7 @@ export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/** True if `view` is still on the failed primary's stream. If it is ahead of the new one, no restart is the cause. */
+/** True if `view` is still on the stream that `primary` left in a failover. A lead of `view` then shows no restart. */
 function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
@@ -100,7 +101,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
   const others = othersThan(group.nodes, node);
-  // A restarted pod is a replica of itself. It does not wait for a standby whose Redis is down, and so has only its disk.
+  // A restarted pod starts as a replica of itself. Skip a standby whose Redis is down: that too has only its disk.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
     const unreachable = others.find(
       (other) => other.redis.state !== 'refused' && mayBeAhead(group, other, replica),
@@ -110,10 +111,11 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (primary === undefined) return undefined;
   const { primaryReplicationId: recordedId = primary.replicationId } = status;
   if (recordedId === primary.replicationId) return undefined;
-  // Wait for a comparison only if the replica needs our permission to sync (`isGuarded`), or it would resync meanwhile.
+  // Wait for a key-by-key comparison only if the resync guard holds that replica back, or it would resync meanwhile.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
+  // INFO does not show which offset this primary loaded. Wait for its host's log of Redis starts, which may.
   if (primary.previousReplicationId === undefined && refusesAlone(primary) && isStartPending(group, node))
     return { message: 'Its host is checking which files it has loaded.' };
   const awaited = others.find((other) => mayBeAhead(group, other, primary));
@@ -162,7 +164,7 @@ function verdictAtRestart(
   const { kind } = verdictOn(ledgerOf(group), primary, seen);
   if (last !== undefined || kind === 'lacksWrites') return kind;
   if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
-  // A probe from status may be hours old. So `whole` needs proof that the primary has that stream to its very end.
+  // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire stream.
   const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
   return verdictOn(ledgerOf(group), primary, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
 }

@@ -64,7 +64,7 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   if (spec.paused) return { actions: [] };
   const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
   if (restore === undefined) {
-    // No restore is active, so the only copy is lost (only-copy.ts). Stop all writes and programs, and save what is left.
+    // A primary that a restore left without a replica has lost its data. Stop writes and programs; save what is left.
     const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
       actions: [...nodes.flatMap(refuseWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
@@ -75,9 +75,10 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
 }
 
-/** Snapshots a sidelined node's writes that no backup has. []: wait for it. undefined: not needed, done or impossible. */
+/** Snapshots writes that no backup has. []: wait for the snapshot. undefined: it is not needed, done or impossible. */
 function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
+  // A restore left a "sidelined" node with the wrong data. `keeps` is the ID under which it may have taken writes.
   const unsavedId = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
   if (unsavedId === undefined || unsavedId !== node.data?.replicationId) return undefined;
   const { finding, action } = preserveStep(group, node, status.currentPrimary ?? '') ?? {};
@@ -94,7 +95,7 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   const original = nodeOf(group, restore.original.node);
   switch (restore.step) {
     case 'StopPrograms':
-      // Programs may write while they shut down.
+      // Close the primary only after the programs have exited, since they may write while they shut down.
       return members.some(({ activeUnits = [] }) => activeUnits.length > 0) ? [] : refuseWrites(original);
     case 'Load': {
       const next = preserveSteps(group, nodeOf(group, restore.to)) ?? loadBackup(group, restore);

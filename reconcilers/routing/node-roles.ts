@@ -29,7 +29,7 @@ export interface NodeRole {
   readonly isFenced: boolean;
   /** The node's reply to the probe, if any. */
   readonly view: ServerView | undefined;
-  /** The node's entry in `status.nodes`, unless status is outdated. */
+  /** Its entry in `status.nodes`. Given a probe, it is left out if status is stale or names a rival controller. */
   readonly recorded: NodeStatus | undefined;
 }
 

@@ -20,7 +20,6 @@ export class LastProbe {
     this.#connection = connection;
   }
 
-  /** Refuses a command that is based on the last probe, if the connection has changed since. */
   refusal(connection: Wire): Failure | undefined {
     if (this.#connection === undefined || this.#connection === connection) return undefined;
     const message =

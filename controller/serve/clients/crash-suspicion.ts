@@ -3,7 +3,7 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 /** A suspicion expires after this long (ms). By then a probe has confirmed the crash, or only our connection was lost. */
 const expiryMs = 2_000;
 
-/** Tracks nodes that may have just crashed, which clients notice before the next probe. A suspicion only delays replies. */
+/** Tracks nodes that may have just crashed. A client that asks for the primary waits while that node is suspected. */
 export class CrashSuspicion {
   /** When (ms) the controller lost its connection, by node. */
   readonly #lostAt = new Map<string, number>();

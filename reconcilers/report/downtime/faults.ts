@@ -76,7 +76,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   if (lostCopy(pass) !== undefined) return lossFault(causeOfLoss(primary));
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lossFault(analysis.reason);
-  // Read the write fence from `min-replicas-to-write`: it would be lifted before the write trial could detect it.
+  // After a gap or in an outage, check `min-replicas-to-write`: a write fence is lifted before a write trial sees it.
   const isBackAfterGap = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary.data) && (isBackAfterGap || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
@@ -145,6 +145,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   const { name, host, memory } = primary;
   const wanted = wantedPrograms(pass);
   if (wanted.length === 0) return undefined;
+  // `doubt` marks a program that has never written a heartbeat, so its silence shows no hang.
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
   // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
@@ -179,7 +180,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   );
   if (downUnits.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
-  // Only a program that was running is interrupted. A new or released one counts only if it waits for a proof of stop.
+  // Open an outage only if a program was running before, or must wait because it may still run on another node.
   const recordedUnits = before.nodes?.find((node) => node.name === name)?.units;
   const exited = downUnits.find(
     (unit) =>

@@ -4,8 +4,8 @@ import { type InfoFields, partOf } from './info.ts';
 const riseValidMs = 2_000;
 
 /**
- * Detects that a pod's stop hook is running, on a Redis 8 that is out of memory and so refuses the hook's SUBSCRIBE. The
- * hook then keeps causing the error UNDERSTUDYSTOPPING. Its count in INFO must be rising, since a count outlives the hook.
+ * A pod's stop hook announces that Redis is about to stop with a SUBSCRIBE, which a Redis 8 refuses when out of memory.
+ * The hook then keeps causing the error UNDERSTUDYSTOPPING. Only a rising count in INFO shows that the hook still runs.
  */
 export class StopSign {
   #count: number | undefined;

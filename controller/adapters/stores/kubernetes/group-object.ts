@@ -114,7 +114,6 @@ export const withCheckTime = (object: KubeObject, time: number): KubeObject => (
   status: { ...(object.status as object), lastCheckTime: isoTime(time) },
 });
 
-/** Whether two versions of an object differ in the time of the last check, and in nothing else. */
 export function isCheckTimeUpdate(before: KubeObject, after: KubeObject): boolean {
   const content = (object: KubeObject): object => {
     const { resourceVersion: _version, managedFields: _managers, ...metadata } = object.metadata;

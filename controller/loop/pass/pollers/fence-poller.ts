@@ -23,12 +23,12 @@ interface FencePoll {
 
 /**
  * Polls each power fence (STONITH device) for its node's power state, so that a broken fence is known before it is needed.
- * The checks run in the background. An answer goes to the first probe that begins after it, which can disprove an "off".
+ * Checks run in the background. An answer is reported with the next probe to begin, which may disprove an "off".
  */
 export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
-  /** All nodes' `machineState`. A change speeds up the checks, since a moved container comes back with the wrong fence. */
+  /** All nodes' `machineState`. A change speeds up checks: a container may have moved off its fence's hypervisor. */
   #reachability = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {
