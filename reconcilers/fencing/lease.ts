@@ -22,7 +22,7 @@ export interface LeaseOptions {
   /** The length, from when the renewal was sent, even if it arrives late. 0: no lease; the host removes its watchdog. */
   readonly seconds: number;
   readonly epoch: number;
-  /** Redis replies, so the watchdog must not activate a dormant (inactive) write fence for `leaseTimes.fenceHoldMs`. */
+  /** Tells the watchdog not to turn on a dormant write fence for `leaseTimes.fenceHoldMs`, even without a replica. */
   readonly holdsFence?: true;
 }
 
@@ -46,7 +46,8 @@ export function renewals(
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from that probe.
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
-    // Also hold the fence dormant if Redis rejects connections: no promotion relies on it, and nobody could lift it.
+    // Keep the write fence dormant while Redis answers the probes, so that losing the standby does not stop writes.
+    // Do so too if Redis rejects connections: no promotion relies on its fence then, and nobody could lift it.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     optionsByNode.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
@@ -57,7 +58,7 @@ export function renewals(
   return optionsByNode;
 }
 
-/** False in a paused group, or beside another failover agent. A watchdog that already runs is still renewed. */
+/** Whether a watchdog may be started: not in a paused group, nor beside Sentinel. A running one is still renewed. */
 const mayArmWatchdog = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
@@ -81,7 +82,7 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
-/** Whether a previous primary has been seen as a replica since: by this controller, or else by the one that wrote status. */
+/** Whether a previous primary was since seen as a replica. If we know no role yet, any `inSync` in status shows it. */
 export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | undefined): boolean =>
   knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
 
@@ -124,7 +125,7 @@ export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts):
 export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
   return (
     memory.lastRenewal ?? {
-      // A renewal by another controller process is only known to be older than the end of that probe.
+      // If the host has not answered this process, another controller may have renewed up to the end of that probe.
       at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
       seconds: spec.failover.leaseSeconds,
       killAfterSeconds: killAfterSecondsOf(spec.failover),
@@ -148,13 +149,13 @@ function watchdogOf(node: NodeFacts): Watchdog {
 function extendedUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
   const { hostHeardAt, leaseSent } = node.memory;
-  // The earliest time at which the last renewal can expire. It is 0 if this process does not know of a renewal.
+  // Extensions may be longer after the renewal has run out, so assume its earliest end: 0 if we know of no renewal.
   const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
   return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }
 
-/** The last time (ms) that a replica may have heard the node: the later of contact and reception (replica-contact.ts). */
+/** The last time (ms) that a replica may have heard the node: it acknowledged writes, or its own offset advanced. */
 const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 

@@ -90,7 +90,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   return { reason: Reason.FencingMissing, ...advice };
 }
 
-/** Finds a primary that rejects new connections. A failover then cannot rely on its `min-replicas-to-write`. */
+/** Finds a primary that rejects new connections. Its watchdog may be unable to close it, so a failover waits longer. */
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const { name, host, data, recorded } = node;
   const [lease, closing] = [recorded?.lease, closingOf(node)];

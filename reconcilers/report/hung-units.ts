@@ -182,7 +182,7 @@ function unreadableHeartbeats(group: GroupFacts): Finding[] {
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
 const minExitIntervalMs = 600_000;
 
-/** Returns each monitored program's last unplanned exit. WatchdogSec= may kill a hung one before its heartbeat is stale. */
+/** Returns the new `status.unitExits`: each monitored program's last unplanned exit. A new entry causes a notice. */
 export function unitExits(
   { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,
@@ -192,6 +192,7 @@ export function unitExits(
     const recorded = status.unitExits?.filter((exit) => exit.name === name) ?? [];
     const result = primary?.memory.unitRuns?.[name]?.exitedWith;
     if (primary === undefined || result === undefined || isExpected) return recorded;
+    // systemd's WatchdogSec= (result `watchdog`) may kill a hung program before its heartbeat is stale.
     const isMonitored = heartbeat !== undefined || result === 'watchdog';
     const isRepeat = recorded.some(
       (exit) =>

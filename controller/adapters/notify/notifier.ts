@@ -61,7 +61,6 @@ export class Notifier implements NotifierPort {
     this.#unsaved.delete(key);
   }
 
-  /** Stops the sinks of a group that are not in `entries`. */
   #stopSinks(key: string, entries?: ReadonlyMap<string, Entry>): void {
     for (const [name, { sink }] of this.#groups.get(key) ?? [])
       if (entries?.get(name)?.sink !== sink) sink.stop?.();

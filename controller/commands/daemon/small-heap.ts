@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** Limits V8's heap growth; call it before loading anything else. On the command line, V8 would raise a factor of 1 to 2. */
+/** Limits V8's heap growth, since the controller runs for months. Call it before loading anything else. */
 export function keepHeapSmall(): void {
-  // A small young generation saves 18 MB in a process that runs for months.
+  // A small young generation saves 18 MB. This cannot be a command-line flag: there, V8 raises a factor of 1 to 2.
   setFlagsFromString('--semi-space-growth-factor=1');
   // Limiting the old generation to 1.4 times its live data saves 300 MB with a thousand groups.
   setFlagsFromString('--heap-growing-percent=40');

@@ -99,7 +99,6 @@ export function untilBotsWorkOn(play: Pick<Play, 'stage' | 'ended'>, node: NodeN
   );
 }
 
-/** Waits until every writer has had a new write acknowledged. */
 export function untilClientsWrite(play: Pick<Play, 'traffic' | 'ended'>): Promise<void> {
   const from = monotonicMs();
   return until(play, 'all clients write', async () => {

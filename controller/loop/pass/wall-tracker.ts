@@ -7,17 +7,17 @@ import type { Clock } from '../../ports/clock.ts';
 /** Keeps timeouts that count from a time in status correct when the wall clock steps, as by NTP (docs/design/clocks.md). */
 export class WallTracker {
   readonly #clock: Pick<Clock, 'now' | 'wallAheadMs'>;
-  /** As of the last `read`. */
+  /** The relation between timestamps and the monotonic clock, as of the last `read`. */
   wall: Wall = agreedWall;
   #status: Status | undefined;
-  /** Its times need the same correction after a clock step, and may not be in the store yet. */
+  /** The last pass's result. Its timestamps may not be stored yet, but need the same correction after a clock step. */
   lastDecision: Pick<Decision, 'status' | 'memory'> | undefined;
 
   constructor(clock: Pick<Clock, 'now' | 'wallAheadMs'>) {
     this.#clock = clock;
   }
 
-  /** Updates `wall`, if status or the offset has changed. Call it between passes, so that one pass uses one offset. */
+  /** Updates `wall` if status or the wall clock's offset has changed. Call it between passes: each uses one offset. */
   read(status: Status): Wall {
     const aheadMs = this.#clock.wallAheadMs?.() ?? 0;
     if (status === this.#status && aheadMs === this.wall.aheadMs) return this.wall;

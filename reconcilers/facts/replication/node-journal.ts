@@ -9,16 +9,18 @@ import { observedMs } from '../time/observed-time.ts';
 export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
 
-/** Adds to a probe which data Redis started with (`loaded`), and any promotion without the controller (`tookOver`). */
+/** Adds `loaded` and `tookOver` to a probe. They tell which writes a node has after a restart or a manual promotion. */
 export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
   const { redis, host } = probe;
   if (redis.state !== 'answers') return probe;
   const journal = journalOf(host) ?? [];
-  // Keep `loaded` after a demotion: that resets the write fence, but has first checked that no write was accepted.
+  // `loaded` is the position of the files that Redis started with. For a primary, it is known only while the write
+  // fence shows it closed since its start. A demotion resets that fence, but first checks that no write was accepted.
   const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
   const knownLoaded = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
   const loaded = knownLoaded ?? loadedBy(redis, isClosedSinceStart(redis), journal);
   const isAssigned = host.state === 'answers' && host.assignment?.role === 'primary';
+  // `tookOver` is the replication ID that the node had before it was promoted without the controller.
   const tookOver = isAssigned ? promotedFrom(journal) : undefined;
   if (loaded === undefined && tookOver === undefined) return probe;
   return { ...probe, redis: { ...redis, loaded, tookOver } };
@@ -29,7 +31,7 @@ const journalWaitMs = 2_000;
 /** A longer wait for a busy host. It applies only after a clean stop, while the primary accepts writes without the node. */
 const longJournalWaitMs = 15_000;
 
-/** True if the journal does not show the start of the running Redis yet, and that entry is still worth waiting for. */
+/** True while it is worth waiting for the journal's entry on this start of Redis, which tells what data it loaded. */
 export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const { host, data, follows, memory } = node;
   const journal = journalOf(host);
