@@ -20,7 +20,7 @@ const requestSchema = z.object({
   kind: z.enum(kinds),
   /** The node to back up. */
   from: z.string().optional(),
-  /** Take no new backup: only join those that are in two parts. */
+  /** Take no new backup. Only merge each two-part backup (an RDB and the writes after it) into an ordinary one. */
   onlyJoin: z.boolean().optional(),
   /** The only sink to test. */
   sink: z.string().optional(),

@@ -2,6 +2,7 @@
  * Decides when an alert fires, is updated and is resolved. crd/status/notice-status.ts explains the stored fields.
  * Each pass takes one step per alert: `firingStep` while it has findings. Once they are gone, `unsentStep` if no sink
  * was notified, and otherwise `resolvingStep`. A step returns the record to keep, a notification to queue, or both.
+ * In a record, `as` is the last notification, if one was sent, and `told` lists the sinks that know of the alert.
  */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
@@ -23,7 +24,6 @@ import {
 } from './alerts.ts';
 import type { Recipient } from './recipients.ts';
 
-/** A notification before it gets its ID and time. */
 export type Draft = Omit<Notice, 'id' | 'time'>;
 
 /** An alert is resolved once its findings have been gone for this long (ms). If they return sooner, it stays open. */
@@ -103,7 +103,7 @@ function activeRecord(
   return { ...entry, reason, since, reasonSince: afterGap(known.reasonSince) };
 }
 
-/** Sets `reasonSince` to now when a sent alert first differs from its notification. Later passes keep that time. */
+/** Notes when a sent alert first changed, since its update waits from then. Until then `reasonSince` equals `since`. */
 const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
@@ -153,7 +153,7 @@ function firingStep(
   const lines = [...new Set(underCauses([cause, ...others]).map(({ message }) => message))];
   if (cause.reason === Reason.SpecInvalid && severity !== 'critical')
     lines.push('Until then, the controller works with the last valid settings.');
-  // The summary waits for the lost node, and people must know before then that the rest works.
+  // The incident's summary waits until the lost node is back, so this alert reports that the outage has ended.
   const endedOutage = context.incident?.outages.find(
     ({ startTime }) => startTime === context.status.outage?.startTime,
   );
@@ -185,7 +185,7 @@ const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
   reason === Reason.ResyncFailing ||
   (!waits.includes(reason) && remedies.some(isOperatorAnswer));
 
-/** True if the alert waits up to `maxDelayMs` for sink `name`, which knows of the incident that it is a stage of. */
+/** True if the alert is only a further stage of an incident that sink `name` knows of. It then waits `maxDelayMs`. */
 function isDeferred(
   known: AlertRecord,
   findings: readonly ReportedFinding[],
@@ -243,7 +243,7 @@ function keepsAlertOpen(
   { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
-  // A primary that a failover or a restore has moved is no waiting request, so it must not keep that alert open.
+  // FailedOver and Restored have the same condition as a switchover that waits, but must not keep its alert open.
   if (acknowledged === true || hasMoved(reason)) return false;
   const topic = topicOf(finding);
   const isCritical = severity === 'critical' && !isLatent(finding);

@@ -18,7 +18,7 @@ interface Loss {
   readonly lostBytes: number;
 }
 
-/** Returns what `current`, the primary from now on, lacks of the positions at which the group's data was last seen. */
+/** Returns what `current`, the primary from now on, lacks of any position (replication ID and offset) seen earlier. */
 export function lossFound(
   group: GroupFacts,
   current: NodeFacts,
@@ -48,14 +48,15 @@ export function lossFound(
   return { ...greatest, lostBytesExact: false, ...keysLost(greatest.lastSeen, view) };
 }
 
-/** Returns the positions seen on the node's replicas, except one whose loss the failover to this node counts itself. */
+/** Returns the positions seen on the node's replicas, without writes that the last failover counts as its own loss. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const onReplicas = heldByReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
-  // Omit nothing if this node may have restarted since its promotion: the stream that it lost also branched from `lastSeen`.
+  // A failover promoted this node, and `lastSeen` is the old primary's last probe. If this node's previous ID is not
+  // that of `lastSeen`, it may have restarted. Omit nothing then, since its own lost ID also continues `lastSeen`.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
-  // Omit the old primary's present ID if that continues `lastSeen`, unless the old primary has rejoined as a replica.
+  // If the old primary is back with an ID that continues `lastSeen`, the failover counts it, unless it has resynced.
   const { data, recorded } = nodeOf(group, from);
   return onReplicas.filter(
     ({ replicationId: id }) =>
@@ -78,7 +79,7 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
 /** Returns what the primary (`view`) lacks of `lastSeen`. `assumedOffset`: how much it has if nothing shows that. */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
-  // A restored node's file has the backup's offset, which inflates the estimate. Cap it at the stream since the restore.
+  // The estimate from file sizes can count a whole restored backup as lost. Count at most the bytes since the restore.
   if (
     by === 'files' &&
     group.status.lastTransition?.cause === Reason.Restored &&
@@ -88,7 +89,7 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, ass
       lastSeen,
       lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
     };
-  // Only key counts compare, and they show no loss. Assume that it has its own writes, and whatever replicas received.
+  // The IDs are unrelated, and the key counts show no loss. So only the bytes beyond `assumedOffset` count as lost.
   const isUnrelated = kind === 'unknown' && by === 'keys';
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - assumedOffset) : bytes };
 }
@@ -176,6 +177,6 @@ export function restartRecord(
   return { kind: 'Adoption', to: node.name, ...at, ...loss };
 }
 
-/** True if the history entry records only a loss by restart: the primary did not change. */
+/** True for an entry from `restartRecord`. Its kind is `Adoption`, although the primary did not change. */
 export const isOwnRestart = ({ kind, cause }: TransitionRecord): boolean =>
   kind === 'Adoption' && cause === Reason.PrimaryRestartedStale;

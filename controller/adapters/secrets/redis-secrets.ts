@@ -7,7 +7,7 @@ const field = 'spec.redis.auth.passwordFrom';
 
 interface RedisSecrets {
   readonly password?: Secret;
-  /** All that is known about `password`. */
+  /** The whole result of reading `passwordFrom`. Its `current` is `password`. */
   readonly source?: SecretValue;
   readonly formerPasswords: readonly Secret[];
   /** Certificate of the authority (PEM). */

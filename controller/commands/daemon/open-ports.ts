@@ -66,7 +66,7 @@ export async function openPorts(options: PortOptions, context: PortContext): Pro
         await heldPorts.releaseUnused(address);
         throw cause;
       });
-    // Connections queued during the restart keep waiting until the groups have been read.
+    // systemd held this socket through the restart. Its queued connections keep waiting until the groups are read.
     if (heldPorts.isWaiting(address))
       pendingOpens.push(context.directory.whenRead().then(() => openPort({ open }, what, context, unserved)));
     else await openPort({ open }, what, context, unserved);

@@ -11,7 +11,6 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 export class Sessions {
   readonly #token: () => Promise<string>;
   readonly #sessions = new Map<string, { readonly until: number; readonly token: Buffer }>();
-  /** The recent login attempts, each with its source address. */
   #attempts: readonly { readonly at: number; readonly from: string }[] = [];
 
   /** `token` reads the expected token. It is called for every check, so that a new token takes effect at once. */

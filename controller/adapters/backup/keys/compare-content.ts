@@ -20,8 +20,10 @@ export async function compareContent(
     const counts = await Promise.all([replica.open(replicaRunId), primary.open(primaryRunId)]);
     // Different key counts prove a difference, unless hash fields have TTLs: a replica still counts a fully expired hash.
     const mayBeEqual = replica.hasExpiringHashes || primary.hasExpiringHashes || haveSameCounts(...counts);
+    // With `isPromoted` the replica is a primary by now. Its keys keep changing, so it counts as different unread.
     const found = isPromoted !== true && mayBeEqual ? await firstDifference(replica, primary) : 'other';
     if (found !== undefined) {
+      // If the primary has run no write since it started, it restarted with other data. A standby may then replace it.
       const isPrimaryUnchanged = !(await primary.hasRunWrites());
       return { state: 'different', isPrimaryUnchanged, ...(found === 'missingKey' && { lacksKey: true }) };
     }

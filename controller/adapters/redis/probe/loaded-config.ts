@@ -17,9 +17,10 @@ const queries: readonly Command[] = [
   ['config', 'GET', 'requirepass'],
 ];
 
-/** Reads what CONFIG REWRITE would write. Where ACL LIST is denied, only the controller's own user is known. */
+/** Reads the users and modules that CONFIG REWRITE would write. Redis 7 fails to start if one is declared twice. */
 export async function loadedConfig(
   redis: Pick<RedisNode, 'query'>,
+  // `isVouchedFor`: the operator has declared rewrites safe, with `spec.redis.configRewrite: Always`.
   { username, isVouchedFor }: { readonly username: string | undefined; readonly isVouchedFor: boolean },
 ): Promise<Reply<LoadedConfig>> {
   const reply = await redis.query([...queries, ['acl', 'LIST']]);
@@ -29,6 +30,7 @@ export async function loadedConfig(
   const [everything, aclFile, requirepass, acl] = reply.value;
   const info = textOf(everything);
   const listed = operatorUsers(list(acl), Boolean(list(requirepass)[1]));
+  // Where ACL LIST is denied, only the controller's own user is known.
   const users = list(acl).length > 0 ? listed : [username ?? 'default'].filter((name) => name !== 'default');
   const modules = [...info.matchAll(/^module:name=([^,]+)/gm)].map(([, name = '']) => name);
   const [, calls, failed] = /^cmdstat_config\|rewrite:calls=(\d+).*failed_calls=(\d+)/m.exec(info) ?? [];
@@ -43,7 +45,7 @@ export async function loadedConfig(
   return { kind: 'done', value };
 }
 
-/** Returns the users in ACL LIST that the operator has declared: neither ours nor an unchanged default user. */
+/** Returns the users that the operator has declared: not the resync guard's users, nor an unchanged default user. */
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
   const impliedPassword = hasRequirepass ? / #\w+/g : ' nopass';
   return acl

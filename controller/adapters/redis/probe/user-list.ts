@@ -90,8 +90,8 @@ function rightsOf(rules: readonly string[]): Rights {
 }
 
 /**
- * Sorts the rules whose order does not matter: neighbours that name single commands, which come in no fixed order before
- * Redis 7.2, and then neighbours with the same sign.
+ * Sorts rules so that equal permissions compare equal. It reorders only neighbours that name single commands, which
+ * come in no fixed order before Redis 7.2, and then neighbours with the same sign. Elsewhere the order matters.
  */
 function inFixedOrder(rules: readonly string[]): string[] {
   const isSingle = (rule: string): boolean => rule[1] !== '@';

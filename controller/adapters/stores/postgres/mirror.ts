@@ -50,7 +50,7 @@ export class Mirror {
     return performance.now() - this.#degradedAt < degradedMs;
   }
 
-  /** Loads the copy and begins to poll. `onPoll` gets the fault of each poll, if any. */
+  /** Loads what an earlier process saved in `copyFile`, then polls. `onPoll` gets each poll's fault, if any. */
   async start(onPoll: (fault: DatabaseFault | undefined) => void = () => undefined): Promise<void> {
     const { copyFile } = this.#options;
     for (const row of copyFile === undefined ? [] : await readRows(copyFile)) this.#cache(row);
@@ -105,7 +105,6 @@ export class Mirror {
     this.#readAt = performance.now();
   }
 
-  /** Writes a row as `Table.put` does, and keeps the result. */
   async put(key: RowKey, value: unknown, condition: Condition): Promise<Row | undefined> {
     const before = this.get(key);
     const stamp = await this.#timed(this.#connections.for(key).put(key, value, condition));
@@ -115,7 +114,7 @@ export class Mirror {
     return row;
   }
 
-  /** Renews a row as `Table.beat` does, and keeps the result. */
+  /** Sends a heartbeat for a lease or a controller's row. That advances the row's sequence instead of rewriting it. */
   async beat(before: Row, limitMs?: number): Promise<Row | undefined> {
     const beat = await this.#timed(this.#connections.for(before).beat(before, limitMs));
     if (beat === undefined) return undefined;
