@@ -5,6 +5,7 @@ import type { Finding } from '../reasons.ts';
 import { type FoundProgram, foundPrograms, isSingleton, serviceOf } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
+/** A program without `peers` has no connection to Redis now, and was found only because its unit starts after Redis. */
 type ProgramCheck = (program: FoundProgram, hosts: readonly SurveyedHost[]) => readonly WithFix<Finding>[];
 
 const hostNames = (hosts: readonly SurveyedHost[]): string => hosts.map(({ name }) => name).join(' and ');

@@ -164,7 +164,7 @@ function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): num
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
   const aloneAt = lastContact + (maxLagSeconds + 1) * 1000;
   if (!hasWatchdog(from)) return aloneAt;
-  // The watchdog activates a dormant (inactive) write fence only once the controller has lost Redis too.
+  // The write fence may be dormant. The watchdog turns it on `fenceHoldMs` after the last renewal that found Redis up.
   return Math.max(
     aloneAt,
     (from.memory.redisDownSince ?? instantOf(clocks.wall, from.lastSeen.time)) +

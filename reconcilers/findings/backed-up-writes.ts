@@ -20,7 +20,7 @@ interface KnownBackup {
   readonly directory?: string | undefined;
 }
 
-/** Returns the backup that a failed restore left, and the latest backup. `upTo` is a backup's replication position. */
+/** Returns a failed restore's backup of the live data, and the latest backup. `upTo` is a replication position. */
 function knownBackups({ restores, backups }: Status): KnownBackup[] {
   const { before, ahead = before, upTo, directory } = failedRestore(restores) ?? {};
   return [

@@ -34,7 +34,7 @@ export interface Fencing {
 
 /** Plans how to fence the failed primary `from`, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
-  // Redis may have been restarted outside its unit. Guarded replicas could not connect to show that, so ask the host.
+  // Redis may have restarted outside its unit. Guarded replicas could not connect to show that, so the host stops it.
   const mayHaveRestarted =
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
@@ -55,7 +55,8 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   if (isFenced(group, from, need)) return noActions;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
-  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can block them at once.
+  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once:
+  // not if Redis turns connections away (`closingOf`), or a replica outside the spec keeps it writable.
   const isClosedInTime = !mayWriteAfterExpiry(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
   // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.

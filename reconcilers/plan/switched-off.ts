@@ -127,7 +127,8 @@ export function switchOnAfterDrill(
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
   if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
-  // Power on after a failed drill. In mid-drill, do so only if this controller never saw the node: a failover is unlikely.
+  // A failover is unlikely if this controller has never seen the primary. It then powers the machine on in mid-drill,
+  // once the step that powers it off (Strike) is over. Otherwise this function acts only after the drill has failed.
   const { redisHeardAt, hostHeardAt } = node.memory;
   const wasNeverSeen = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

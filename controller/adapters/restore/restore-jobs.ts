@@ -71,12 +71,12 @@ async function prepare(job: Job): Promise<void> {
   }
   const failure = await whyNoFeed(job);
   if (failure !== undefined) return job.report({ failure });
-  // `before`, the backup for --undo, is already set if the primary's data was lost. Then there is nothing to back up.
+  // `restore.before` is the backup for --undo. It is already set if the primary's data was lost, so none is taken.
   const ahead = restore.before === undefined ? await backUpAhead(job, copy.id) : undefined;
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes }, ahead });
 }
 
-/** Starts the backup for --undo while the primary still accepts writes. `before`: the ID of the backup to restore. */
+/** Starts the backup for --undo while writes go on, and returns its ID. Here `before` is the backup to restore. */
 async function backUpAhead(job: Job, before: string): Promise<string> {
   const { lifetime } = job;
   const options = undoOptions(job);
@@ -130,8 +130,8 @@ async function serveBackup(job: Job): Promise<void> {
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
   const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
   const { laterWrites } = copy;
-  // A repeated step serves the same replication ID, by which a new controller recognises a finished load. A backup with
-  // later writes gets a random ID instead, so it is loaded again.
+  // A repeated step serves the same replication ID, by which a new controller recognises a finished load. If writes
+  // follow the RDB (`laterWrites`), the ID cannot show that all arrived. It is then random, so the load is repeated.
   const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
   const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
   // Start above the offset inside the RDB. That file stays on the node, and must not look ahead of replicas after a restart.
@@ -160,7 +160,7 @@ async function serveBackup(job: Job): Promise<void> {
   report({ feed: { host, port, replicationId, ...end } });
 }
 
-/** Marks backup `id`, the replaced data, for --undo. As in a manifest, `before` here names the backup that was restored. */
+/** Marks the replaced data's backup (`id`) for --undo. The local `before` is the restored backup, as in a manifest. */
 async function recordUndoBackup(job: Job): Promise<void> {
   const { before: id, backup: before, ahead, failure } = job.restore;
   if (id !== undefined && failure === undefined)

@@ -12,7 +12,7 @@ const pinTimeoutMs = 5_000;
 /** A loopback or link-local address, which leads somewhere else from each machine. */
 const isLocal = (ip: string): boolean => /^(127\.|::1$|fe80:)/.test(ip);
 
-/** Returns the primary's IP as the controller sees it, if some replica has resolved names alike and none differently. */
+/** Returns the IP to pin, which is the controller's for the primary, if a replica resolves alike and none differs. */
 export function sharedIp(
   { nodes = [] }: Status,
   { primary, replica = '' }: Readonly<Record<'primary' | 'replica', string | undefined>>,
@@ -48,7 +48,6 @@ export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   return ip !== recorded?.addresses?.linkIp || ip !== primaryOf(group, node)?.data?.ip;
 }
 
-/** Returns what status records of a node's addresses: its recent IPs, and the IP at which it reaches its primary. */
 export function addressesOnRecord(group: GroupFacts, node: NodeFacts): Pick<NodeStatus, 'addresses'> {
   const { name, spec, data, recorded } = node;
   const host = spec?.redis.host ?? '';

@@ -29,7 +29,8 @@ export function editOnRecord(
   const nodeEntry = entries.find((one) => one.node === node);
   // Status keeps the spec's value as `wanted`, so a different value in the spec now shows an edit.
   const last = nodeEntry ?? entries[0];
-  // Assume no edit if the previous value is unknown: in a new group, after a loss of status, or from an earlier release.
+  // A setting that returns to the spec (`leftOver`) counts as edited. Without any entry, only a new generation does,
+  // so a new group or a lost status shows no edit. Nor does an entry of an earlier release, which lacks `wanted`.
   const isEdited =
     last === undefined
       ? (status.observedGeneration ?? generation) !== generation
@@ -70,7 +71,6 @@ function costlyChanges(group: Group, node: NodeFacts): CostlyChange[] {
   });
 }
 
-/** True if the change may be applied without an edit, despite its cost. */
 function isCostAcceptable(
   { kind }: Cost,
   node: NodeFacts,
@@ -86,7 +86,7 @@ function isCostAcceptable(
         data?.evictsAsReplica !== true &&
         primary?.config['maxmemory-policy']?.startsWith('allkeys') === true
       );
-    // A server that joins the group gives up its defaults, unless they protect keys.
+    // A server that no controller has configured yet gives up its defaults, unless they protect keys.
     case 'persistence':
       return !isManaged(node) && (primaryHasIt || (data?.keys === 0 && (primary?.keys ?? 0) === 0));
     case 'margin':
@@ -136,7 +136,7 @@ export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (r
   });
 }
 
-/** True if somebody else has changed a costly setting on the node, so that a restart might revert it. */
+/** True if a restart might revert a costly setting that somebody else has changed. Its config is then saved again. */
 export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const { data, memory } = node;
   const before = memory.previousView;
@@ -145,6 +145,7 @@ export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   return costlySettings(group.spec).some(([name]) => {
     const [was, is] = [valueToSave(before, name), valueToSave(data, name)];
     const accepted = memory.acceptedConfig?.[name];
+    // `shown` is unset until the first probe after our own CONFIG SET, so this probe shows the controller's change.
     const isOurs = accepted !== undefined && accepted.shown === undefined;
     return was !== undefined && was !== is && !isOurs;
   });

@@ -17,7 +17,7 @@ export interface SshFenceOptions {
   readonly confirm: { readonly command: readonly string[]; readonly stdout: string };
   readonly powerOn?: readonly string[];
   readonly limitMs: number;
-  /** How long a power-off waits to learn if the node was on. A later "on" shows that; a later "off" may be our doing. */
+  /** How long (ms) a power-off waits for the prior state. A late "on" still counts; a late "off" may be our doing. */
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
@@ -36,7 +36,6 @@ interface Call {
   lastState?: Answer['state'];
 }
 
-/** The connection that periodic (`routine`) checks of the fence reuse. */
 interface CachedSession {
   /** Absent: the host is not known to allow a second connection, so none is kept open. */
   session?: SshSession;
@@ -53,7 +52,7 @@ const late: Ran = { kind: 'lost', detail: 'there was no answer in time' };
 
 /**
  * Powers a node off by a command over SSH, such as on its hypervisor. It counts as off only once `confirm.command` says so.
- * Only routine checks share a connection. Other calls log in anew, since an idle connection could be dead when needed.
+ * Only periodic (`routine`) checks share a connection. Others log in anew, since an idle one could be dead when needed.
  */
 export class SshFence implements FencePort {
   readonly #options: SshFenceOptions;
@@ -69,8 +68,8 @@ export class SshFence implements FencePort {
   }
 
   /**
-   * Reads the power state (for `switchedOff`), sends the command, and polls until the node is off: after the command
-   * has ended, or beside it if it is slow. The command must start within `leftMs`, the rest of the leader's lease.
+   * Reads the power state, since only a machine that we switched off (`switchedOff`) is switched on again. Then sends
+   * the command, which must start within `leftMs`, the rest of the leader's lease, and polls until the node is off.
    */
   async powerOff(leftMs?: () => number): Promise<Outcome> {
     const { command, limitMs, headStartMs = defaultHeadStartMs } = this.#options;

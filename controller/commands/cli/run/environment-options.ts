@@ -58,7 +58,7 @@ export function applyEnvironment(command: Command): Mistakes {
   );
 }
 
-/** Reads /etc/default/understudy. Returns '' if this process is not the service, or cannot read the file. */
+/** Reads /etc/default/understudy, or returns ''. The mirror variable marks our current unit, which loads that file. */
 function readOptionsFile(): string {
   try {
     const isService = /\/understudy\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));

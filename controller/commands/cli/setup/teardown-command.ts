@@ -73,7 +73,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   const { group, primary, others } = found;
   const outcome = await withSession(textTerminal(terminal, flags), flags, async (session) => {
     const logins = await logInToNodes(session, found, []);
-    // Another group on the same Redis unit that the service does not know is this group under a previous name.
+    // If a node has another group on this Redis unit, and the service does not run it, it is this group's old name.
     const isPreviousName = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
     const nodes = (await inspectNodes(group, logins)).map((node) => ({
       ...node,
@@ -86,7 +86,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     };
     // Uninstall the primary first, or its watchdog would stop the programs when the lease expires.
     nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
-    // An interrupted teardown has already handled the removed nodes, before it renamed the file.
+    // Clean up nodes that have left the spec, unless an interrupted teardown has done so (its file ends in .removing).
     const removed = await nodeRemovals(
       session,
       removal,
@@ -163,7 +163,7 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
   return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
 }
 
-/** Plans to stop the controller, so that it cannot act during the cleanup, and to restore the Redis settings. */
+/** Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's file. */
 function releaseGroup({ file, group, stateDir, record, primary, others }: Teardown): Change {
   const apply: Change['apply'] = async (report) => {
     await stopService();

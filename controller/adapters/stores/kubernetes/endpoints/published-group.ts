@@ -50,7 +50,6 @@ export class PublishedGroup {
   readonly #kept = new Map<string, ObjectReconciler>();
   /** By id, once an object was checked: what is wrong with it, if anything. */
   readonly #faults = new Map<string, Finding | undefined>();
-  /** The message of the last reported event, by subject. */
   readonly #reported = new Map<string, string>();
   /** By node: the address at which a probe last reached its host name. */
   readonly #probedIps = new Map<string, { readonly host: string; readonly ip: string }>();
@@ -71,7 +70,7 @@ export class PublishedGroup {
     this.#context = context;
   }
 
-  /** Writes the objects that differ; urgent writes go first. The addresses of the group's hosts must be known. */
+  /** Writes the objects that differ, and deletes unwanted ones; urgent writes go first. The hosts must be resolved. */
   publish(urgent: boolean): void {
     const { mirror } = this.#context;
     const { namespace, uid } = this.#identity;
@@ -166,7 +165,7 @@ export class PublishedGroup {
     if (isFirst && names.shortened) this.#context.emit(this.#key, nameEvent(names));
   }
 
-  /** Emits an event, unless it repeats the last one for this subject. */
+  /** Emits an event, unless its message repeats the last one for this subject, which `#reported` holds. */
   #emit(subject: string, event: KubeEvent | undefined): void {
     if (event === undefined) this.#reported.delete(subject);
     else if (this.#reported.get(subject) !== event.message) {
