@@ -15,16 +15,16 @@ const failureSchema = z
   })
   .describe('Why the group keeps the data that it had before the restore');
 
-/** The result of a restore step's background work. The comments below name the step that sets each field. */
+/** The result of a step's background work (docs/design/restore.md). Each comment names the step that sets the field. */
 const jobSchema = z.strictObject({
   /** Identifies the step that this result belongs to (`jobKey`). */
   key: z.string(),
   failure: failureSchema.optional(),
-  /** Prepare: the checked backup. SaveCurrent: the new one. */
+  /** Prepare: the backup to restore, once checked. SaveCurrent: the new backup of the data that will be replaced. */
   backup: z.strictObject({ id: z.string(), memoryBytes: z.int().min(0) }).optional(),
-  /** Prepare: the ID of the backup of the current data. */
+  /** Prepare: the ID of an early backup of the current data. SaveCurrent then usually adds only the latest writes. */
   ahead: z.string().optional(),
-  /** Load: where the RDB is served, and the position of a server that has loaded all of it. */
+  /** Load: the address from which the standby replicates the RDB, and its position once it has loaded all of it. */
   feed: z
     .strictObject({ host: z.string(), port: z.int(), replicationId: z.string(), offset: z.int().optional() })
     .optional(),

@@ -1,6 +1,6 @@
 /**
- * Bounds how long an isolated primary may still accept writes and run programs. Its lease expires once the controller's
- * last renewal and the last extension by a replica have both run out. Worked example: docs/design/fencing.md#timeline.
+ * Bounds how long an isolated primary may still accept writes and run programs. The controller renews its lease, and
+ * the watchdog extends it while a replica is heard. It expires when both run out (docs/design/fencing.md#timeline).
  */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { LeaseClosing, Status } from '../../crd/status.ts';
@@ -24,7 +24,7 @@ export const leaseTimes = {
   redisStopMs: 10_000,
   /**
    * A renewal keeps the watchdog from activating a dormant write fence for this long. The last one is sent at most
-   * `maxProbeGapMs` after Redis counts as down, so with `slackMs` the fence is active within the 5 s that a failover waits.
+   * `maxProbeGapMs` after Redis counts as down. A failover waits 5 s for the fence: this time, that gap and `slackMs`.
    */
   fenceHoldMs: 2_500,
 } as const;
@@ -36,7 +36,7 @@ export interface Watchdog {
   readonly seconds: number;
   /** The time from expiry until the programs are killed. An older node script reports none, and is recognised by that. */
   readonly killAfterSeconds?: number | undefined;
-  /** Set if Redis may reject the watchdog's connection. Says whether the watchdog can stop that Redis instead. */
+  /** Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop that Redis instead. */
   readonly closing?: LeaseClosing | undefined;
 }
 

@@ -28,7 +28,7 @@ interface Problem {
   /** The present findings, the cause first. */
   readonly findings: readonly [ReportedFinding, ...ReportedFinding[]];
   readonly since: string;
-  /** Absent for a problem that raises no alert, such as a drain. */
+  /** Absent for a problem that raises no alert, such as a drain. `alert.as` is the last notification sent. */
   readonly alert?: AlertRecord;
 }
 
@@ -37,14 +37,14 @@ interface DueReminders {
   readonly drafts: readonly Draft[];
 }
 
-/** Returns the due reminders and the new schedule, given this pass's alerts. One due problem brings all others along. */
+/** Returns the due reminders and the schedule to store. If one problem is due, its sink is reminded of all of them. */
 export function remindersOf(entries: readonly AlertRecord[], context: Context): DueReminders {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
   const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
   const unalerted = unalertedProblems(context);
-  // Keep the recorded findings while the controller cannot connect to the group: they are unchecked, not resolved.
+  // `findings` stores when each problem without an alert began. None is resolved while the controller cannot connect.
   const findings = isFromPass(status) || unalerted.length > 0 ? unalerted.map(toRecord) : noted;
   const steps = recipients.flatMap((recipient) => {
     const { name, kinds } = recipient;

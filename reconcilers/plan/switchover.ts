@@ -28,6 +28,7 @@ export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): P
   return {
     actions: [
       ...admitForSwitchover(group, from, to),
+      // Tells the new host in advance to take the virtual IP the moment that its Redis is primary.
       ...(address === undefined ? [] : [{ kind: 'expectAddress' as const, node: to.name }]),
       ...stops,
       // One action pauses writes, waits for the replica and swaps the roles: no write is lost in between.

@@ -14,7 +14,7 @@ export function waitForSnapshot(
 ): Finding | undefined {
   // A switchover that has begun goes on, since its programs may have stopped.
   if (status.transition !== undefined || isLeaving || !switchoverCause(cause).canWait) return undefined;
-  // Before Redis 7.2 the primary's child process holds the clients' sockets, so CLIENT KILL cannot disconnect them.
+  // Before Redis 7.2 the child process holds the clients' sockets, so they would not notice CLIENT KILL and reconnect.
   if ((data?.socketsHeldSeconds ?? maxChildSeconds) >= maxChildSeconds) return undefined;
   return {
     reason: Reason.WaitingForSnapshot,

@@ -24,6 +24,7 @@ const maxStallMs = 60_000;
 
 function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, clocks: Clocks): boolean {
   if (newPassword?.step === 'Adding' || newPassword?.step === 'Removing') return true;
+  // A change may stall while it waits for the new secret (`Added`), or for every node to use it (no `formerUntil` yet).
   const addedAt = newPassword?.step === 'Added' ? newPassword.stepTime : undefined;
   const since = addedAt ?? (rotation?.formerUntil === undefined ? rotation?.startTime : undefined);
   return since !== undefined && clocks.now - pastInstantOf(clocks, since) <= maxStallMs;

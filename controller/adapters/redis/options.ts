@@ -17,13 +17,13 @@ export interface RedisNodeOptions {
   readonly password?: Secret;
   /** Previous passwords, the newest first. They are tried when the server refuses `password`. */
   readonly formerPasswords?: readonly Secret[];
-  /** The servers may accept a second password. Probes check for it even if `formerPasswords` is empty. */
+  /** Status records a password rotation. Probes then look for a second password even if `formerPasswords` is empty. */
   readonly isRotating?: boolean;
-  /** The hash of a password that a rotation request has added to the nodes. Once it matches `password`, rotation begins. */
+  /** The hash of a password that a rotation added. Once that is `password`, a node's other ones count as previous. */
   readonly addedHash?: string | undefined;
   /** `ca` is PEM, and defaults to the system's CAs. `serverName` defaults to `host`. */
   readonly tls?: { readonly ca?: string; readonly serverName?: string };
-  /** For the TCP handshake; default 500. On a slow link, `RoundTrip` extends this timeout and the next. */
+  /** For the TCP handshake; default 500. This timeout and the next are extended by the measured round-trip time. */
   readonly connectTimeoutMs?: number;
   /** For one whole call, including a reconnect and an epoch claim if needed; default 500. */
   readonly commandTimeoutMs?: number;
@@ -38,7 +38,7 @@ export interface RedisNodeOptions {
 
 export const defaultTimeoutMs = 500;
 
-/** The round trips that a call is allowed. The 40 kB of padding (late-commands.ts) take two under TCP slow start. */
+/** Round trips added to a call's timeout. In TCP slow start, the 40 kB that late-commands.ts may prepend take two. */
 export const commandTrips = 3;
 /** The round trips of a new connection: TCP, up to two for TLS, and the login. */
 export const connectTrips = 4;

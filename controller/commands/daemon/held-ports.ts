@@ -16,7 +16,7 @@ interface InheritedSocket {
   readonly socket: Socket;
 }
 
-/** The number of the system call sendmsg, by architecture. */
+/** The number of the system call sendmsg, by architecture. held-port.pl calls it to pass a socket to systemd. */
 const sendmsg: Partial<Record<string, string>> = { x64: '46', arm64: '211' };
 
 export class HeldPorts {
@@ -79,6 +79,7 @@ export class HeldPorts {
     socket.destroy();
   }
 
+  /** Runs held-port.pl on a socket, because Node can neither pass it to systemd nor shut a listening socket down. */
   async #perl(descriptor: number, args: readonly string[]): Promise<void> {
     try {
       const child = spawn('/usr/bin/perl', [shippedFile('deploy/systemd/held-port.pl'), ...args], {
@@ -104,7 +105,6 @@ function inheritedSockets(): InheritedSocket[] {
   });
 }
 
-/** The address as the kernel reports it for a socket. */
 async function kernelAddress(option: string): Promise<string | undefined> {
   const { host, port } = splitAddress(option);
   const resolved = await lookup(host).catch(() => undefined);

@@ -197,7 +197,7 @@ export class Controller {
     const stored = await this.#claim(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
-    // The group was replaced between two passes, and the new one must not inherit aborted pollers.
+    // The group was deleted and created again between two passes. The new one must not inherit the aborted pollers.
     if (stored.retiring !== true && this.#retirement.hasBegun(key)) this.#release(key);
     this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
@@ -219,8 +219,8 @@ export class Controller {
         cause: new UnderstudyError('AlreadyRunning', finding.message),
         findings: stored.status.findings,
       });
-      // If the other controller has overwritten our report, it shares our store.
-      // Stop writing then: each further report would cause the requests to that controller to be refused.
+      // If the other controller's pass has overwritten our finding in status, it shares our store. Stop writing then:
+      // while status has that finding, the CLI refuses requests such as a switchover, even to the other controller.
       const isStoreShared = ownership.isWaitRecorded && isFromPass(stored.status);
       if (!isStoreShared && (await recordUnconnected(this.#options, stored, finding)))
         ownership.noteWaitRecorded();
@@ -345,7 +345,7 @@ export class Controller {
     this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), probeAgainInMs));
   }
 
-  /** Under load, a probe that the planner asks for may be delayed, but not past its next timeout or the routine probe. */
+  /** Schedules the probe that the planner asks for, or else the routine one at the group's `phase` of the interval. */
   #scheduleProbe(
     key: string,
     { phase }: ConnectedGroup,
@@ -355,6 +355,7 @@ export class Controller {
     const [{ count }, { probeMs }] = [this.#groups, this.#options];
     const periodMs = periodOf(count, probeMs);
     const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
+    // Under load the planner's probe may wait, but not past its next timeout (`deadlineInMs`) or the routine probe.
     if (probeAgainInMs !== undefined)
       this.#queue.addPoll(key, probeAgainInMs, Math.min(Math.max(probeAgainInMs, deadlineInMs), dueInMs));
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), maxYieldMs(count, probeMs));
@@ -381,6 +382,7 @@ export class Controller {
     const { store, clock, emit } = this.#options;
     const rejected = store.rejected(key);
     if (rejected === undefined) {
+      // In a store with `handOver`, the group may have moved to another controller, so its nodes are not cleaned up.
       if (store.handOver === undefined) await this.#retirement.leave(key);
       this.#release(key);
       this.#queue.forget(key);

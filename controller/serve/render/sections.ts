@@ -193,7 +193,6 @@ function attemptLines(attempt: FailedAttempt, situation: RenderContext): Advice[
   ];
 }
 
-/** How long clients may still use the old password. */
 function passwordLine(
   { startTime, formerUntil }: NonNullable<Status['passwordRotation']>,
   { now, ...target }: RenderContext,
@@ -253,7 +252,6 @@ const activities: Readonly<Record<RolloutStep['step'], string>> = {
 
 export const stepText = ({ step, node }: RolloutStep): string => `${activities[step]} ${node}`;
 
-/** The open rollout, or else the result of the last one. */
 function rolloutLines(status: Status, now: number): string[] {
   const { open, last } = status.rollouts ?? {};
   if (open !== undefined) return [`Running for ${formatAge(open.startTime, now)}: ${stepText(open)}`];

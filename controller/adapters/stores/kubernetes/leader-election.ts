@@ -22,7 +22,6 @@ interface LeaseName {
   readonly name: string;
 }
 
-/** The one Lease that the replicas of a controller contend for. Rejects with ApiFault. */
 class LeaderLease implements LeasePort<ApiFault> {
   readonly #access: KubeAccess;
   readonly #name: string;

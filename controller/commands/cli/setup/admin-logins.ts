@@ -142,7 +142,7 @@ export async function confirmNewKeys(
 ): Promise<void> {
   const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
   if (lines.length === 0 || flags.yes === true) return;
-  // A run that can only list its changes sends no secret, unless it was given one.
+  // Do not ask if the run can only list its changes: it sends the hosts no secret, unless --password-from gives one.
   const onlyLists = flags.dryRun === true || !terminal.isInteractive;
   if (onlyLists && flags.passwordFrom === undefined) return;
   const question = [advice, ...lines].join('\n  ');
@@ -201,7 +201,6 @@ function loginError(login: AdminLogin, stderr: string): UnderstudyError {
   );
 }
 
-/** Runs a shell script as root, and returns its stdout. */
 export async function asRoot({ user, place, run }: AdminLogin, script: string): Promise<string> {
   const result = await run({
     command: user === 'root' ? 'sh -e' : 'sudo -n sh -e',
