@@ -5,10 +5,7 @@ import { valueAt } from '../partial-check.ts';
 import { exceededExpansion, exceededLimit } from './limits.ts';
 import { groupPath, yamlDocuments } from './yaml-source.ts';
 
-/**
- * Edits one field of a group's YAML file in place: comments, order, quoting, indentation and line ends stay as they are. The
- * text must be valid for `parseFailoverGroup`. An edit that is not safe throws EditError.
- */
+/** Edits one field of a group's YAML file in place. The text must be valid for `parseFailoverGroup`. */
 
 type Value = string | boolean;
 interface Splice {

@@ -12,7 +12,7 @@ const callsToClear = 4;
 
 const timeoutMsOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
 
-/** Records how long a successful power check took. Only two slow ones in a row count. */
+/** Notes a successful power check. A slow one sets `wasSlow`; a second in a row sets `slowSeconds`, for the finding. */
 export function withCheckDuration(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
   const check = group.reports.fences?.[node.name];
   if (check === undefined || fence.answer === 'none') return fence;

@@ -26,7 +26,7 @@ const vanishedHashes = (before: Counts, after: Counts): number =>
 const hasLoadedNothing = ({ keys, offset, aofBytes = 0, expiredFields = 0 }: LoadedCounts): boolean =>
   keys === 0 && aofBytes === 0 && expiredFields === 0 && offset <= noOffset;
 
-/** Counts the keys without a TTL that a restart `left`, and how many are `expected` after allowing for expired hashes. */
+/** Counts the keys without a TTL after a restart (`left`), and how many there would be without a loss (`expected`). */
 export function nonTtlKeys(before: Counts, after: LoadedCounts): { expected: number; left: number } {
   const maxKeys = keysWithoutTtl(before);
   // A probe recorded by an earlier release has no `persistentKeys`, so compare all keys.
@@ -37,11 +37,11 @@ export function nonTtlKeys(before: Counts, after: LoadedCounts): { expected: num
   return { expected: Math.min(maxKeys, Math.max(minKeys, left)), left };
 }
 
-/** How many hashes of `other` the server may have deleted by expiry, by its own count. A replica deletes none. */
+/** How many hashes of `other` the server may lack by expiry, going by its counter in INFO. A replica deletes none. */
 export const expiredHashes = (other: Counts, server: Counted): number =>
   server.role === 'primary' ? Math.min(server.expiredFields ?? 0, vanishedHashes(other, server)) : 0;
 
-/** The keys of `other`, less those that the server may have deleted by expiry, by its own count. */
+/** The key count of `other`, less those that the server may have deleted by expiry, going by its counters in INFO. */
 export function unexpiredKeys(other: Counts, server: Counted): number {
   const fewerTtls = Math.max(0, keysWithTtl(other) - keysWithTtl(server));
   const expired = server.role === 'primary' ? Math.min(server.expiredKeys ?? 0, fewerTtls) : 0;
@@ -50,12 +50,12 @@ export function unexpiredKeys(other: Counts, server: Counted): number {
 
 /** Whether `other` has non-TTL keys that the server lacks. A replica keeps expired keys until its primary deletes them. */
 export function lacksNonTtlKeys(server: Counted, other: Counts, content: ContentResult): boolean {
-  // The server counts fields, so one expired hash may seem to explain several.
+  // INFO counts expired fields, not hashes, so it may excuse too many. Excuse none if a key was found missing.
   const isRefuted = content.state === 'different' && content.lacksKey === true;
   return keysWithoutTtl(other) - (isRefuted ? 0 : expiredHashes(other, server)) > keysWithoutTtl(server);
 }
 
-/** Whether deletions by expiry may have made the server's AOF grow since that probe. */
+/** Whether expiry may have made the AOF grow since the probe `before`. If so, growth does not measure lost writes. */
 export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean =>
   keysWithTtl(before) > 0 || (server.expiredFields ?? 0) > 0;
 
@@ -63,7 +63,7 @@ export const mayHaveAppendedExpiry = (before: Counts, server: Counted): boolean 
 const seemsUnwritten = ({ loaded, unsavedChanges, lastSave }: Server): boolean =>
   loaded !== undefined || (unsavedChanges === 0 && lastSave === undefined);
 
-/** Resets the offset of a present or demoted primary to where its replication ID began, if only expiry has moved it. */
+/** If only expiry seems to have moved a present or demoted primary's offset, resets it to where its ID began. */
 export function withoutExpiry(server: Server): Server {
   const hasOwnStream = server.role === 'primary' || hasOnlyItsDisk(server);
   const isAtBranch = hasOwnStream && server.previousEndOffset !== undefined && seemsUnwritten(server);
@@ -78,14 +78,14 @@ const mayHaveExpired = ({ expiredKeys = 0, expiredFields = 0, version = '', aofB
 export function writtenSinceStart(server: Server, run: Run | undefined): number {
   if (seemsUnwritten(server) || hasNoPosition(server)) return 0;
   const bytes = offsetGrowth(server, run);
-  // After a save, the count of changes no longer shows whether there were any.
+  // A save resets `unsavedChanges`, so 0 rules out writes only if expiry or PINGs can explain the offset's growth.
   const isExplained = mayHaveExpired(server) || isOnlyProtocol(bytes, Number.POSITIVE_INFINITY);
   return server.unsavedChanges === 0 && isExplained ? 0 : bytes;
 }
 
 function offsetGrowth({ role, offset, previousEndOffset }: Server, run: Run | undefined): number {
   if (previousEndOffset !== undefined) return Math.max(0, offset + 1 - previousEndOffset);
-  // The commands of an AOF count as changes, so only the probes since the load can show a write.
+  // Loading an AOF raises `unsavedChanges` too, so only a change between our probes (`hasChanged`) shows a write.
   if (role === 'replica' || (run?.startOffset !== undefined && run.hasChanged === false)) return 0;
   return Math.max(0, (run?.written?.offset ?? offset) - (run?.startOffset ?? 0));
 }

@@ -77,10 +77,11 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/** Opens the only copy in memory, but saves neither that nor its role to disk, because it may restart with older data. */
+/** Keeps the only copy's role and settings out of its config file: it must not restart writable with older data. */
 function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
+  // `mayPass` makes the action skip its CONFIG REWRITE. One with `isTransient` is never saved anyway.
   const inMemoryOnly = (action: Effect): Effect =>
     action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
       ? { ...action, mayPass: true }

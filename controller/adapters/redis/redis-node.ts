@@ -100,7 +100,7 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#probe = new ServerProbe(options.managedSettings, this.password, options.member && probe);
   }
 
-  /** Probes in one round trip over the persistent connection. If that is lost meanwhile, it reconnects and asks again. */
+  /** Probes in one round trip, and again if the connection is lost. With `mayRecall`, it may reuse recent settings. */
   async observe(mayRecall = false): Promise<RedisView> {
     const probed = await this.#link.annotate(await this.#observe(mayRecall));
     const view =

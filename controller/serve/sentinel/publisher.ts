@@ -8,7 +8,7 @@ import type { Reply } from './resp-reply.ts';
 
 /** Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it reconnects. */
 const reconnectMs = 1_500;
-/** How often that delay is repeated at most. Together they outlast the longest wait of a query. */
+/** The most delays in a row. Together they outlast the longest time that a client's query waits for its answer. */
 const maxDelays = 7;
 
 /** For how long (ms) a new subscriber gets the last move. */
@@ -23,7 +23,7 @@ const isDiscovering = (client: Connection): boolean =>
 export class Publisher {
   readonly #directory: Directory;
   readonly #clients: ReadonlySet<Connection>;
-  /** The hosts that were connected at the last move, or learnt of it since. undefined: no move in `replayMs.ioredis`. */
+  /** Client IPs connected at the last move, or that learnt of it since. undefined: no move in `replayMs.ioredis`. */
   #notifiedHosts: Set<string | undefined> | undefined;
   readonly #notifiedTimer = setTimeout(() => {
     this.#notifiedHosts = undefined;
@@ -44,8 +44,8 @@ export class Publisher {
   }
 
   /**
-   * Sends recent moves to a new subscriber, as Lettuce does not query on reconnect. ioredis reconnects and resubscribes at
-   * each +switch-master, so it gets one only if its host has neither asked nor heard since the move.
+   * Sends recent moves to a new subscriber, as Lettuce does not query on reconnect. ioredis resubscribes at each
+   * +switch-master, and would loop. So it gets one only if its host has not learnt of the move (`#notifiedHosts`).
    */
   async replayMoves(client: Connection): Promise<void> {
     const [directory, host, now] = [this.#directory, client.socket.remoteAddress, Date.now()];

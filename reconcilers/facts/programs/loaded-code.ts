@@ -67,7 +67,7 @@ interface Probe {
   readonly now: number;
 }
 
-/** Assumes that a new process has loaded the current files. If their next hashes differ, it gets `eitherVersion`. */
+/** Assumes that a new process loaded the current files. Their next hashes confirm that, or give `eitherVersion`. */
 function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, now }: Probe): LoadedCode {
   const since = before?.files === files ? before.since : now;
   if (instance === undefined) return { files, since };

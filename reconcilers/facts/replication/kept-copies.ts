@@ -65,7 +65,7 @@ const isReplicaWithin = (view: ServerView, position: Position): boolean =>
 /** A probe may first see a primary refuse writes up to this long (ms) after its data was saved. */
 const closingMs = 5_000;
 
-/** If the primary with this server's replication ID refuses writes, returns its offset and its IDs since it began to. */
+/** If the primary with this server's replication ID is closed, returns its offset at closing and its IDs since. */
 export function closedData(
   nodes: readonly NodeFacts[],
   { replicationId }: ServerView,
@@ -73,13 +73,14 @@ export function closedData(
   return nodes.find(({ primary }) => primary?.replicationId === replicationId)?.memory.closed;
 }
 
-/** Returns a preserved snapshot, on any node, that contains all of this server's data. */
+/** Returns a preserved snapshot, on any node, with all of this server's data. A resync then needs no new one. */
 export function copyHolding(
   group: Group & Pick<GroupFacts, 'status'>,
   view: ServerView,
 ): KeptCopy | undefined {
   const epoch = epochOf(group.status);
-  // A replica behind a snapshot gets none of its own: older node scripts would replace the fuller one with it.
+  // A snapshot at or past a replica's offset always counts, even one that `hasNoDataBeyond` rejects. Otherwise the
+  // replica would get a snapshot of its own, and older node scripts would replace the fuller one with that.
   return group.nodes
     .flatMap((node) => [...copiesOnHost(node, epoch, group.wall), ...copiesOnController(node, group.wall)])
     .find((copy) => isReplicaWithin(view, copy) || hasNoDataBeyond(group, view, copy));
@@ -149,7 +150,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
-  // A host without an index reports no deletions. Once a new snapshot appears, assume that those marked `pruning` are gone.
+  // A host without an index reports no deletions. A new snapshot implies that it deleted those marked `pruning`.
   const remaining =
     disk?.copies === undefined
       ? own

@@ -111,7 +111,7 @@ export class LiveKeys {
     return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
   }
 
-  /** True if INFO commandstats shows that the server may have run a write since its start. Loading an AOF does not count. */
+  /** True if clients may have written since the start, which may explain differing keys. An AOF load is no write. */
   async hasRunWrites(): Promise<boolean> {
     const stats = String(await this.#call('INFO', 'commandstats'));
     const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);

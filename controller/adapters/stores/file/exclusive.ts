@@ -54,7 +54,7 @@ class Locks {
     return attempt(() => isAt(this.#locks.get(path)) || [...this.#locks.values()].some(isAt)) ?? false;
   }
 
-  /** Locks the file, and writes `claim` into the locks. Returns false if another process holds it. */
+  /** Locks the file, or returns false if another process holds it. `claim` tells readers where the state is kept. */
   async take(path: string, claim?: Claim): Promise<boolean> {
     if (this.holds(path)) return true;
     const lock = await LockFile.take(path);
@@ -108,7 +108,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
           throw new UnderstudyError('BadUsage', `${dir} is not writable (${codeOf(cause)}). ${useStateDir}`, {
             cause,
           });
-        // This lock is optional. If its file exists but cannot be opened, ask the socket whether a controller is running.
+        // This lock is optional. If its file exists but cannot be opened, go on unless a controller announces itself.
         const exists = await succeeds(stat(join(dir, name)));
         return !(exists && (await isControllerRunning(path)));
       });
@@ -136,12 +136,13 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   };
 }
 
-/** Renews the locks and the announcement after a `git clean` or a link swap, until the returned function is called. */
+/** Renews the locks and the announcement after a `git clean` or link swap, until the returned function is called. */
 async function keepClaim(
   path: string,
   claim: Claim,
   relock: () => Promise<void>,
 ): Promise<() => Promise<void>> {
+  // The announcement is a Unix socket on which any user can ask whether a controller runs, and where its state is.
   const announcement = new Announcement();
   const announce = (): Promise<void> => announcement.refresh(path, claim.stateDir);
   await announce();

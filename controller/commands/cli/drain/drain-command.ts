@@ -59,7 +59,6 @@ const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: st
     ? `The request stays, so it moves as soon as it can. To take it back, run: ${undrain}`
     : `To wait for it, run: ${operatorCommand(access, 'drain', node, '--wait')}`;
 
-/** Ends a drain, so that the node can be promoted again. */
 export async function undrainCommand(access: GroupAccess, options: DrainOptions): Promise<CommandOutcome> {
   const { node } = options;
   checkNode(access.group, node);

@@ -10,7 +10,8 @@ type Settings = SetupRecord['settings'];
 
 /**
  * Undoes the stopped controller's CONFIG SETs, for teardown. `atSetup` has the original values, in case status lacks them.
- * Returns `resets`, which the uninstaller sets again and corrects in redis.conf, and `left`, what could not be restored.
+ * `left` has warnings about what was not restored. `resets` has the originals that the uninstaller sets again and
+ * corrects in redis.conf. It omits a setting that keeps another value, such as one that the user has set since.
  */
 export function restoreRedis(
   choice: GroupChoice,
