@@ -36,7 +36,7 @@ export interface Watchdog {
   readonly seconds: number;
   /** The time from expiry until the programs are killed. An older node script reports none, and is recognised by that. */
   readonly killAfterSeconds?: number | undefined;
-  /** Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop that Redis instead. */
+  /** Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop Redis instead. */
   readonly closing?: LeaseClosing | undefined;
 }
 
