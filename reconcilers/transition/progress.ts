@@ -69,6 +69,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'startUnits':
       return havePrograms(action) ? { ...progress, unitsStartedAt: now } : progress;
     case 'repoint':
+      // Repointing the old primary also releases its clients and saves its role, as `handOver` and `persistRole` do.
       return action.wasPrimary
         ? {
             ...handoverFigures(outcome.detail),
@@ -140,7 +141,7 @@ function handoverFigures({
 export const withoutNodeFields = (probe: LastSeen | undefined): LastSeen | undefined =>
   probe && withFields(probe, { aofBytes: undefined, refusesAlone: undefined });
 
-/** Returns the replication position that the running change handed to the node. It may die before a probe sees it there. */
+/** Returns the old primary's position, once handed over to the node, which may die before a probe sees it there. */
 export function positionHandedTo(
   { status, progress }: Pick<GroupFacts, 'status' | 'progress'>,
   name: string,

@@ -21,6 +21,7 @@ const maxUnknownOutcomes = 3;
 /**
  * Replaces a switchover or failback that cannot finish with `status.failedAttempt`. Before the roles are swapped it is
  * rolled back, that is, abandoned. Afterwards it is reverted: `back` requests a switchover (PutBack) to the old primary.
+ * An `'asked'` attempt is retried only when an operator asks again, and a `'later'` one after a backoff.
  */
 export function withoutFailedChange(group: GroupFacts): Status {
   const { status } = group;
@@ -73,6 +74,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
   if (transition === undefined || switchoverCause(transition.cause).triesAllPrograms) return [];
   const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
+  // A program whose failure caused this switchover has an entry in `status.hungUnits`, dated at or after its start.
   const isReasonToMove = (unit: string): boolean =>
     transition.cause === Reason.ProgramFailed &&
     hungUnits.some(

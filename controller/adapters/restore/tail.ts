@@ -16,8 +16,8 @@ const batchBytes = 262_144;
 const maxChecks = 4;
 
 /**
- * Copies the writes that follow a backup's snapshot (`first`) from the primary's backlog to the backup store. It reads them
- * as they come, so the backlog does not overflow during a long load, and few are left once the primary refuses writes.
+ * Completes the backup for `restore --undo` with the writes that follow its snapshot (`first`). They are read as they
+ * come, so the primary's backlog does not overflow in a long load, and few are left once the primary refuses writes.
  */
 export class Tail {
   readonly first: Backup;
@@ -38,8 +38,8 @@ export class Tail {
   }
 
   /**
-   * Stores the writes until `end` is called, and verifies the file. If a read fails or the restore ends first, it stores
-   * a part and returns false. If this process gives the restore up, it stores nothing: a successor may store them all.
+   * Stores the writes until `end` is called, and verifies the file. If a read fails or the restore is over first,
+   * it stores what it has and returns false. Any other abort stores nothing: the next controller may store all writes.
    */
   async storeIn(store: BackupStore): Promise<boolean> {
     await store.write(partNames(this.first.id).writes, this.#gzippedWrites(store));

@@ -151,7 +151,6 @@ export class Ownership {
     );
   }
 
-  /** Resets the idle time of our connections every `touchEveryMs`, so that rivals see this controller as alive. */
   #keepTouching(nodes: readonly Node[], until: number): void {
     const reachable = new Set(nodes);
     const touch = async (node: Node): Promise<void> => {
@@ -207,7 +206,6 @@ export class GroupOwners {
     return this.of(stored).mayAct(connected.flatMap(({ name }) => nodes.get(name) ?? []));
   }
 
-  /** Returns the finding that names the other controller, once that is known to be alive. */
   finding(stored: StoredGroup): Finding | undefined {
     const { rival } = this.of(stored);
     return rival && otherController(stored.group.metadata.name, rival);

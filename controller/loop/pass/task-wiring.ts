@@ -11,7 +11,7 @@ interface TaskOptions extends Pick<ConnectOptions, 'clock' | 'secrets'> {
   readonly emit: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
-/** Creates the runner of the tasks that CLI commands request, such as `doctor`. Manual backups queue with scheduled ones. */
+/** Creates the runner of the tasks that CLI commands request, such as `doctor`. `onEnd` queues a pass of the group. */
 export function taskRunnerFor(
   { store, clock, secrets, performTask, specSource, emit }: TaskOptions,
   groups: ConnectedGroups,
@@ -43,10 +43,12 @@ export function taskRunnerFor(
           runBy: 'controller',
           ...control,
         });
+      // `dismiss` deletes preserved snapshots, so reread the list of those that the controller stores (`pulled`).
       if (task.kind === 'dismiss')
         return work().finally(() => {
           for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();
         });
+      // A manual backup goes through the poller of the scheduled ones, so that it queues with them.
       const backups = task.kind === 'backup' ? groups.get(key)?.pollers.backups : undefined;
       return backups?.manual(work as () => Promise<BackupResult>) ?? work();
     },

@@ -4,7 +4,6 @@ import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
 
-/** One cell of a node's row in the status table. */
 export interface Cell {
   readonly text: string;
   readonly tone?: 'strong' | 'warn' | 'bad';

@@ -10,7 +10,7 @@ import { hasUnitEnded } from '../process-evidence.ts';
 export const dropsConnections = (redis: RedisView | undefined): boolean =>
   redis?.state === 'unusable' && redis.connection === 'dropped';
 
-/** Treats such a port as closed (`refused`) if Redis's unit has stopped or is starting. A reply by Redis overrules that. */
+/** Treats the port as closed (`refused`) if systemd shows Redis stopped or starting, unless Redis itself replied. */
 export function withPortOfUnit(node: NodeFacts): NodeFacts {
   const { redis, host } = node;
   if (redis.state !== 'unusable' || redis.connection === undefined || host.state !== 'answers') return node;
@@ -21,7 +21,7 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
 const maxAckAgeSeconds = 2;
 
-/** Tracks since when the port drops connections. A timeout keeps `drops`: a tunnel may close only after the probe ends. */
+/** Tracks `hadReplica`, and since when the port drops. A timeout keeps `drops`: a tunnel may close after the probe. */
 export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
     data === undefined ? memory.hadReplica : primary && acknowledging(primary, maxAckAgeSeconds) > 0;
@@ -39,7 +39,8 @@ export const mayBeAboutToListen = ({ redis, memory: { drops } }: NodeFacts): boo
 /**
  * Whether a replica's lost link is evidence that a primary which drops connections is down. A Redis at maxclients keeps its
  * existing links, but rejects a replica that has lost its link for another reason. So a replica must have been linked
- * before the drops began, and none may have heard the primary since.
+ * before the drops began, and none may have heard the primary since. `hadReplica` shows such a link; without that
+ * memory, `inSync` in status does. A replica that has restarted and never connected since is no witness.
  */
 export function lostLinkWithPort({ nodes }: Pick<GroupFacts, 'nodes'>, node: NodeFacts): boolean {
   const { drops, hadReplica } = node.memory;

@@ -11,7 +11,7 @@ export const isGuardUser = (user: string | undefined): boolean => user?.startsWi
 /** For a group without a password, since Redis sends `masteruser` only with one. The node script has this value too. */
 export const placeholderPassword = 'understudy-no-password';
 
-/** A guard user's rules. Valkey's dual-channel replication needs SYNC. `reset` leaves channels to `acl-pubsub-default`. */
+/** A guard user's rules. SYNC is for Valkey's dual-channel replication. `reset` alone may leave all channels open. */
 const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
 
 /** Rules that `reset` implies, and that only some servers list. */
@@ -26,7 +26,6 @@ export interface AclUser {
 }
 
 export interface ListedUser extends AclUser {
-  /** True if the user has exactly the permissions of a guard user. */
   readonly hasGuardRules: boolean;
 }
 
@@ -82,7 +81,7 @@ export class ReplicationLogin {
     return { masterauth: this.#password.reveal(), masteruser: this.#username };
   }
 
-  /** Checks a node's two settings. Returns undefined if the server did not report both. */
+  /** Checks both settings, ignoring the group's mark in a guard user's password. undefined: one was not reported. */
   verdict(masterauth: string | undefined, masteruser: string | undefined): 'right' | 'wrong' | undefined {
     if (masterauth === undefined || masteruser === undefined) return undefined;
     const isGuarded = isGuardUser(masteruser);

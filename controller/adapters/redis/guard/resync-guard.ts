@@ -37,6 +37,8 @@ type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean, link?: Answe
 /**
  * Controls which replicas may sync from a server: `admit` enables their ACL users, in memory only. Every CONFIG REWRITE and
  * ACL SAVE goes through here, so that a primary that restarts with less data rejects its replicas instead of wiping them.
+ * After each save, a "stamp" in Redis records how many saves Redis has counted (guard-state.ts). A probe that finds
+ * another count knows that somebody else may have saved enabled users, and the controller then saves again.
  */
 export class ResyncGuard {
   readonly #probe: GuardProbe;
@@ -72,7 +74,7 @@ export class ResyncGuard {
       // With the guard on, the ACL file must admit no replica. With it off, the file must keep the admitted ones.
       const isAclFileOutdated = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
-      // Record the config file as safe already, because the caller rewrites it next, and retries until that works.
+      // Stamp the config file as saved before it is: the caller runs CONFIG REWRITE later, and retries until it works.
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       // Restart a pending handshake: its old login would bypass the guard, and a new password stalls it until repl-timeout.
       const restart = on && (!state.isOn || state.hasWrongLogin) ? restartHandshake(link) : [];
@@ -109,13 +111,13 @@ export class ResyncGuard {
         kind: 'done',
         value: reply.value.filter((answer) => !isWithoutAclFile(answer)),
       });
-      // With the guard off, enabled users were saved as they are, so the file is recorded as unsafe.
+      // With the guard off, enabled users went into the file. `unsafeCount` forces a new save once the guard is on.
       const isSafe = suspended.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
       const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
       const saved = kind === 'aclSaves' ? { aclSaves: count, hasAclSaveFailed } : { configRewrites: count };
-      // Store the save count, by which probes detect other people's saves. If that fails, the next probe asks for a save.
+      // Store the new stamp. If that fails, the next probe takes this save for somebody else's, and asks for another.
       if (state.isSetUp) await run([state.stamp(saved)]);
       return outcome;
     });

@@ -43,7 +43,7 @@ export class PodPlaces {
     this.#options = options;
   }
 
-  /** The group's pods by node, from the mirror, which the first use starts. undefined: the slices are not listed yet. */
+  /** The group's pods by node, from the watch's cache. undefined: the watch has not listed the slices yet. */
   of({ group: { metadata, spec } }: Pick<StoredGroup, 'group'>): Observation['pods'] {
     const nodePods = spec.nodes.flatMap(({ name: node, redis }) => {
       const pod = podNamedBy(redis.host);

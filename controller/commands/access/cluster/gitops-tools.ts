@@ -67,7 +67,6 @@ export function secretOwner(
   return undefined;
 }
 
-/** True if an annotation or label tells Flux not to apply the object again. */
 const isIgnoredByFlux = (markers: Readonly<Record<string, string>>): boolean =>
   markers['kustomize.toolkit.fluxcd.io/reconcile'] === 'disabled' ||
   /^(IfNotPresent|Ignore)$/i.test(markers['kustomize.toolkit.fluxcd.io/ssa'] ?? '');

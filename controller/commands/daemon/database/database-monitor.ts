@@ -19,7 +19,7 @@ export async function isDatabaseHere(database: Database): Promise<boolean> {
   return isLocal(host) || isOwnMachine(host);
 }
 
-/** Logs database outages. After each one, checks again whether PostgreSQL runs on this machine (`isHere`). */
+/** Logs database outages. After each, rechecks if PostgreSQL runs here (`isHere`), for the DatabaseOnNode finding. */
 export class DatabaseMonitor {
   isHere = false;
   readonly #database: Database;
