@@ -60,7 +60,7 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
   return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
 }
 
-/** Drops a power-off that has expired or preceded a boot. If the node is alive, disputes an "off" and drops the proof. */
+/** Drops an `order` past its deadline or after a boot. A sign of life disputes an "off"; a reply ends the proof. */
 const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const hasExpired = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
@@ -95,7 +95,7 @@ const withAnswer: Step = (fence, node, group) => {
     : noted;
 };
 
-/** Tracks who powered an unreachable machine off. `offByOrder` is true for the controller, and false for anything else. */
+/** Tracks whether the controller powered the machine off (`offByOrder`), since only then may it power it on again. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const reply = reports.fences?.[node.name];
   const { answer, order, unreachableSince, endedAt = 0 } = fence;
@@ -163,8 +163,9 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterPow
   };
 }
 
-/** Detects a wrong target: another node became unreachable after our power-off, and this fence or its own says "off". */
+/** Detects a wrong target: another node restarted or went silent after our power-off, and this fence says "off". */
 const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
+  // While the command may still act (`isInDoubt`), a restart, or an "off" from the other node's fence, can suffice.
   const { order, claim, isInDoubt, off } = fence;
   if (order === undefined || off !== undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
@@ -185,7 +186,7 @@ const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/** Turns an undisputed `claim` into `off`. After our power-off even a misdirected fence counts, as a drill retests it. */
+/** Turns an undisputed `claim` into `off`. A distrusted fence counts only after our command: a drill retests it. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;
@@ -198,7 +199,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   return { ...withoutPowerOff(proved), offByOrder: fence.offByOrder === true || hasPowerOffActed(fence) };
 };
 
-/** Updates `hit` once that node is back. If its Redis never restarted, it was only unreachable, and `hit` is cleared. */
+/** Once the `hit` node is back, drops `byOrder`. If its Redis never restarted, it was not off, and `hit` is cleared. */
 const withHitReviewed: Step = (fence, _node, { nodes }) => {
   const { hit } = fence;
   if (hit === undefined) return fence;

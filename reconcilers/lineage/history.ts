@@ -89,7 +89,7 @@ export function isOnlyProtocol(bytes: number, seconds: number): boolean {
   );
 }
 
-/** Whether these bytes of the stream may be no writes: a GETACK for each WAIT, a few PINGs, and a SELECT more or less. */
+/** Whether the bytes that the stream has beyond the AOF may be only GETACKs (from WAIT), a few PINGs and a SELECT. */
 export const mayBeOverhead = (bytes: number): boolean =>
   // `SELECT 0` (23 bytes) is as long as a GETACK less a PING, so -1 PING stands for a SELECT.
   [-1, 0, 1, 2, 3].some((pings) => (bytes - pings * pingBytes) % getAckBytes === 0);

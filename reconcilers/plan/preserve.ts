@@ -1,6 +1,6 @@
 /**
- * Plans the RDB snapshot that preserves data which only one node has, before a full resync overwrites it. The steps are
- * `save`, then `copy` on the host, or `pull` without host access. `hold` extends the pause of writes meanwhile.
+ * Plans the RDB snapshot that preserves data which only one node has, before a full resync overwrites it. Redis writes
+ * it (`save`) and the host copies it (`copy`), or the controller fetches it (`pull`). `hold` keeps writes paused.
  */
 import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
@@ -67,7 +67,7 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
 export const discardsData = ({ spec }: GroupFacts): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
-/** Returns the disk for the snapshot: the host's, or `pulled` without host access. undefined while the host is unusable. */
+/** The disk for the snapshot: the host's, or the controller's without host access. undefined: neither can be used. */
 function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
   if (host.state === 'answers') return host;
   return host.state === 'none' ? pulled : undefined;
@@ -145,7 +145,7 @@ export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts):
   return extraBytesOf(relation) > group.spec.failover.maxLagBytes;
 }
 
-/** Whether the node's writes may still be paused, because this process or the previous one has just copied its data. */
+/** Whether a snapshot, even a former controller's, may have left writes paused. A paused replica would get no data. */
 export function mayBePaused({ name, memory }: NodeFacts, status: Status): boolean {
   const { preserved, preserving } = memory;
   if (preserved !== undefined || preserving !== undefined) return true;

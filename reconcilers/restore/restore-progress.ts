@@ -38,7 +38,7 @@ type Step = (group: GroupFacts, restore: Restore) => StepResult;
 /**
  * Advances the running restore by at most one of its `steps` (docs/design/restore.md). `original` is the old primary, `to`
  * the node that loads the backup. `ahead` and `before` are backups of the old data, from before and after writes stopped.
- * The steps run in one of three orders:
+ * A step's background job (`jobOf`) moves the data. The Redis with the data is its "holder". There are three orders:
  * - Normally, with the primary serving during Load: Prepare, Load, StopPrograms, SaveCurrent, Replicate.
  * - With an older CLI, which takes no `ahead`: Prepare, StopPrograms, SaveCurrent, Load, Replicate.
  * - After an earlier restore has lost the primary, so that `before` exists already: Prepare, Load, Replicate.
@@ -94,7 +94,7 @@ const abortable =
   };
 
 function lostNode(group: GroupFacts, restore: Restore): RestoreFailure | undefined {
-  // If `before` is set this early, the restore is a retry after an earlier one lost the primary, so none is checked.
+  // If `before` is set this early, an earlier restore has lost the primary, so there is no primary to watch.
   if (restore.before === undefined) {
     const { node, state } = holderOf(group, { original: restore.original });
     if (state === 'lost' || node.isLeaving || group.status.transition !== undefined)
@@ -125,6 +125,7 @@ const prepare: Step = (group, asked) => {
   if (job === undefined || backup === undefined) return undefined;
   const placed = placement(group, restore.to);
   if ('kind' in placed) return hasRecentTimeout(group) ? undefined : abort(restore, placed);
+  // `placement` sets `before` only while the primary is lost after an earlier restore. It may have come back by now.
   const hasPrimary = placed.before === undefined;
   const failure = hasPrimary && before !== undefined ? primaryIsBack : supplierFault(group, asked, job);
   if (failure !== undefined) return abort(restore, failure);
@@ -221,7 +222,7 @@ const awaitPromotion: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const { node, state } = holderOf(group, restore);
   if (restore.loaded === undefined) {
-    // This is a rollback, which ends if the original is intact. A retry ends too: the replaced data must not return.
+    // A rollback ends if the original is intact, or if an earlier restore lost it: the replaced data must not return.
     if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
     return state === 'lost' ? reloadOldData(group, restore) : undefined;
   }

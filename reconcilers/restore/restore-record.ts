@@ -46,7 +46,7 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const staleMembers = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
     ({ node }) => node !== to,
   );
-  // The new primary has no replica yet. Record it as the only copy, with the backups that could replace it.
+  // Until a replica has resynced, the data is only on the new primary. Record that, and the backups to fall back on.
   const backups = { backup: failure === undefined ? backup : before, before, ...location };
   return withSidelined(committed, staleMembers, { ...holderAt(to, primary), ...backups });
 }
@@ -63,7 +63,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     primary: (loaded ?? original).node,
     ...(backup === undefined ? {} : { backup }),
     ...(before === undefined ? {} : { before }),
-    // `ahead` is the early backup of the replaced data. The complete one, `before`, supersedes it.
+    // Both back up the replaced data: `ahead` while writes went on, `before` once they stopped. The latter wins.
     ...(ahead !== undefined && before === undefined && { ahead }),
     ...(isOriginal(onlyCopy) && { upTo: onlyCopy.upTo }),
     ...(directory === undefined ? {} : { directory }),
@@ -71,6 +71,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
   };
   const ended = { ...status, restores: withResult(status.restores, last) };
   if (sidelinesNone) return ended;
+  // Until `before` exists, only the standby that loaded the backup can have other data, and it is sidelined already.
   const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
   const staleNodes = [...members, ...sidelinedIn(status)].filter(
     ({ node }) => node !== original.node && !isSameReplicaAsBefore(nodeOf(group, node), restore),

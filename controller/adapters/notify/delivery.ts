@@ -1,6 +1,5 @@
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** The result of one attempt to send a notification. */
 export type Delivery =
   | { readonly kind: 'delivered'; readonly detail: string }
   | {

@@ -99,7 +99,7 @@ function runsOf({ statement, group, epoch, roles }: TableContent): readonly Valu
     group,
   }));
   if (namesIn(statement).includes('node')) return runs;
-  // The last entry for a unit wins, and PRIMARY is sorted last.
+  // The last entry for a unit wins, which is why `programRoles` sorts PRIMARY last.
   return [...new Map(runs.map((values) => [values.unit, values])).values()];
 }
 
@@ -205,6 +205,5 @@ function programRoles(
   );
   if (roles.some(({ unit, node }) => node === currentPrimary && transient.includes(stateOf(unit, node))))
     return undefined;
-  // Sort PRIMARY last, so that it wins in a table with one row per program.
   return roles.sort((one, other) => Number(one.role === 'PRIMARY') - Number(other.role === 'PRIMARY'));
 }

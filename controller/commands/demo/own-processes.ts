@@ -24,7 +24,6 @@ export function killProcessesOf(folder: string): void {
   }
 }
 
-/** Sends SIGTERM to the folder's processes, and SIGKILL to those that remain after `graceMs`. */
 export async function endProcessesOf(folder: string, graceMs: number): Promise<void> {
   for (const pid of processesOf(folder)) signal(pid, 'SIGTERM');
   const deadline = performance.now() + graceMs;

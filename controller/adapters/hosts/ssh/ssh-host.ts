@@ -107,7 +107,6 @@ export class SshHost implements Required<HostPort> {
 
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const firstTry = await this.#runOnUnits('begin-stop', this.#witness.setUp([...new Set(units)]), epoch);
-    // An older script does not know this command.
     const isOldScript = firstTry.kind === 'refused' && firstTry.reason === 'InvalidArgument';
     return isOldScript ? this.stopUnits(units, epoch) : firstTry;
   }

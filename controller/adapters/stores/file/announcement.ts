@@ -26,7 +26,7 @@ function addressesOf(path: string, real: string = realPathOf(path)): string[] {
   );
 }
 
-/** Announces a running controller and its state directory on a Unix socket. Not a lock: any user may listen there. */
+/** Lets commands find the controller of a path and its state directory by a socket. Not a lock: any user may listen. */
 export class Announcement {
   readonly #servers = new Map<string, Server>();
   #known: { readonly path: string; readonly real: string; readonly addresses: readonly string[] } | undefined;

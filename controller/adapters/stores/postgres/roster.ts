@@ -49,7 +49,10 @@ interface LastObservation {
   readonly heard?: { readonly identity: string; readonly at: number } | undefined;
 }
 
-/** Tracks which controllers of a group are alive: those whose row or heartbeat (beats.ts) changes. No clock is compared. */
+/**
+ * Tracks which controllers of a group are alive. Each renews its own row, by a rewrite or by a cheaper "beat",
+ * a step of the row's own PostgreSQL sequence (beats.ts). A row that is seen to change is alive: no clock is compared.
+ */
 export class Roster {
   readonly #mirror: Mirror;
   readonly #group: string;
@@ -103,9 +106,10 @@ export class Roster {
     });
   }
 
-  /** Beats if nothing has changed, else writes the row. Its `beats` is absent: cannot read beats; false: can; true: beats. */
+  /** Sends a beat if beats are in use and the report is unchanged. Otherwise, or if that fails, rewrites the row. */
   async #write(key: RowKey, member: Member): Promise<void> {
     const row = this.#mirror.get(key);
+    // `beats` tells the peers whether this controller uses beats. It is left out if it cannot read the row's sequence.
     const value = row?.beat === undefined ? member : { ...member, beats: this.mayBeat };
     const isBeating =
       row !== undefined && beatsIn(value) === true && JSON.stringify(value) === JSON.stringify(row.value);
@@ -113,14 +117,14 @@ export class Roster {
       await this.#mirror.put(key, value, { expected: 'any' });
   }
 
-  /** Creates missing sequences and the trigger: at the start, and after a restore of a table that lacks them. */
+  /** Creates missing sequences and the lease's trigger (beats.ts), at the start and after a restore that lacks them. */
   async #installBeats(key: RowKey): Promise<void> {
     if (performance.now() < this.#installAt) return;
     this.#installAt = performance.now() + reinstallMs;
     await this.#mirror.allowBeats(key);
   }
 
-  /** Deletes stale rows: a container may get a new host name at each start. The few rows of nodes stay, for commands. */
+  /** Deletes stale rows, as a restarted container may get a new name. Rows of nodes stay: the CLI lists those nodes. */
   async #deleteStaleRows(): Promise<void> {
     for (const [kind, { changedAt }] of this.#observations) {
       const row = this.#mirror.get({ group: this.#group, kind });

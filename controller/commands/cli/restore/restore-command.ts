@@ -243,6 +243,6 @@ async function outcomeOf(
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
-/** True once the primary's config is saved, or after 3 s (it may be unwritable). A restore ends before writes resume. */
+/** A restore ends before writes resume. Takes a saved config as the sign that they have, or 3 s if none is saved. */
 const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
   !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;
