@@ -49,14 +49,12 @@ function epochOf(text: string): number | undefined {
   return Number.isSafeInteger(epoch) ? epoch : undefined;
 }
 
-/** Reads the value of `understudy.dev/failback`: the epoch it was meant for. */
 export function parseFailbackEpoch(value: string): Parsed<number> {
   const epoch = epochOf(value);
   if (epoch !== undefined) return { ok: true, value: epoch };
   return { ok: false, problem: `must be the epoch that status shows, such as "7", but is "${value}"` };
 }
 
-/** Reads the value of `understudy.dev/confirm-fenced` or `understudy.dev/accept-data-of`. */
 export function parseNodeAtEpoch(value: string): Parsed<NodeAtEpoch> {
   const at = value.lastIndexOf('@');
   const [node, epoch] = [value.slice(0, Math.max(at, 0)), epochOf(value.slice(at + 1))];
@@ -71,7 +69,6 @@ export function formatNodeAtEpoch({ node, epoch }: NodeAtEpoch): string {
   return `${node}@${epoch}`;
 }
 
-/** Reads the value of `understudy.dev/accept-mark`. */
 export const parseGroupId = (value: string): Parsed<string> =>
   /^[0-9a-f]{16}$/.test(value)
     ? { ok: true, value }

@@ -30,7 +30,7 @@ export function pruningFor(
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
   let missingBytes = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
   const paths: string[] = [];
-  // If the host's list omits snapshots, delete only its `oldestListed` entries: each deletion must be reported by name.
+  // The list is newest first. If it omits its middle, only its oldest part may go: deletions are reported by name.
   for (const { path, bytes } of others.slice(unlistedCopies > 0 ? -oldestListed : 0).reverse()) {
     if (missingBytes <= 0) break;
     paths.unshift(path);
@@ -42,7 +42,7 @@ export function pruningFor(
 /** Returns the space for the new snapshot, plus twice that for Redis: an AOF doubles before its rewrite to a new file. */
 function neededBytes(snapshots: readonly Snapshot[], { usedMemoryBytes }: ServerView): number {
   const largest = Math.max(usedMemoryBytes / maxCompression, ...snapshots.map(({ bytes }) => bytes));
-  // Cap the reserve for a small AOF: deleting a few small snapshots would not help a disk that something else has filled.
+  // Add room for a small AOF, but at most the snapshots' size: deleting small ones would not help a full disk.
   return 3 * Math.min(largest, usedMemoryBytes) + Math.min(smallAofBytes, bytesOf(snapshots));
 }
 

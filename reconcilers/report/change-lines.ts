@@ -16,7 +16,7 @@ type Move = Pick<Transition, 'kind' | 'from' | 'to' | 'cause'>;
 
 /** Causes whose text names the node that was primary. The others have a title in ./reasons. */
 const causeTexts: Readonly<Record<string, (node: string) => string>> = {
-  // Without a host's report, a clean stop has this cause too.
+  // Not "crashed": unless the host reports how Redis ended, a clean stop has this cause too.
   [Reason.PrimaryProcessDead]: (node) => `Redis on ${node} had exited`,
   [Reason.PrimaryStopped]: (node) => `Redis on ${node} was stopped`,
   [Reason.PrimaryPortClosed]: (node) => `Redis on ${node} took no connections`,
@@ -124,6 +124,7 @@ const minReportedSeconds = 5;
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
 
+/** Describes the last outage's downtime. An outage omits the write pauses of switchovers, so they are added here. */
 export function outageDowntime(status: Status): string[] {
   const { outage } = status;
   const handovers = changesInOutage(status)

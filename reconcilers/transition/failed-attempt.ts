@@ -42,7 +42,7 @@ export function withFailedAttempt(
   if (next === 'asked')
     return {
       ...rest,
-      // Otherwise spec.primary would look like a new request.
+      // Mark `spec.primary` as handled, or it would look like a new request. A drain is not requested there.
       ...(transition.cause === Reason.NodeDrained ? {} : { lastRequestedPrimary: transition.to }),
       // Equal times mean "no automatic retry". An older controller would not know a new field for that.
       failedAttempt: { ...attempt, retryTime: attempt.time },

@@ -24,7 +24,7 @@ function knownLoss(group: GroupFacts, change: Failover): Loss {
   const returned = hasReturned(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
   const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
-  // Only key counts could be compared, not replication IDs or files, so the loss is unknown rather than zero.
+  // Neither replication IDs nor files relate the two. Key counts cannot rule a loss out, so do not record a zero.
   if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return recordedLoss;
   const isBetter = lostBytes === undefined || bytes > lostBytes || (isExact && !lostBytesExact);
   // safeguard: counted-loss
@@ -48,7 +48,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const lostBytesSince = (probe: LastSeen | undefined): number =>
     knownLoss(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
-    // Writes that the old primary has accepted since its restart.
+    // If the old primary still answers as one, the count includes the writes that it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lostBytesSince(seen),
     // Also count from the position in status: `lastSeen` may be of another ID, or of a replica that lost writes itself.
     lostBytesSince(
@@ -61,19 +61,21 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** The loss if `accept-data-of` chose data with an unrelated ID: the whole stream, or an estimate if it came from an AOF. */
+/** The loss if `accept-data-of` chose data of an unrelated replication ID: all bytes, or with an AOF an estimate. */
 function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
   return data.aofBytes === undefined ? seen.offset : bytes;
 }
 
+/** Returns the loss figures for the history's record of a change of primary, when that change is closed. */
 export function countedLosses(group: GroupFacts, open: Transition): Partial<TransitionRecord> {
   const { data, primary } = nodeOf(group, open.to);
   const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? branchPoint(open, data) : undefined);
   const seen = lastSeen === undefined ? {} : { lastSeen };
   if (!isPlanned(open)) {
-    // The branch point always shows a loss of 0, so count from it only if `unreplicatedSeconds` bounds the rest.
+    // For an old primary that was never probed, `lastSeen` is the `branchPoint`, from which the loss is always 0.
+    // Report that 0 only if `unreplicatedSeconds` says how many seconds of writes may be missing besides.
     const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
     const loss = knownLoss(group, { ...open, lastSeen: probe });
     return { ...seen, ...totalUnreplicated(group, open), ...loss, lostBytesKnown: true };

@@ -1,4 +1,4 @@
-/** Maps misspelt or other drivers' TLS keywords in a PostgreSQL connection string to libpq's. It only tightens security. */
+/** Maps misspelt or other drivers' TLS keywords to libpq's, since ignoring them would weaken a database connection. */
 import { nearest } from '../../../crd/nearest-name.ts';
 
 /** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
@@ -27,6 +27,7 @@ export function requestedSslMode(parameters: ConnectionParameters): string | und
 export const sslModes = ['disable', 'allow', 'prefer', 'no-verify', 'require', 'verify-ca', 'verify-full'];
 
 const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
+/** Matches a value of libpq's `require_auth`: a list of login methods, of which all or none are negated with `!`. */
 export const authMethods = new RegExp(`^((!?)${method}(,\\2${method})*)?$`);
 
 type Translator = (value: string, all: ConnectionParameters) => ConnectionParameters;
@@ -40,7 +41,7 @@ const rankOf = (sslmode = ''): number => sslModes.indexOf(sslmode);
 function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParameters {
   const rank = rankOf(requestedSslMode(all) ?? 'prefer');
   if (rank >= 0) return rank < rankOf(sslmode) ? { sslmode } : {};
-  // An invalid mode must not hide what the rest of the string, or the environment, asks for.
+  // The requested mode is invalid. Take the strictest of `sslmode`, the string's other keywords and the environment.
   const otherModes = [all.ssl, undefined].map((ssl) => requestedSslMode({ ...all, sslmode: undefined, ssl }));
   return { sslmode: sslModes[Math.max(...[sslmode, ...otherModes].map(rankOf))] };
 }
@@ -74,6 +75,7 @@ const translators: Readonly<Record<string, Translator>> = {
   gssencmode: (value, all) => (isOptional(value) ? {} : atLeast('verify-full', all)),
   requireauth: (value, { require_auth: given = value }) => {
     const methods = value.toLowerCase().replaceAll(' ', '');
+    // If the list is invalid, or differs from the string's own `require_auth`, insist on SCRAM.
     return { require_auth: given === value && authMethods.test(methods) ? methods : 'scram-sha-256' };
   },
   sslminprotocolversion: (value, { ssl_min_protocol_version: given = value }) => ({
@@ -97,7 +99,7 @@ const translators: Readonly<Record<string, Translator>> = {
 /** Keywords that resemble those above but protect nothing. Listed so that they are not taken for misspellings. */
 const harmless = ['sslcert', 'sslkey', 'sslsni', 'sslcertmode', 'sslcompression', 'sslmaxprotocolversion'];
 
-/** Returns the parameters to add for an entry that libpq would refuse. Its value may hide more entries after `;` or `?`. */
+/** Returns parameters that only tighten security, for an entry that libpq refuses. `;` or `?` may begin another. */
 export function protectionOf(
   keyword: string,
   value: string,

@@ -1,4 +1,4 @@
-/** Reports settings that were removed from `spec.redis.config`, but that Redis still has. */
+/** Tracks `spec.redis.config` in `status.settings`, to report a setting that left the spec but that Redis keeps. */
 
 import type { Status } from '../../../crd/status.ts';
 import { say } from '../../facts/advice.ts';
@@ -22,7 +22,7 @@ const isTracked = (name: string): boolean => !implicitSettings.includes(name) &&
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
   group.nodes.flatMap((node) => [...specEntries(group, node), ...leftOver(group, node)]);
 
-/** Returns the node's entries of `status.settings`. A new entry is written before CONFIG SET, so it has the old value. */
+/** The node's entries for the spec's settings. A new one is stored before CONFIG SET, to save the `previous` value. */
 function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
   const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
@@ -31,7 +31,7 @@ function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
     if (recorded !== undefined)
       return withFields(recorded, { leftOver: undefined, edit: undefined, ...edited });
     const shown = data?.config[name];
-    // For an unreachable node, record only a pending edit, to apply when it is back.
+    // If the node's value is unknown, record only a pending edit (costly-settings.ts), to apply when it is back.
     if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };
     if (!isTracked(name)) return [];
     return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }), ...edited };

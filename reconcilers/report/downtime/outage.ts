@@ -42,7 +42,7 @@ export function withOutage(pass: Pass): Status {
   const { startTime, endTime = stamp(wall, pass.now), writesStopTime = startTime } = outage;
   const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
   if (!isInOrder(startTime, last.startTime) || !isInOrder(last.startTime, endTime)) return status;
-  // A later stop of writes belongs to the next change, if there is one.
+  // A write stop after that change may belong to a next one, so copy it only once no outage or change is open.
   if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
     return status;
   const record = { ...last, outage };
@@ -53,7 +53,8 @@ export function withOutage(pass: Pass): Status {
 function amendedOutage(pass: Pass): Outage | undefined {
   const { before, status, now, wall } = pass;
   const node = nodeOf(pass, status.currentPrimary ?? '');
-  // An unreachable primary is back with the same replication ID. Drop its outage: only its node knows of a real stop.
+  // An unreachable primary is back under the same replication ID, so it may have served its clients all along.
+  // Drop its outage. If writes really stopped, its host reports that, and `unseenStop` adds the stop below.
   const wasOnlyCutOff =
     before.outage?.cause === Reason.PrimaryUnreachable &&
     lacksWrites(before.outage) &&
@@ -79,7 +80,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   const since = isRestart && justResumed(pass) ? Math.min(stop.since, lastAliveAt(pass, node)) : stop.since;
   outage = outageForFault(pass, outage, { ...stop, since });
   const { writesStopTime = stamp(wall, now), writesResumeTime = stamp(wall, 0) } = outage;
-  // Add the stop as a new write stop. If the recorded one covers it and is the outage's only one, backdate that instead.
+  // If the outage does not cover this stop, add it. Otherwise backdate the recorded stop, if that is the only one.
   const isStopRecorded = lacksWrites(outage) || instantOf(wall, writesResumeTime) >= since;
   if (!isStopRecorded) outage = withWriteStop(pass, outage, { ...stop, since, atLeast: true });
   else if (since < instantOf(wall, writesStopTime) - slackMs && outage.earlierStopSeconds === undefined)
@@ -89,7 +90,7 @@ function amendedOutage(pass: Pass): Outage | undefined {
   return hasResumedUnseen ? withUnseenResume(pass, outage, stop.until) : outage;
 }
 
-/** Returns the outage that a past fault belongs to: `last`, or a new one if `last` had ended before the fault. */
+/** Returns the outage of a past fault: a new one if `last` had ended before it, else `last`, backdated if need be. */
 function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
   const { now, wall } = pass;
   if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
@@ -139,7 +140,8 @@ function advanceOutage(pass: Pass): Outage | undefined {
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  // Writes resumed unseen if the controller was away, or inherited the change (its takeover probe clears `justResumed`).
+  // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The second case
+  // needs its own test, because the takeover has used up the one pass in which `justResumed` is true.
   const isResumeUnseen =
     promotedAt === undefined &&
     (justResumed(pass) ||

@@ -69,7 +69,7 @@ export class Demotion {
     if (this.#isDropDeferred && !this.#forkHoldsSockets) void this.dropClients();
   }
 
-  /** Runs CLIENT LIST just before a switchover pauses writes. If it times out, the switchover is only slower. */
+  /** Lists the clients before a switchover pauses writes, to pick whom `begin` kills. A timeout only costs time. */
   async survey(timeoutMs: number): Promise<void> {
     const isCrowded = (this.#view?.clients ?? 0) > crowdSize;
     const answers = await this.#server.list([isCrowded ? ['client', 'LIST'] : listSubscribers], timeoutMs);
@@ -80,7 +80,7 @@ export class Demotion {
     this.#busySubscribers = busy.map(idOf);
   }
 
-  /** The commands to pipeline with CLIENT PAUSE, and with each read of the replication offset after it. */
+  /** What `Crowd` sends with CLIENT PAUSE and each later read of the offset, to learn which clients are blocked. */
   get queries(): readonly Command[] {
     return this.#crowd?.queries ?? [];
   }
@@ -89,7 +89,7 @@ export class Demotion {
     this.#crowd?.noteReplies(answers, this.#busySubscribers.length);
   }
 
-  /** Rechecks for a child process, which may have started since the last probe, for example while the programs stopped. */
+  /** Checks the INFO of an offset read for a fork, which may have begun since the probe, while programs stopped. */
   notePosition(answers: readonly Answer[]): void {
     this.#forkHoldsSockets =
       childHoldsSockets(this.#view?.version) &&
@@ -124,7 +124,7 @@ export class Demotion {
   }
 
   /**
-   * Kills clients that came back to this demoted primary. `seconds` is how long ago it was replaced. It lets us
+   * Kills clients that came back to this demoted primary. `seconds`, the time since it was replaced, lets this process
    * follow up on another controller's demotion. That needs no claim of the epoch: at worst, clients reconnect.
    */
   async dropLateClients(seconds?: number): Promise<Outcome> {

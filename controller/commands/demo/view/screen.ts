@@ -17,7 +17,6 @@ export class Screen {
     this.#recorder = recorder;
   }
 
-  /** Whether the stream is a terminal that is large enough for a frame. */
   static fits(stream: NodeJS.WriteStream): boolean {
     return stream.isTTY === true && stream.columns > frameColumns && stream.rows > frameLines;
   }

@@ -26,8 +26,8 @@ interface Refusal<Failure> {
 }
 
 /**
- * Rate-limits the retries of refused SSH logins to one host, so that fail2ban does not ban the controller. Handshakes go on
- * without authentication: a refusal proves the host alive, so it must not be reported of a dead one. `id`: user and keys.
+ * Rate-limits refused SSH logins to one host, so that fail2ban does not ban the controller. A waiting login still
+ * connects, but sends no key: a refusal proves the host alive, so a stale one would mislead. `id` names user and keys.
  */
 export class LoginBackoff<Failure> {
   readonly #now: () => number;
