@@ -180,6 +180,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   return fillMissing(before, updated);
 }
 
+/** For a config file that could not be written, notes that its host is back. That ends the backoff before a retry. */
 function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
   const isBack = host.state === 'answers' && hostAnswers === false;
   return unwritable !== undefined && isBack ? { ...unwritable, isHostBack: true } : unwritable;
@@ -311,7 +312,7 @@ function withShownValues(
   );
 }
 
-/** Why a healthy program could not write its heartbeat to this node's Redis. */
+/** Why a healthy program could not write its heartbeat to this Redis. An unchanged heartbeat then proves nothing. */
 function whyKeyIsUnwritable({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
   if (data === undefined) return undefined;
   if (primary === undefined) return `Redis on ${name} is a replica, which takes no writes.`;

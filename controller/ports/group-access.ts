@@ -27,7 +27,6 @@ export interface GroupChoice extends KubeChoice {
   readonly warn?: ((warning: string) => void) | undefined;
 }
 
-/** The status that the controller last wrote to the store. */
 export interface RecordedStatus {
   readonly generation: number;
   readonly status: Status;
@@ -39,7 +38,6 @@ export interface RecordedStatus {
   readonly problem?: string;
 }
 
-/** The spec fields that commands change. */
 export type SpecEdit = Partial<Pick<FailoverGroupSpec, 'primary' | 'paused'>>;
 
 export interface ControllerAdvice {

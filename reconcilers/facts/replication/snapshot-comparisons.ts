@@ -40,6 +40,7 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
+      // `precaution` says that no write is known to be lost, so keys that differ do not count in `holdsLostWrites`.
       ...((isOfCrashedStandby(group, snapshot) || isOfLosslessChange(status, snapshot)) && {
         precaution: true,
       }),
@@ -93,7 +94,6 @@ export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number,
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
-/** True if the snapshot has not been reported to the operator yet. Only such a snapshot is ever deleted as redundant. */
 export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendingUntil !== undefined;
 
 /** True if the comparison has shown that the primary has every key and function library of the snapshot. */
@@ -147,6 +147,7 @@ function resultOf(
   if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
   // The primary has extra keys. They are new writes, unless it lost their deletion, which only this snapshot would show.
+  // So keep the snapshot if the primary has run no write since its start, or if it may have lost writes.
   const mayLackWrites =
     content.isPrimaryUnchanged ||
     mayBeFromOlderFile(group, content) ||
@@ -216,6 +217,7 @@ function mayHaveLost(record: TransitionRecord): boolean {
   const { kind, lostBytes, lostKeys, lostBytesExact, lostBytesKnown, unreplicatedSeconds } = record;
   if (lostBytes === undefined) return kind === 'Failover' || lostKeys !== undefined;
   if (lostBytes > 0 || lostKeys !== undefined) return true;
+  // An inexact 0 may hide a loss, except from an earlier release (no `lostBytesKnown`), which recorded a maximum.
   return lostBytesKnown === true && lostBytesExact !== true && unreplicatedSeconds !== 0;
 }
 

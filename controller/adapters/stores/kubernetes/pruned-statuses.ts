@@ -11,7 +11,7 @@ interface PrunedStatus {
 /** After this long (ms) the whole status is written again, since the CRD may have been updated. */
 const rememberMs = 60_000;
 
-/** Remembers the status fields that the API server drops under an outdated CRD, or every pass would write them again. */
+/** Remembers the status fields that an outdated CRD drops, and adds them back on a read, or every pass would write. */
 export class PrunedStatuses {
   readonly #pruned = new Map<string, PrunedStatus>();
 
@@ -21,7 +21,7 @@ export class PrunedStatuses {
     if (field === undefined) this.#pruned.delete(key);
     else {
       const { primaryLastSeen, ...others } = written;
-      // Never restore a pruned primaryLastSeen: reconcilers/report/conditions.ts takes it as proof of a newer CRD.
+      // Never restore a pruned primaryLastSeen: the planner would assume a newer CRD, and write conditions that fail.
       const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
       this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
     }

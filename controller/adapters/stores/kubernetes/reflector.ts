@@ -88,7 +88,6 @@ export class Reflector {
     return this.#lastContactAt === undefined ? undefined : performance.now() - this.#lastContactAt;
   }
 
-  /** How often the mirror had to start again after a fault. */
   get restarts(): number {
     return this.#restarts;
   }

@@ -6,6 +6,7 @@ import { writeDurably } from '../../files/durable-write.ts';
 import { createDefaultStateDir, knownStateDirs } from '../file/state-dir.ts';
 import type { Row } from './table.ts';
 
+/** A copy of the rows on the local disk. It undoes a restore of the database, and serves commands in an outage. */
 const fileSchema = z.object({
   rows: z.array(z.object({ group: z.string(), kind: z.string(), revision: z.int(), value: z.unknown() })),
 });

@@ -33,9 +33,10 @@ const reviewMs = 1_000;
 const renewMs = 5_000;
 
 /**
- * Lets only one shard manage a group. While this controller leads its shard (`term`), it takes, renews and releases
- * claims, which are annotations on the groups (claim.ts). Every write is conditional on the resourceVersion. A confirmed
- * claim gives a `Hold`: this process's right to act on the group for `holdMs`. That is unrelated to the hold of a program.
+ * Lets only one shard (the controllers with one label selector) manage a group. While this controller leads its shard
+ * (`term`), it takes, renews and releases claims, which are annotations on the groups. Each write is conditional on the
+ * resourceVersion. A confirmed claim gives a `Hold` (unrelated to a program's): the right to act for `holdMs`.
+ * To get a claimed group, a shard adds a challenge annotation, and wins unless the holder removes it (claim.ts).
  */
 export class ShardClaims {
   readonly #options: ClaimsOptions;
@@ -63,7 +64,7 @@ export class ShardClaims {
       void this.#review(key);
     });
     if (this.#isStopped) return;
-    // The store has just listed, which confirms the claims of the previous leader without a write.
+    // The store has just listed the groups. That read confirms the claims that this shard's previous leader has left.
     for (const key of store.keys()) {
       const claim = store.claimOn(key);
       if (claim !== undefined && isUncontested(claim, shard.id)) this.#beginHold(key, claim, since);
@@ -99,7 +100,7 @@ export class ShardClaims {
       return;
     }
     this.#holds.delete(key);
-    // If the release fails, the next shard's challenge wins.
+    // If the release fails, the next shard still gets the group, because nobody removes its challenge.
     this.#inBackground(api.release(key, term));
   }
 
