@@ -1,7 +1,7 @@
 /** The state of a key-by-key comparison of a disconnected replica with its primary, for when offsets prove nothing. */
 export type ContentResult =
   | { readonly state: 'running' | 'equal' | 'failed' }
-  /** `isPrimaryUnchanged`: the primary has run no write since its start, so it restarted with different data. */
+  /** `isPrimaryUnchanged`: the primary has run no write since its start, so its restart caused the difference. */
   | {
       readonly state: 'different';
       readonly isPrimaryUnchanged: boolean;
@@ -28,7 +28,7 @@ export interface SnapshotContent {
   readonly hasOtherFunctions: boolean;
   /** The primary has keys or libraries that the snapshot lacks. */
   readonly hasPrimaryMore: boolean;
-  /** The primary has run no write since its start. */
+  /** The primary has run no write since its start, so any extra keys are not new: it may have lost their deletion. */
   readonly isPrimaryUnchanged: boolean;
   /** The snapshot has data that cannot be compared, so the counts are lower bounds. */
   readonly isIncomplete: boolean;

@@ -51,7 +51,7 @@ export function loadedRangeAt(journal: Journal, start: Start): LoadedRange | und
 export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
   journal.find((entry): entry is Start => entry.event === 'start' && entry.runId === runId);
 
-/** Returns the highest position that the server's data can have, if it has neither written nor replicated since start. */
+/** Returns the highest position that Redis can have loaded at start. undefined: unknown, or it may have newer data. */
 export function loadedBy(
   server: Server,
   isClosedSinceStart: boolean,
@@ -59,6 +59,7 @@ export function loadedBy(
 ): Position | undefined {
   const { role, previousReplicationId, replicationId } = server;
   if (role === 'primary' ? !isClosedSinceStart : !hasOnlyItsDisk(server)) return undefined;
+  // A primary that has loaded an RDB shows that file's position in INFO, as its previous replication ID and offset.
   if (role === 'primary' && previousReplicationId !== undefined && server.aofBytes === undefined)
     return { ...branchOf(server), replicationId: previousReplicationId };
   const start = startOf(journal, server);

@@ -43,7 +43,7 @@ function withEntry(
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
   withEntry(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
-/** Adds the journal's promotions and starts that led to this ID. Others would push newer entries out of the ledger. */
+/** Follows the host's journal back from this ID, and adds only its ancestors. Other IDs would evict newer entries. */
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
   let ledger = before;
   let id: string | undefined = replicationId;
@@ -119,6 +119,7 @@ function withRestart(
 ): LineageEntry {
   if (run?.runId === server.runId || entry.restart !== undefined) return entry;
   const before = run === undefined ? recorded : beforeRestart(run);
+  // A replica that has been connected since its start may have its primary's data, which says nothing of the restart.
   const mayHaveCopied = server.link === 'up' || server.linkDownSeconds !== undefined;
   if (before === undefined || mayHaveCopied || compare(ledger, before, server).kind !== 'unknown')
     return entry;
@@ -159,7 +160,7 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
   return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, maxIncluded) };
 }
 
-/** Returns the old position of a primary that merely changed its ID. Without a backlog, its first replica causes that. */
+/** A primary without a backlog takes a new ID when its first replica connects. Returns its position before that. */
 function positionBeforeNewId(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;
   const position = run?.runId === runId ? run.position : undefined;

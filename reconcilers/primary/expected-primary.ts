@@ -50,7 +50,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // True if its write fence kept it from accepting writes meanwhile. A closing by the controller came too late for that.
+  // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came too late.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
   // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.
   const branches = othersThan(group.nodes, recorded)

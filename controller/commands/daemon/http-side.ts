@@ -17,7 +17,6 @@ export interface HttpOptions {
   readonly httpTokenFrom?: string | undefined;
   /** A file with a certificate and its key. */
   readonly httpCertFrom?: string | undefined;
-  /** Host names under which the web UI is served. */
   readonly httpHost?: readonly string[] | undefined;
 }
 

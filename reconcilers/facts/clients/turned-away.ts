@@ -28,7 +28,7 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
-/** Tracks if Redis rejects connections (`hasRejected`: it did lately), and if the watchdog can stop it. Ignores timeouts. */
+/** Updates what `closingOf` reads. A timeout is no rejection. `hasRejected`: `rejected_connections` grew lately. */
 export function watchdogAccessNow(
   node: NodeFacts,
   nodes: readonly NodeFacts[],
@@ -46,7 +46,10 @@ export function watchdogAccessNow(
   return { turnsAway: isFenceInDoubt(node) || memory.turnsAway, stopsRedis };
 }
 
-/** How the watchdog can fence a Redis that rejects connections: by a stop, or not at all. undefined: none is rejected. */
+/**
+ * Says how the watchdog can end the writes of a Redis that may reject its connection: by stopping it, or not at all. A
+ * failover then waits longer, or cannot rely on the lease. undefined: Redis accepts connections, so CONFIG SET will do.
+ */
 export function closingOf(
   { recorded, memory }: Pick<NodeFacts, 'recorded' | 'memory'>,
   access: WatchdogAccess = memory,

@@ -36,7 +36,7 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
 /** After this long (ms), the AOF sizes in status count as too old (`isOld`) to compare with those after a restart. */
 const maxRecordAgeMs = 600_000;
 
-/** Estimates from status which data the node last had, for a controller that has not probed its Redis before. */
+/** Estimates from status which data the node last had, so that a new controller can notice a restart that lost some. */
 function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRestart | undefined {
   const { primaryLastSeen: seen, currentPrimary } = status;
   if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
@@ -50,7 +50,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
   const isOld = now - instantOf(wall, seen.time) > maxRecordAgeMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
-  // Give up if status does not show how much of this replication stream the replica had.
+  // Give up if nothing in status shows that any replica ever had data of this primary: its offset would be a guess.
   if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
     return undefined;
   const offset = file?.offset ?? replicatedOffset(seen);
@@ -70,7 +70,10 @@ const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boo
 export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 
-/** The position of the node's furthest replica whose data is in no snapshot, and may be missing on the node itself. */
+/**
+ * Returns the position of the node's furthest replica, among those whose data the node may lack and no preserved
+ * snapshot holds. If the node restarts with less data, and no probe saw it before, lost writes are counted from there.
+ */
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
   const positions = group.nodes.flatMap(({ replica, follows, memory }) => {
     if (replica === undefined || follows !== name || replica.keys === 0) return [];

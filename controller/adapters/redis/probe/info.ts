@@ -8,7 +8,6 @@ import type {
 import { type History, historyOf, isRedis6 } from '../../../../reconcilers/lineage/history.ts';
 import type { ReplicationPosition } from '../../../ports/redis-node.ts';
 
-/** The INFO fields that are parsed, besides `slaveN` and `dbN`. */
 const parsedFields = [
   'redis_version',
   'valkey_version',

@@ -111,7 +111,6 @@ export class KubernetesStore implements StorePort {
     this.#onSeen = listener;
   }
 
-  /** Stops reporting changes. The mirror goes on. */
   async stop(): Promise<void> {
     this.#listenerId += 1;
     this.#onChange = () => undefined;

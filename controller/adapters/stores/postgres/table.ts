@@ -18,8 +18,8 @@ import { type Database, DatabaseFault } from './database.ts';
  * - `lease`: the fields of a Kubernetes Lease.
  * - `controller/NAME`: see roster.ts. Each controller renews its own every second.
  *
- * The last two may have the field `beats`, if their writer can use the row's sequence (beats.ts). A write with that field
- * sets the sequence to the clock. `true` means that heartbeats renew the row, and `false` that it is still rewritten.
+ * The last two can be renewed by a heartbeat ("beat"), which advances a sequence instead of writing the row (beats.ts).
+ * A writer that can use the sequence adds the field `beats`: `true` if it renews by beats, `false` if still by writes.
  */
 export interface RowKey {
   readonly group: string;
@@ -74,7 +74,7 @@ const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
   ...(beat === null ? {} : { beat: Number(beat) }),
 });
 
-/** A row's age (ms), by its beat or else its revision. Beats follow a clock that steps back, so a future one is old. */
+/** A row's age (ms), by its last beat or write. A beat far in the future is stale: a renewal would have reset it. */
 const ageOf = ({ value, revision, beat }: Row, at: number): number =>
   beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 
@@ -180,7 +180,7 @@ export class Table {
     return found && Number(found.beat);
   }
 
-  /** Compare-and-swap. Resolves with the new stamp, or undefined if the condition does not hold. */
+  /** Compare-and-swap; undefined if the condition fails. A value with `beats` also sets the sequence to the clock. */
   async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<Stamp | undefined> {
     const { expected, above = 0, exactly, heldBy, lastBeat: seenBeat, limitMs } = condition;
     const aheadMs = kind === 'lease' && beatsIn(value) === true ? revisionAheadMs : 0;

@@ -40,7 +40,7 @@ export class DatabaseView {
     this.table = table;
   }
 
-  /** Throws UnderstudyError if there is neither a database nor a copy. */
+  /** Reads the rows, or else the copy. Without a copy, throws UnderstudyError, unless the table is just missing. */
   static async open(
     file: string,
     { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {},
@@ -69,7 +69,7 @@ export class DatabaseView {
       .join();
   }
 
-  /** Rejects with DatabaseFault. */
+  /** Reads the rows again. Rejects with DatabaseFault, and always does once the view has fallen back to the copy. */
   async refresh(): Promise<void> {
     if (this.fault !== undefined) throw this.fault;
     this.rows = await this.table.list(new Map(this.rows.map((row) => [idOf(row), row])));
@@ -79,7 +79,7 @@ export class DatabaseView {
     return readGroupRows(rowOf(this.rows, name, 'spec'), rowOf(this.rows, name, 'status'));
   }
 
-  /** The name of the controller whose lease is current. */
+  /** The name of the controller whose lease is current. The lease holds that name with a random suffix: `NAME_HEX`. */
   leader(group: string): string | undefined {
     const row = rowOf(this.rows, group, 'lease');
     if (row === undefined || row.ageMs > nodeElectionTimes.leaseMs) return undefined;
@@ -87,7 +87,7 @@ export class DatabaseView {
     return holderIdentity === '' ? undefined : holderIdentity.replace(/_\w+$/, '');
   }
 
-  /** Why the controller that has the lease cannot keep it. */
+  /** Why database faults keep costing the leader its lease, as it reports in its own row. undefined: they do not. */
   leaderProblem(group: string): string | undefined {
     const row = rowOf(this.rows, group, 'lease');
     if (row === undefined || this.leader(group) === undefined) return undefined;

@@ -22,7 +22,6 @@ export class WriterPool {
     this.#running = Promise.all(this.#writerLogs.map((log, writer) => this.#write(writer, log, settings)));
   }
 
-  /** Calls `reached` when `total` writes have been acknowledged since the start. */
   whenAcked(total: number, reached: () => void): void {
     this.#waits.add({ total, reached });
     this.#notify();
@@ -70,7 +69,7 @@ export class WriterPool {
     }
   }
 
-  /** Writes one key at a time until stopped, and logs the time of each acknowledgement. */
+  /** Writes one key at a time until stopped. A refused key is tried again, but not one whose outcome is unknown. */
   async #write(writer: number, log: AckLog, settings: TrafficSettings): Promise<void> {
     const client = new EndpointClient(settings.client);
     let seq = 0;

@@ -19,7 +19,6 @@ interface Series extends EventOptions {
   readonly key: string;
   lastAt: number;
   count: number;
-  /** True once the Event exists on the API server. */
   created: boolean;
   queued: boolean;
 }
