@@ -29,7 +29,6 @@ export interface StoredGroup {
   readonly commandOptions?: readonly string[];
 }
 
-/** A document without a usable group, and its problem. */
 export interface RejectedGroup extends Pick<StoredGroup, 'key' | 'status' | 'version' | 'retiring'> {
   readonly generation: number;
   readonly problem: string;

@@ -41,7 +41,6 @@ const nodeFields = z.strictObject({
     ),
 });
 
-/** One Redis node, the host it runs on and how to switch that host off. */
 export const nodeSpec = checkAcross(nodeFields, (node) => {
   const faults = [];
   const [ssh, fence] = [valueAt(node, 'ssh'), valueAt(node, 'fence', 'ssh')];

@@ -11,7 +11,6 @@ const maxDepth = 64;
 
 export const tooLarge = 'the file is larger than 1 MiB';
 
-/** A reason to reject a text, and its offset. */
 export interface Violation {
   readonly offset: number;
   readonly message: string;

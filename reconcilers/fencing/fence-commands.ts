@@ -26,7 +26,7 @@ export const isPowerOff = (action: Action): action is PowerOff =>
 export const withoutPowerOff = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
-/** True if our command is why the machine is off. Otherwise it may be a saved VM, whose programs resume at power-on. */
+/** True if our command cut the power. Only then may we restore it, since a saved VM would resume its programs. */
 export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
@@ -102,7 +102,7 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const notePowerOffSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/** Builds a `claim`: a fence's unverified "off". Without our command, the node counts as powered off by an operator. */
+/** Builds a `claim`: an "off" that no probe has verified yet. Without our command, it counts as an operator's act. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
@@ -130,6 +130,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
     return withFence(ended, node, { claim, isInDoubt: true, order: withFields(fence.order, { wasOn }) });
   }
   return withFence(ended, node, {
+    // If the node is already proved off, the failure does not count. A new claim makes fence-answers.ts clear `order`.
     ...(fence.off === undefined ? { failure: outcome.message } : { claim }),
     ...(outcome.kind === 'unknown' && { isInDoubt: true }),
   });

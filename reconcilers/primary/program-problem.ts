@@ -3,7 +3,6 @@ import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { retriedWithinMs } from '../facts/programs/unit-failures.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 
-/** A program that hangs or fails on the primary's node. */
 export interface ProgramProblem {
   readonly name: string;
   /** When the problem began (ms). */

@@ -8,11 +8,11 @@ import { hasReached } from '../lineage/compare.ts';
 import { branchOf, endOfHistory, entryOf, hasOnlyItsDisk } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 
-/** Returns the `onlyCopy` record for the original primary of a running restore. `upTo` is its last known position. */
+/** Returns the `onlyCopy` record of the node that was primary before the restore. `upTo` is its last known position. */
 export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | undefined {
   const recordedCopy = group.status.internal?.onlyCopy;
   const { original, ahead, directory } = restore;
-  // Without `ahead`, the backup of the current data from Prepare, no standby loads while the primary serves.
+  // A serving primary loses its standby to the restore only if `ahead`, an early backup of the current data, exists.
   if (ahead === undefined) return recordedCopy;
   const { node, replicationId } = original;
   const probes = [
@@ -23,6 +23,7 @@ export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | 
   const [latest] = probes
     .flatMap((probe) => (probe?.replicationId === replicationId ? [probe] : []))
     .sort((one, other) => other.offset - one.offset);
+  // This node has the very data that the restore replaces, so its newest backup is both `backup` and `before`.
   const backup = restore.before ?? ahead;
   const upTo = latest === undefined ? { replicationId, offset: endOfHistory } : positionOf(latest);
   return { ...original, backup, before: backup, upTo, ...(directory !== undefined && { directory }) };
@@ -33,16 +34,17 @@ const positionOf = (probe: UpTo): UpTo =>
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;
 
-/** True if the node still has the data. After a restart, only original data counts: any disk may hold the replaced data. */
+/** True if the node still has the data: Redis has not restarted, or has reloaded the data from before the restore. */
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
   // The same process also counts as a replica that has never connected, because a pod starts as a replica of itself.
   if (data.runId === copy.runId && (data.role === 'primary' || hasOnlyItsDisk(data))) return true;
+  // Restored data is never trusted after a restart, because the disk may still hold the data that it replaced.
   if (!isOriginal(copy)) return false;
   const { upTo } = copy;
   const { kind } = verdictOn(ledgerOf(group), data, upTo);
-  // An AOF has no replication ID, so only its size and the keys can show a loss.
+  // An AOF has no replication ID, so `unknown` passes if its size and keys show no loss, or if there were no keys.
   const hasItsAof = upTo.aofBytes !== undefined && data.aofBytes !== undefined;
   return kind === 'whole' || (kind === 'unknown' && (hasItsAof || upTo.keys === 0));
 }

@@ -28,7 +28,7 @@ export const folderDestination = (store: FileStore, folder: string): Destination
     if (stats === undefined) return writeDurably(file, change(''));
     const [before, mode] = [await readGroupText(file), stats.mode & 0o644];
     if (!before.includes(originAnnotation)) await writeDurably(`${file}.before-git`, before, mode);
-    // An edit keeps the owner and follows links. The service may replace root's file, but not create one.
+    // `editGroupFile` would follow a link, or fail to keep another owner such as root. Such a file is replaced instead.
     if (stats.isFile() && stats.uid === process.getuid?.()) await editGroupFile(file, change);
     else await withEditLock(file, async () => writeDurably(file, change(await readGroupText(file)), mode));
   },

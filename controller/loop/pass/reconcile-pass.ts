@@ -108,7 +108,7 @@ export async function reconcilePass(
   emit({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
-  // The plan records the new status first, so its actions may use it: a new group's servers get guard and mark at once.
+  // Status is recorded first, so pass its group ID on now: a new group's servers get resync guard and mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
   // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.

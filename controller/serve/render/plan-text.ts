@@ -62,7 +62,6 @@ function whyNothingHappens(view: GroupView): Advice[] {
   return [...controllerFindings(view), ...(view.situation.spec.paused ? [paused] : [])];
 }
 
-/** A list item: its number, and the lines of its text indented beside it. */
 function numbered(number: number, text: string, columns: number): string[] {
   const [first = '', ...rest] = wrap(text, columns, ' '.repeat(5));
   return [`${`  ${number}.`.padEnd(5)}${first.trimStart()}`, ...rest];

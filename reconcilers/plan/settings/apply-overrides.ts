@@ -110,7 +110,7 @@ export function restoredSettings(
     const shown = settings[name] ?? (node.data === undefined ? lasting : liveValue(node, name));
     if (shown === undefined || !isOurValue(row, shown)) continue;
     if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
-    // Without a record, keep `lasting`. The write fence has no such value, and goes off: no controller would lift it.
+    // If no original is recorded, our value (`lasting`) stays. The write fence goes off: no controller would lift it.
     const value = safeValue(group, node, name, recorded?.[name] ?? lasting ?? fenceValues.off);
     if (value !== undefined && value !== shown) settings[name] = value;
   }

@@ -19,7 +19,7 @@ const unknownHolder = 'unknown';
 export const leaseRecordOf = ({ value }: Row): LeaseRecord =>
   recordSchema.safeParse(value).data ?? recordSchema.parse({ holderIdentity: unknownHolder });
 
-/** Stores a group's leader lease in a PostgreSQL row. Renews it with a heartbeat (beats.ts) if possible, else a write. */
+/** Keeps a group's leader lease in a row. If possible, a renewal only advances a sequence: a "beat" (beats.ts). */
 export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mirror: Mirror;
   readonly #key: RowKey;
@@ -54,6 +54,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
 
   async #renew(record: LeaseRecord, condition: Condition & { limitMs: number }): Promise<Row | undefined> {
     const row = this.#mirror.get(this.#key);
+    // A row without `beat` has no sequence that this database role can use, so it can only be rewritten.
     if (row?.beat === undefined) return this.#mirror.put(this.#key, record, condition);
     // Write the row while the database is degraded: most beats need no commit, and would hide that status cannot be saved.
     const beats = this.#mayBeat() && !this.#mirror.isDegraded;
@@ -62,6 +63,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     const renewed = isBeating ? await this.#mirror.beat(row, condition.limitMs) : undefined;
     const put = (value: object, expected: Condition['expected']): Promise<Row | undefined> =>
       this.#mirror.put(this.#key, value, { ...condition, expected, limitMs: deadline.left });
+    // If no beat was made, rewrite the row. Its field `beats` tells the peers whether to watch the sequence.
     const written = renewed ?? (await put({ ...record, beats }, condition.expected));
     // If the role has just lost access to the sequence, peers that watch it saw no renewal. Write again without `beats`.
     return written !== undefined && written.beat === undefined ? put(record, written.revision) : written;
@@ -79,7 +81,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     return cause instanceof DatabaseFault;
   }
 
-  /** Reads a row as a lease. A restored row gets `unknownHolder`: it may say "free" or "ours" while another leads. */
+  /** Reads a row as a lease. After a database restore (a lower revision) its holder is unknown: another may lead. */
   #observe(row: Row | undefined): SeenLease | undefined {
     if (row === undefined) return undefined;
     this.#maxRevision = Math.max(this.#maxRevision, row.revision);

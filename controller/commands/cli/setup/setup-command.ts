@@ -85,7 +85,6 @@ async function setUp(
   return withAdvice(await install(session, git), git.advice);
 }
 
-/** Plans every step of the setup, has them confirmed, applies them, and activates the group. */
 async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
   const [{ terminal, flags }, { found, logins }] = [session, git];
   const { metadata, spec } = found.group;
@@ -96,6 +95,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     flags,
     git.configure.map(({ on }) => on),
   );
+  // `store.fetched` has the files that setup will copy from the nodes. Secrets among them are not created anew.
   const fetchedText = (file = ''): string | undefined => {
     const content = store.fetched.get(file);
     return content && Buffer.from(content, 'base64').toString();
@@ -148,6 +148,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
     ...git.effects,
     ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : []),
   ];
+  // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another setup.
   const outcome =
     (await reviewChanges(terminal, listed, flags)) ??
     (await applyChanges(terminal, changes)) ??
@@ -211,6 +212,7 @@ async function nextRecord(
   const isFirstSetup = previous === undefined && nodes.every(({ isNew }) => isNew);
   const programs = programsOf(group);
   return {
+    // A new group starts paused. Setup resumes a group only while this is true, so it leaves an operator's pause alone.
     isUnfinished: group.spec.paused && (draft !== undefined || (previous?.isUnfinished ?? isFirstSetup)),
     logins: Object.fromEntries(nodes.map(({ name, login }) => [name, login.place])),
     settings: { ...found, ...settings },

@@ -54,13 +54,14 @@ async function locateAofEnd(
   if (base === undefined || increments === undefined) throw new Error('the AOF has other parts');
   const { size, ctimeMs } = await stat(join(dir, folder, base));
   if (Math.max(ctimeMs, (await stat(manifest)).ctimeMs) >= time) throw new Error('the AOF was rewritten');
+  // `aofBytes` includes the base file unless that is empty. Subtract it to get an offset in the incremental file.
   const position = sizes.aofBytes - (sizes.aofBaseBytes <= emptyBaseBytes ? 0 : size);
   return { file: join(dir, folder, increments), position };
 }
 
 /**
- * True if a new process began to append at `position`: only a new one repeats the AOF's last SELECT. So the bytes
- * before it come from the previous process, and do not replace a lost tail.
+ * True if the restarted Redis began to append at `position`: only a new process repeats the AOF's last SELECT. The
+ * earlier bytes then predate the restart, and are not new writes that merely look like those that the restart lost.
  */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
   const [, selection] = leadingSelect.exec(await readRange(file, position, headBytes)) ?? [];
