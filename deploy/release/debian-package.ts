@@ -40,7 +40,7 @@ function link(target: string, file: string): void {
   symlinkSync(target, file);
 }
 
-/** Copies in the program, its libraries and Node. The layout is the npm package's, so `shippedFile` needs no third case. */
+/** Copies in the program, its libraries and Node. `shippedFile` finds files by path, so the layout is that of npm. */
 function addProgram(tree: string, node: string): void {
   const files: string[] = JSON.parse(source('package.json')).files;
   const excluded = [
@@ -70,10 +70,11 @@ function addProgram(tree: string, node: string): void {
   chmodSync(join(tree, home, 'node_modules/.bin/node'), 0o755);
   write(join(tree, 'usr/bin/understudy'), source('deploy/debian/understudy.sh'), 0o755);
   link('understudy', join(tree, 'usr/bin/kubectl-understudy'));
+  // The redis-check-rdb of redis-tools is the whole Redis server. Under this name it runs as one, to verify backups.
   link('../../../bin/redis-check-rdb', join(tree, home, 'bin/redis-server'));
 }
 
-/** Rewrites a systemd unit for the package's paths. Drops LoadCredential=, as the package always has the secrets mirror. */
+/** Adapts a unit to the package's paths. Drops LoadCredential=, as understudy-secrets.service supplies the secrets. */
 export function packagedUnit(name: string): string {
   return source(`deploy/systemd/${name}`)
     .replaceAll('/opt/understudy/deploy/understudy', '/usr/bin/understudy')

@@ -1,4 +1,4 @@
-/** Tracks nodes that are StatefulSet pods: their names, how long one has been absent, and which data it last had. */
+/** Tracks absent StatefulSet pods, so findings/pods.ts can report a lost one and say whether to keep its volume. */
 import type { Status } from '../../crd/status.ts';
 import { hasPassed } from '../lineage/compare.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
@@ -11,7 +11,7 @@ export interface PodName {
   readonly namespace: string;
 }
 
-/** Parses a host name of the form POD.SERVICE.NAMESPACE.svc. */
+/** Parses a host name of the form POD.SERVICE.NAMESPACE.svc. `domainIn` returns the cluster domain that may follow. */
 export function podNamedBy(host: string): PodName | undefined {
   const [, name, service = '', namespace = ''] = /^([^.]+)\.([^.]+)\.([^.]+)\.svc(\.|$)/.exec(host) ?? [];
   return name === undefined ? undefined : { name, service, namespace };
@@ -62,7 +62,7 @@ function lastPositionOf(
   return wasCurrent && primaryLastSeen !== undefined ? requiredPosition(role, primaryLastSeen) : undefined;
 }
 
-/** Records each absent pod's position in status. It changes only together with `reachable`, so it costs no extra write. */
+/** Saves absent pods' positions for the next controller. They change only with `reachable`, so cost no extra write. */
 export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: Status): Status {
   const absentPods = nodes.flatMap((node) => {
     const position = node.memory.podAbsence && lastPositionOf(node, before);

@@ -192,11 +192,10 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
       hasLostLeast(pastOf(group), data, group.nodes) ||
       (name === from.name && followsOlderData(group, node)));
   const candidacy = { ...succession, data, accepted, isStale: lost !== undefined, rescues };
-  // In a failover writes come first: units that cannot start there are reported, and do not keep the group down.
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);
 }
 
-/** Returns why the units could not run on `node`. That blocks a switchover, but after a failover it is only reported. */
+/** Returns why units cannot run on `node`. That blocks a switchover. A failover only reports it: writes come first. */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, host, data } = node;
   const { units } = group.spec;

@@ -104,6 +104,7 @@ export class StoreNotices {
     this.#outbox = this.#outbox.filter(({ id }) => id !== this.#reminderId);
     this.#lastId += 1;
     this.#reminderId = this.#lastId;
+    // PagerDuty and Alertmanager (`keepsAlerts`) get the open alert again. Other sinks get a one-off message.
     this.#outbox.push({
       ...firing,
       ...(keepsAlerts ? { alert } : { state: 'news', subject: 'reminder', title: `Reminder: ${title}` }),
@@ -121,6 +122,7 @@ export class StoreNotices {
     this.#notifiedAt = this.#clock.now();
     const time = isoTime(Date.now());
     const sentAlert = this.#firingNotice?.alert;
+    // If a firing alert changes, a new revision replaces it, because services ignore an alert that they already have.
     const isUpdate = state === 'firing' && sentAlert !== undefined;
     const notice: Notice = {
       id: this.#lastId,

@@ -8,7 +8,7 @@ export interface CommandOutcome {
   readonly text: string;
   /** What --json prints, beside `ok` and `exitCode`. */
   readonly document: Readonly<Record<string, unknown>>;
-  /** The output is the user's own data, such as a stored spec. */
+  /** The output is the user's own data, such as a stored spec. It must round-trip, so no secret in it is masked. */
   readonly isData?: boolean;
 }
 
@@ -16,7 +16,6 @@ const endingWith =
   (code: ExitCode, outcome: string) =>
   (text: string, fields: object = {}): CommandOutcome => ({ code, text, document: { outcome, ...fields } });
 
-/** The usual outcomes, from their text and the other fields of their JSON document. */
 export const done = endingWith(ExitCode.done, 'done');
 export const failed = endingWith(ExitCode.failed, 'failed');
 export const refused = endingWith(ExitCode.refused, 'refused');

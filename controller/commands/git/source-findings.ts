@@ -31,7 +31,6 @@ interface Failure {
 
 export type SyncResult = Verdict | Failure;
 
-/** Builds the finding that says why the branch's head was not applied. */
 export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, target: Target): Finding {
   const subject = 'git';
   switch (result.kind) {

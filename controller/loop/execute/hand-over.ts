@@ -36,7 +36,7 @@ export async function handOver(
   if (claimed.kind !== 'done') return claimed;
   await from.redis.surveyClients?.();
   const outcome = await swapRoles(reach, from, to, options);
-  // `holdsWrites`: the new primary's backlog is too small, so its writes stay paused until the old one has connected.
+  // `holdsWrites`: writes stay paused, or they would overrun the backlog and force the old primary into a full resync.
   if (options.holdsWrites !== true) return outcome;
   if (outcome.kind === 'done') await awaitPartialResync(reach, from, outcome.promoted);
   // If this fails, the pause expires.

@@ -102,7 +102,7 @@ export interface ConnectedGroup {
   /** The cache with which `decideOrSkip` skips the decision while nothing changes. */
   rest?: Rest | undefined;
   failures: number;
-  /** How many passes in a row were not idle. */
+  /** How many passes in a row were not idle. Too many count as `failures`, which slow the group's passes down. */
   busyPasses: number;
   passes: number;
   secretsReadAt: number;

@@ -19,7 +19,7 @@ export class CheckTimes {
   readonly #onWritten: (() => void) | undefined;
   /** The groups that wait for their turn, each with the time of the pass that last confirmed its status. */
   readonly #waiting = new Map<string, number>();
-  /** A pause in each group's refreshes after an attempt. An old CRD drops the field, so the object cannot show a refresh. */
+  /** Delays a group's next refresh after one that failed, or that left no trace because an old CRD drops the field. */
   readonly #pauses = new Map<string, { readonly from: number; readonly ms: number }>();
   #isBusy = false;
 

@@ -40,11 +40,12 @@ export function missingModules({ modules = [] }: Abilities, reference: Abilities
 export const mayNotLoad = (replica: Abilities, primary: Abilities): boolean =>
   isOlder(replica, primary) || missingModules(replica, primary).length > 0;
 
-/** Whether `rename-command` has disabled more commands on `replica`. The counts of different versions say nothing. */
+/** Whether `rename-command` has left `replica` a lower COMMAND COUNT. The counts of different versions say nothing. */
 export const lacksCommands = (replica: Abilities, primary: Abilities): boolean =>
   replica.version === primary.version &&
   (replica.commands ?? Number.POSITIVE_INFINITY) < (primary.commands ?? 0);
 
+/** Whether `replica` could evict keys or reject writes. If so, its data counts as `Unverified` after it restarts. */
 export const mayDropWrites = (replica: ServerRecord, primary: Abilities): boolean =>
   replica.evicts === true || mayNotLoad(replica, primary) || lacksCommands(replica, primary);
 

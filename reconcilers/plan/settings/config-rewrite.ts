@@ -13,15 +13,14 @@ export const declarationKinds = [
   'disabled',
 ] as const;
 
-/** The `place` of a command-line option. */
+/** The `place` of a command-line option. Every other `place` is a file. */
 export const commandLine = '-';
 
 /** A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check. */
 export interface Declaration {
-  /** `enabled` or `disabled` follows each `user` that we made for a replica. The node script of 0.2.0 omits them. */
+  /** `enabled` or `disabled` gives the ACL state of a resync guard's `user`. The node script of 0.2.0 omits both. */
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;
-  /** A file, or `commandLine`. */
   readonly place: string;
 }
 

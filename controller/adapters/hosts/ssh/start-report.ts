@@ -1,4 +1,4 @@
-/** Parses a node's assigned role, and its journal of Redis starts, stops and promotions (deploy/node/start/journal.sh). */
+/** Parses the role in which a host will next start Redis, and its journal, which shows what data Redis loaded. */
 import type { HostView } from '../../../../reconcilers/facts/observation.ts';
 import type { Journal } from '../../../../reconcilers/lineage/journal.ts';
 
@@ -18,6 +18,7 @@ const place = `${id} \\d{1,15}`;
 const state = `${place} (primary|replica) (clean|unclean)`;
 const entryShape = new RegExp(`^(start ${state} ${id}( ${place})?|stop ${state}|promotion ${place} ${id})$`);
 
+/** Parses a start, stop or promotion (deploy/node/start/journal.sh). `header` is the position in the loaded RDB. */
 function parseEntry(line: string): Journal[number] | undefined {
   if (!entryShape.test(line)) return undefined;
   const [event, replicationId = '', offset, ...rest] = line.split(' ');

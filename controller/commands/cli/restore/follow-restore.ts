@@ -128,8 +128,8 @@ async function awaitResult(
 const heartbeatMs = 5_000;
 
 /**
- * Reads, writes and serves the backups of a store that only the caller can use, and reports the results in the request.
- * The controller still makes every change to the nodes.
+ * Reads, writes and serves the backups for the controller, when only this command can reach them (`request.supplier`).
+ * It writes its results and a heartbeat into the request. The controller still makes every change to the nodes.
  */
 async function supplyBackup(access: GroupAccess, update: (change: Partial<RestoreRequest>) => void) {
   const nodes = await connectNodes(access);
@@ -137,7 +137,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   let latestStatus: Status = {};
   const pollJob = () => {
     const job = poller.take(access.group, latestStatus, byName).restoreJob;
-    // Report `ahead`, the first part of the backup for --undo, only on request: a controller of 0.4.0 rejects it.
+    // `ahead` names the first part of the backup for --undo. A 0.4.0 controller rejects it, and sets no `wantsAhead`.
     return job === undefined || latestStatus.restores?.open?.wantsAhead === true
       ? job
       : { ...job, ahead: undefined };

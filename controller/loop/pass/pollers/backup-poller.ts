@@ -120,7 +120,7 @@ export class BackupPoller {
     });
   }
 
-  /** Runs once at the start if the last backup failed: the operator may have made a good one while no controller ran. */
+  /** After a failure, looks once for a good backup made while no controller ran. Skips those for --undo (`before`). */
   async #adoptNewerBackup(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
     const listing = await knownBackups(source).catch(() => undefined);
     const newest = listing?.backups.find(
