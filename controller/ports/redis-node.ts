@@ -50,14 +50,14 @@ export interface RedisNodePort {
    * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
-  /** Makes clients read the role again. `promote` does so too. Only a few calls after each promotion send anything. */
+  /** Makes StackExchange.Redis clients reread the role, as `promote` does. It sends at most 3 times per promotion. */
   announcePromotion?(): Promise<Outcome>;
   /**
-   * Disconnects the clients, apart from the caller. `demoted`: `dropLateClients` then takes care of those that come back.
-   * `detail.subscribers`: how many a replica had, if any.
+   * Disconnects all clients but the caller. After `demoted`, `dropLateClients` disconnects those that come back.
+   * On a replica, `detail.subscribers` counts the Pub/Sub clients that were disconnected, if there were any.
    */
   dropClients(why?: 'demoted'): Promise<Outcome>;
-  /** Disconnects the clients that take a replica for the primary. `seconds`: since it was replaced, if status has that. */
+  /** Disconnects clients that still use a demoted primary. `seconds` is the time since it was replaced, if known. */
   dropLateClients?(seconds?: number): Promise<Outcome>;
   /** Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one. */
   dropLink?(): Promise<Outcome>;
@@ -65,11 +65,11 @@ export interface RedisNodePort {
   resyncFrom?(primary: Endpoint): Promise<Outcome>;
   /** Closes the connection of the replica at this `ip:port`, if there is one. */
   dropReplica?(address: string): Promise<Outcome>;
-  /** CONFIG REWRITE; refused with reason NoConfigFile when the server was started without one. */
+  /** CONFIG REWRITE. It saves no admissions while the resync guard is on. Refused (NoConfigFile) without a file. */
   persistConfig(): Promise<Outcome>;
-  /** Lets only these nodes connect as guarded replicas, until the server restarts. Refused if its run ID has changed. */
+  /** Lets only these nodes through the resync guard, until the server restarts. Refused if its run ID has changed. */
   admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome>;
-  /** Makes the node replicate as its guard user, or as the group's. While off, `persistConfig` also saves admissions. */
+  /** Turns the resync guard on, so that the node replicates as its own ACL user, or off, to use the group's user. */
   setGuard(on: boolean): Promise<Outcome>;
   /** Sets masterauth and masteruser to the group's login; the secret stays in the adapter. */
   setReplicationLogin(): Promise<Outcome>;

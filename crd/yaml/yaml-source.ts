@@ -23,12 +23,10 @@ interface Position {
   readonly column: number;
 }
 
-/** A text that could not be read as one YAML document, and where. */
 interface YamlFault extends Position {
   readonly message: string;
 }
 
-/** One YAML document. `locate` finds the place of a path in the text. */
 interface YamlSource {
   readonly value: unknown;
   /** The paths where YAML parses a number, but `value` has the source text instead. */

@@ -26,10 +26,10 @@ export const expiredOverrideKey = (annotation: string, name: string, until: numb
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
- * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else from the
- * CLI command that lasts longest. It ends when the wall clock reaches its expiry or, if status has recorded it, when its
- * duration has passed, whichever comes first. Its annotation may remain, so `status.expiredOverrides` keeps a clock that
- * is set back from reviving it.
+ * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else the
+ * CLI command that lasts longest. It ends at its expiry by the wall clock or, once status has recorded it, by the
+ * monotonic clock if that comes first. The command's annotation may remain afterwards, so `status.expiredOverrides`
+ * keeps a wall clock that is set back from reviving it (docs/design/clocks.md#holds-and-drains).
  */
 export function inForce(
   { name, bySpec, annotation, recorded = [] }: Subject,

@@ -17,7 +17,7 @@ export interface Topic {
   readonly graceMs?: number;
   /** The alert's title, unless the reason of its cause has one. */
   readonly title: string;
-  /** This title is used if the cause has one of `reasons`, which prove an outage, and no other finding is `unless`. */
+  /** The title if the cause has one of `reasons`, which prove an outage, and no other finding has reason `unless`. */
   readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
   readonly resolvedTitle?: string;
 }
@@ -230,7 +230,7 @@ type AlertFindings = Map<string, ReportedFinding[]>;
 export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   groupByAlert(findings, alertOfCause);
 
-/** For webhooks: like `alertsIn`, but a finding that `cause` puts in another alert also gets its own alert. */
+/** For webhooks: like `alertsIn`, but a finding that joins the alert of its `cause` keeps its own alert as well. */
 export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   new Map([...groupByAlert(findings), ...alertsIn(findings)]);
 

@@ -64,7 +64,7 @@ export function failover(group: GroupFacts, { from, to, analysis }: FailoverOpti
   };
 }
 
-/** Returns a plan if a power action is due, so that status records the change. A power-off is `blocked` only if it fails. */
+/** Plans the wait for the fence. If a power action is due, it returns a plan, so that status records the failover. */
 function awaitFence(
   group: GroupFacts,
   from: NodeFacts,
@@ -73,12 +73,12 @@ function awaitFence(
 ): Plan | Finding {
   if (power.length === 0) return finding;
   const { blocked, ...retry } = blockedBy(finding);
+  // A power-off is normal progress, so the wait counts as `blocked` only if none is due or the power fence has failed.
   const isPoweringOff = power.some(isPowerOff) && from.powerFence?.failure === undefined;
   const actions = [...power, ...stopDuplicates(group.nodes, from.name)];
   return { actions, ...retry, ...(isPoweringOff ? {} : { blocked }) };
 }
 
-/** The move of the virtual IP. `earlyStops` run before the promotion. */
 interface AddressMove extends UnitStart {
   readonly earlyStops: readonly Effect[];
 }
@@ -90,13 +90,13 @@ function addressMove(address: GroupFacts, { from, to }: Pick<FailoverOptions, 'f
   return { earlyStops: [stop], ...moveUnits(withoutActive(address, to.name), to) };
 }
 
-/** Returns the virtual IP units that a switchover has started on `to`, if they must stop before the promotion. */
+/** Returns the virtual IP units that an unfinished switchover left on `to`, if they must stop before the promotion. */
 function addressUnitsToStop(
   address: GroupFacts,
   { from, to }: Pick<FailoverOptions, 'from' | 'to'>,
 ): readonly string[] {
-  // They take the IP as soon as `to` is primary, so the old host must have removed it first. It has if its unit has
-  // stopped, and does so by itself if its Redis is a replica.
+  // Such a unit takes the IP as soon as `to` is primary, so the old host must have removed it first. That is certain
+  // if the old host's unit has stopped. If its Redis is a replica, its unit removes the IP by itself.
   const isRemoved = nodeOf(address, from.name).activeUnits?.length === 0;
   // safeguard: address-removed-first
   return from.replica !== undefined || isRemoved ? [] : (nodeOf(address, to.name).activeUnits ?? []);
@@ -116,9 +116,12 @@ const promotion = (
 ): Effect => ({
   kind: 'promote',
   node: name,
+  // A sync may soon replace better data if the old primary still answers as one, or if the recorded primary itself
+  // follows a node with less data. The promotion must then interrupt that sync, instead of waiting for it.
   evenWhileSyncing: from.primary !== undefined || (from.name === name && followsOlderData(group, from)),
   ...(data === undefined ? {} : { expectedData: historyOf(data) }),
-  // Recheck for rejected writes, as the old primary may send more until fenced. Skip that if faulty data was accepted.
+  // The old primary may send writes until it is fenced. If the replica rejects one, its error count rises, and the
+  // promotion is refused. A replica that was chosen although it may already lack data is exempt from that check.
   ...(replica?.errorReplies !== undefined &&
     integrity?.fault === undefined && { knownErrorReplies: replica.errorReplies }),
   onlyIfPrimaryUnreachable: from.data === undefined,

@@ -144,7 +144,6 @@ function withTimeout<T>(request: Promise<T>): Promise<T> {
   });
 }
 
-/** Writes `content` to a remote file, and makes it read-only. */
 export async function upload(sftp: SFTPWrapper, path: string, content: AsyncIterable<Buffer>): Promise<void> {
   const file = await open(sftp, path, 'w');
   const write = promisify(sftp.write.bind(sftp));

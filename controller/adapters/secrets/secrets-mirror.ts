@@ -88,7 +88,7 @@ const perl = '/usr/bin/perl';
 /** The numbers of the system calls inotify_init1 and inotify_add_watch. */
 const inotifyCalls: Partial<Record<string, readonly string[]>> = { x64: ['294', '254'], arm64: ['26', '27'] };
 
-/** Replaces this process by a far smaller one, which starts Node only after a change. Returns on a machine without Perl. */
+/** Execs a Perl watcher, which needs far less memory and runs `--report` after a change. Returns if unavailable. */
 function becomeWatcher(source: string, target: string): void {
   const calls = inotifyCalls[process.arch];
   const script = shippedFile('deploy/systemd/watch-secrets.pl');

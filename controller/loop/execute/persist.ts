@@ -42,7 +42,7 @@ async function currentRecord({ redis, startRecord }: GroupNode): Promise<StartRe
   return view.state === 'answers' ? startRecord(view) : undefined;
 }
 
-/** Updates the host's start record now: once the resync guard is off, there may be no further pass to send it. */
+/** Updates the start record once the resync guard is off. The controller may be leaving, with no further pass. */
 export async function recordAfterRelease(node: GroupNode, epoch: number): Promise<Outcome> {
   const record = node.host?.recordStart && (await currentRecord(node));
   if (record !== undefined) await node.host?.recordStart?.(record, epoch);
@@ -61,7 +61,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
 }
 
-/** Turns a dormant write fence on until the next pass, because CONFIG REWRITE must not save it in its disabled form. */
+/** Turns a dormant write fence on until the next pass. Saved in its dormant form, it would be off after a restart. */
 async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
   // safeguard: saved-fence
   if (host === undefined) return done;

@@ -52,13 +52,15 @@ export const sourceHash = ({ postgres, redis, file, http }: HeartbeatSpec): stri
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
-/** The earliest time (ms) that the last heartbeat can have been written. If the source's clock is wrong, ours bounds it. */
+/** The earliest time (ms) that the last heartbeat can be from, if known. It shows if work resumed after an outage. */
 export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefined): number | undefined {
   const { beatAt, movedAt, writtenAfter } = known;
   if (beatAt === undefined) return undefined;
+  // The source's clock is wrong if it dates the heartbeat after we first saw it, or before a reading that lacked it.
   const isClockWrong = beatAt > movedAt + jitterMs || beatAt < (writtenAfter ?? beatAt) - jitterMs;
   if (isClockWrong) return writtenAfter;
   if (view?.beatAt === undefined) return beatAt - jitterMs;
+  // An age of whole seconds suggests that the source rounds, so the heartbeat may be up to a second older.
   const isWholeSeconds = (view.readAt - view.beatAt) % 1000 === 0;
   return Math.min(view.beatAt, view.readAt) - (view.tookMs ?? 0) - (isWholeSeconds ? jitterMs : 0);
 }

@@ -14,7 +14,7 @@ export interface IdentitySettings {
   readonly announced?: string | undefined;
 }
 
-/** `foreign`: another group's server, or another pod. `unproved`: nothing shows whether it is the expected node. */
+/** A `foreign` server is another group's or another pod, and is rejected. An `unproved` one is used without proof. */
 export type Standing = 'member' | 'unproved' | 'foreign';
 
 type Member = Pick<NodeSpec, 'name' | 'redis'>;
@@ -79,7 +79,7 @@ export class Membership {
   /**
    * Guesses which node had this IP address, if status was lost and the addresses with it. Use it only for a replica with a
    * mark, whose primary must have been a node. It picks the first other node with that port whose IP may have changed: one
-   * with a host name in the spec, or any if status has a group ID already, which it then adopted from servers that moved.
+   * with a host name in the spec, or any node if the new status has adopted its group ID from servers that have moved.
    */
   guessEndpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     const { currentPrimary, groupId } = this.#status;

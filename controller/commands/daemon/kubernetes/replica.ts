@@ -40,7 +40,6 @@ export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
   readonly metrics: Metrics;
   readonly findingSources?: readonly FindingSource[];
   readonly performTask?: PerformTask;
-  /** An additional listener for the loop's events. */
   readonly note?: (event: ControllerEvent) => void;
   /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;

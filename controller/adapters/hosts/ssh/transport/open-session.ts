@@ -94,13 +94,13 @@ async function logIn(
           (cause) => (isRefusal(cause) ? 'refused' : 'unknown'),
         ),
       );
-      // `false` ends the login as refused; ssh2's types lack it. Without a user name, sshd logs no failure.
+      // `false`, which ssh2's types lack, ends the login as refused. If no key has been sent, sshd logs no failure.
       admitted
         .then((maySend) => next(((maySend && methods.shift()) || false) as 'publickey'))
         .catch(() => socket.destroy());
     },
     readyTimeout: 0,
-    // Just above the default probe period, so that a host that answers its probes needs none.
+    // Just above the default probe period, so that a host that answers its probes is sent no keepalives.
     keepaliveInterval: keepaliveMs + 50,
     // sshd answers no keepalives while PAM opens the session. After that, SshSession notices a dead host much sooner.
     keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
