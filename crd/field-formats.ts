@@ -31,7 +31,6 @@ export const unitName = z
     'must be a systemd unit name that ends with .service: letters, digits and : _ . \\ @ - only, no spaces',
   );
 
-/** A unit of the group: a service, or a timer. */
 export const programName = z
   .string()
   .max(255)

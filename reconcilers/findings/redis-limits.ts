@@ -138,11 +138,11 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   );
   if (unknown.length === 0) return undefined;
   const reason = Reason.ReplicaNotInSpec;
-  // These nodes of the group could be behind an unknown address, because of NAT, DNS or `replica-announce-ip`.
+  // Each of these nodes of the group may explain one unknown address, because of NAT, DNS or `replica-announce-ip`.
   const maybeAliased = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
-    // To raise the finding, even a node that just left counts, as its link lingers. To clear it, the link must be up.
+    // A listed finding clears only if the node's link is up. Otherwise a node that left counts too: its link lingers.
     return wasListed(group.status, reason, name)
       ? mayFollow && other.replica?.link === 'up'
       : mayFollow || primary !== undefined;

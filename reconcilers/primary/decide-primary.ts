@@ -70,6 +70,7 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
       { remedy: firstStart(group) },
     );
   const current = nodeOf(group, expected.node);
+  // A primary that is loading its data gets another timeout if an operator has requested its successor.
   const isAsked = wouldFailOverToRequestedNode(group, current);
   const analysis = withMessage(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
   const base = withFields<PrimaryVerdict>(

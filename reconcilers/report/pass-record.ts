@@ -25,6 +25,7 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
   };
 }
 
+/** Picks the findings that one probe cannot show, such as a crash loop. Later passes read them back with `faultOn`. */
 const faultsIn = ({ group, verdict }: Pass, findings: readonly Found[]): Fault[] =>
   group.nodes.flatMap((node) =>
     faultReasons.flatMap((reason): Fault[] => {
@@ -32,7 +33,7 @@ const faultsIn = ({ group, verdict }: Pass, findings: readonly Found[]): Fault[]
       const finding = findings.find((one) => isSameFinding(one, { reason, subject: node.name }));
       if (finding === undefined) return [];
       const { until, asksForData } = finding;
-      // If the finding proposes `accept-data-of`, record the key counts of replica and primary that it showed.
+      // Record the key counts shown with `accept-data-of`. Only after this offer may it replace a live primary.
       const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
       const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;
       return [{ ...pod, node: node.name, reason, ...(until && { until }), ...(offer && { offer }) }];

@@ -26,7 +26,7 @@ export async function connectNodes(
     group: source.group,
     status: status ?? (await source.record?.())?.status ?? {},
   });
-  // For a remote controller, `hasPeers` turns off the check whether it runs on a node: this machine cannot tell.
+  // `hasPeers` turns off the check whether the controller shares a node's machine, which a remote command cannot tell.
   const options = { secrets, commandTimeoutMs, hasPeers: hasPeers ?? isRemote, stateDir: await stateDir?.() };
   return connectGroups({ ...options, databaseFolder, connectionPrefix: 'understudy-look' })(group, recorded);
 }

@@ -77,7 +77,7 @@ const isSame = (shown: string, wanted: string): boolean =>
 /** Settings that CONFIG GET shows in another form than they were set in. */
 const reformatted: readonly string[] = ['notify-keyspace-events', bufferLimit];
 
-/** Returns the wanted settings that a server really has. Any that it refused is left to its config file. */
+/** Returns the wanted settings that a server has, for its next start. A refused one is left to its config file. */
 export function appliedSettings(
   spec: FailoverGroupSpec,
   config: Readonly<Record<string, string>>,
@@ -113,9 +113,10 @@ export function configActions(
     if (data === undefined || changesRole(name)) return [];
     const fence =
       isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, isReplaceable) };
-    // `old` is spread twice. The first sets the keepalive before `repl-backlog-ttl`, so that an interrupted change is
-    // repeated. The second makes its values win over `everywhere`.
+    // `old` undoes an earlier release's `tcp-keepalive`. Its first spread sets that before `repl-backlog-ttl`, by which
+    // such a node is recognised, so an interrupted change is repeated. The second makes `old` win over `everywhere`.
     const old = withoutOldKeepalive(spec, node);
+    // Skip temporary settings, values that would cost keys, persistence or writes, and the lag of a dormant fence.
     const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
       ([key]) =>
         temporaryOn(group.status, name, key) === undefined &&
@@ -129,7 +130,7 @@ export function configActions(
     const mayPass =
       !replicationLogin &&
       name === primary.name &&
-      // Postpone the save (`mayPass`) only if a failover is possible. Otherwise the write fence will not return soon.
+      // `mayPass` postpones CONFIG REWRITE. If no standby can take over, the fence will not return soon, so save now.
       isReplaceable &&
       mayRevert(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
@@ -171,7 +172,7 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
   return finding ?? recordedRefusal(group);
 }
 
-/** Reads the refusal from status. Another process, such as `understudy status`, would see only a missing setting. */
+/** Reads the refusal from status, since `understudy status` or a new controller has not seen CONFIG SET fail. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
   const message = status.internal?.refusedSetting;
   if (message === undefined || status.observedGeneration !== generation) return undefined;

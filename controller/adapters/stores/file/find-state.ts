@@ -74,7 +74,6 @@ async function recordsAt(paths: readonly string[]): Promise<FoundRecord[]> {
   return found;
 }
 
-/** Every readable record in these directories. */
 export async function recordsIn(dirs: readonly string[]): Promise<FoundRecord[]> {
   const lists = dirs.map(async (dir) => (await readdir(dir).catch(() => [])).map((name) => join(dir, name)));
   return recordsAt((await Promise.all(lists)).flat().filter((path) => path.endsWith('.status.json')));

@@ -41,6 +41,7 @@ export async function readRequests(
   for (const [index, path] of requestFilesOf(place).entries()) {
     try {
       const { servers, requests } = fileSchema.parse(JSON.parse(await readFile(path, 'utf8')));
+      // A copy in a state directory may belong to an earlier group of this name, so it must share a Redis server.
       if (index === 0 || sharesServer(place.group, servers)) overlays.push(requests);
     } catch (error) {
       if (codeOf(error) !== 'ENOENT' && (await succeeds(lstat(path)))) damaged = path;

@@ -87,7 +87,7 @@ export async function importGroup(
   await changeSpec(table, group, () => ({ document, generation: Math.max(generation, 1), requests }));
 }
 
-/** Empties the group's rows. Controllers would take missing ones for a restore, and write them back. */
+/** Empties the group's rows. If they were deleted, controllers would assume a database restore and write them back. */
 export async function deleteGroup(table: Table, group: string): Promise<void> {
   await changeSpec(table, group, () => ({ generation: 0, requests: {} }));
   await table.put({ group, kind: 'status' }, { status: {} } satisfies StatusValue, { expected: 'any' });

@@ -103,13 +103,12 @@ export async function listWholeCluster(choice: GroupChoice): Promise<Omit<Listed
       'GroupInvalid',
       `The cluster has no failovergroup${choice.group === undefined ? '' : ` ${choice.group}`}.`,
     );
-  // The Lease is read once for each shard.
-  const leaders = new Map<string, Promise<boolean>>();
+  const hasLeaderByShard = new Map<string, Promise<boolean>>();
   return matching.map((object) => {
     const [{ namespace = '', name: group }, { holder, challenge }] = [object.metadata, claimOn(object)];
     const shard = `${holder} ${challenge}`;
-    const hasLeader = leaders.get(shard) ?? mayHaveLeader(api, object);
-    leaders.set(shard, hasLeader);
+    const hasLeader = hasLeaderByShard.get(shard) ?? mayHaveLeader(api, object);
+    hasLeaderByShard.set(shard, hasLeader);
     return {
       ...baseAccess(api, { ...choice, namespace, group }, object),
       record: async () => readGroupObject(object),
@@ -246,9 +245,10 @@ async function callApi<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<
 /** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
 const renewalMs = 3_000;
 
-/** Whether any replica holds the Lease of the group's controller. True also if the caller cannot list Leases. */
+/** Whether a controller pod holds a Lease under which it may manage the group. True also if Leases cannot be listed. */
 export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeObject): Promise<boolean> {
   const { holder, challenge } = claimOn(group);
+  // Each shard (the controllers with one label selector) has a Lease. Both values begin with NAMESPACE/LEASE-NAME.
   // Always include the unsharded Lease: a controller without a selector ignores the annotations that a shard has left.
   const names = [leaseName, ...[holder, challenge].flatMap((shard) => shard?.split(/[/ ]/)[1] ?? [])];
   const leases = async (): Promise<readonly SeenLease[]> =>
@@ -257,7 +257,7 @@ export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeOb
     const before = await leases();
     if (before.length === 0) return false;
     if (before.some(isHeld)) return true;
-    // Wait for a renewal, since the caller's clock may be wrong, or a standby about to take over.
+    // No Lease looks held, but our clock may be wrong, or another controller may soon take over. Wait for a renewal.
     await delay(renewalMs);
     return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
   } catch (cause) {

@@ -84,9 +84,11 @@ export async function hostKeyChanges(
 ): Promise<Change[]> {
   const file = await secretFile(spec.ssh?.knownHostsFrom);
   if (file === undefined) return [];
+  // The operator has confirmed new host keys for these nodes, so their old keys are deleted and the new ones added.
   const rebuilt = spec.nodes.flatMap(({ ssh }, index) =>
     ssh && logins[index]?.hostKeys.isReplacement ? ssh : [],
   );
+  // If setup is about to copy the file from a node, `fetchedText` returns what it will contain.
   const known = new KnownHosts(rebuilt.reduce(withoutHost, fetchedText(file) ?? (await textOf(file))));
   const targets = [
     ...spec.nodes.map(({ ssh }) => ssh),

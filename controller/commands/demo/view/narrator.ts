@@ -49,7 +49,6 @@ export class Narrator {
     this.#status = status;
   }
 
-  /** Starts a step. `says` describes it in a sentence or two. */
   begin(name: string, says: string): void {
     this.#caption = says;
     this.#states[this.#options.steps.indexOf(name)] = 'now';
