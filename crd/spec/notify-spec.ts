@@ -214,7 +214,6 @@ function faults(value: unknown): readonly Fault[] {
     : [];
 }
 
-/** One destination for a group's notifications. */
 export const sinkSpec = checkAcross(fields, faults).meta({
   'x-kubernetes-validations': [exactlyOneRule(sinkKinds)],
 });
@@ -222,7 +221,6 @@ export const sinkSpec = checkAcross(fields, faults).meta({
 export type SinkSpec = z.infer<typeof sinkSpec>;
 export type NoticeKind = (typeof noticeKinds)[number];
 
-/** The names of the sinks, in order. The default name is the sink's kind. */
 export const sinkNames = (sinks: readonly SinkSpec[]): readonly string[] =>
   sinks.map((sink) => sink.name ?? kindOf(sink));
 

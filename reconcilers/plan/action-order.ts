@@ -40,7 +40,7 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
     anywhere: ['stopUnits' /* safeguard: stop-before-hand-over */, 'admitReplicas'],
     is: ['barrier', 'disruptive'],
   },
-  // applyConfig comes first only after a restore, where it opens the primary to the programs' writes.
+  // applyConfig precedes startUnits only after a restore, where it opens the primary to the programs' writes.
   startUnits: {
     onNode: [...roleSteps, 'applyConfig'],
     anywhere: ['stopUnits' /* safeguard: stop-before-start */],

@@ -11,7 +11,7 @@ const startRedis = (node: string): Effect => ({ kind: 'startRedis', node });
 const hasReplica = ({ nodes }: GroupFacts, { name }: NodeFacts): boolean =>
   nodes.some(({ follows }) => follows === name);
 
-/** Has the host of a previous primary that is down, or closed since its start, treat it as a standby and never open it. */
+/** Tells a replaced primary's host that it is a standby now, or its start hook could open Redis to writes again. */
 export function standbyAssignments(nodes: readonly NodeFacts[], primary?: string): Effect[] {
   return nodes
     .filter(({ name, data }) => name !== primary && (data === undefined || isClosedSinceStart(data)))

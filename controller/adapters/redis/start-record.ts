@@ -32,6 +32,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
   };
 }
 
+/** Returns the record's config lines. The start hook reads the `#` lines too: the config file's path and the marks. */
 async function directivesOf(
   spec: FailoverGroupSpec,
   { redis, membership }: Server,

@@ -39,7 +39,7 @@ const firstRetrySeconds = 5;
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
-/** Returns the stored groups' commits. A group deleted from Git has an outdated one, used only if all are deleted. */
+/** Returns the commits that the stored groups came from. A group deleted from Git has an old one: a last resort. */
 function originsOf(inForce: StoredGroups): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
   const current = all.filter(
@@ -178,7 +178,7 @@ export class GitFollower implements SpecSource {
     }
   }
 
-  /** Parses a commit's files. Caches the result, even if they are invalid. */
+  /** Parses a commit's files. Caches a rejection too, except for a signature: the trusted signers may change. */
   #contentOf(head: Head): Promise<CommitContent> {
     const key = `${head.commit} ${head.fixedBranch}`;
     const read = async (): Promise<CommitContent> => ({

@@ -20,7 +20,7 @@ interface TemporaryRule {
 export interface Override {
   readonly name: string;
   readonly why: string;
-  /** Where the user's previous value is recorded (override-record.ts). */
+  /** Where the user's previous value is kept: in that list in status (override-record.ts), or in the node's file. */
   readonly kept: 'earlierSettings' | 'temporarySettings' | 'settings' | 'configFile' | 'nowhere';
   /** The value that every node has for as long as the group is managed. */
   readonly lasting?: string;

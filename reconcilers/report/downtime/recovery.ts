@@ -18,7 +18,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const { memory, reports, now, wall } = pass;
   const outageBeganAt = instantOf(wall, outage.startTime);
   const resumedAt = instantOf(wall, outage.writesResumeTime ?? outage.startTime);
-  // Status caps the start times, because a new controller's `upSince` is only the time of its own first probe.
+  // A new controller's `upSince` is just its own first probe, so a start time recorded in status is an upper limit.
   const latestStart = instantOf(wall, outage.unitsStartTime ?? stamp(wall, now));
   const isStartUnseen = (unit: string): boolean =>
     outage.unitsStartTime === undefined &&
@@ -28,7 +28,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const startOf = (unit: string): number => {
     const age = unitsOn(primary.host).find(({ name }) => name === unit)?.startedSeconds;
     if (isStartUnseen(unit)) return age === undefined ? resumedAt : now - age * 1000;
-    // Until the outcome of a slow start arrives, `upSince` is the last probe that found the program down.
+    // Until a slow start returns, `upSince` is the last probe that found the program down. Its age corrects that.
     const previousRun = pass.previous.nodes[primary.name]?.unitRuns?.[unit];
     if (previousRun?.isGated) return now;
     const upSince = Math.min(unitRuns?.[unit]?.upSince ?? 0, latestStart);
@@ -49,7 +49,7 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
     const goodAt = Math.max(beatMemory?.goodAt ?? now, resumedAt);
     if (isUnreadable({ goodAt }, heartbeat, now)) return [];
     const view = reports.heartbeats?.find(({ unit }) => unit === name);
-    // A Redis key without a timestamp may be left from the previous process, so it cannot confirm a new start.
+    // A Redis key without a timestamp reads as age 0. The old process may have left it, so it confirms no new start.
     const mayBeOldKey = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
     if (mayBeOldKey && outage.unitsStartTime === undefined && startOf(name) >= outageBeganAt) return [];
     const beat = beatMemory === undefined ? undefined : lastBeatAt(beatMemory, view);
@@ -58,13 +58,14 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
   const starts = restarted.map(({ name }) => startOf(name));
   if (outage.unitsStartTime !== undefined) starts.push(latestStart);
   const recordedUnits = pass.before.nodes?.find(({ name }) => name === primary.name)?.units ?? [];
-  // Count downtime until now if a unit was slow to start, or an operator has just stopped one on purpose (`hold`).
+  // With no heartbeat to go by, a unit that status last showed as `starting` counts as started only at this probe.
   const wasStarting = restarted.some(({ name }) =>
     recordedUnits.some((one) => one.name === name && one.state === 'starting'),
   );
+  // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down until now.
   const isJustHeld = pass.held.length > (pass.before.heldUnits?.length ?? 0);
   if (wasStarting && beats.length === 0 && !isHostBack(pass, primary.name)) starts.push(now);
-  // If the programs started before observation began, the first heartbeats read may be much later ones. Ignore them.
+  // If the group was back before this controller first saw Redis, the first heartbeats it reads do not date the end.
   const observedFrom = run?.since ?? 0;
   const isBeatUnseen =
     Math.max(resumedAt, ...starts) < observedFrom - slackMs &&

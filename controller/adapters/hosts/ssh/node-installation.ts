@@ -45,6 +45,7 @@ interface NotReached {
 const limitMs = 60_000;
 /** Longer than the controller's own connect timeout, since only an operator waits here. */
 const connectMs = 10_000;
+/** Runs the first `$1` bytes of stdin, which are the installer, as a script. The rest of stdin is its input. */
 const loader = 'n=$1; shift; S=$(head -c "$n") && exec sh -c "$S" understudy-node-install "$@"';
 
 /**

@@ -7,7 +7,7 @@ import { waitsForPerson } from '../../../../reconcilers/transition/failed-attemp
 
 export type MoveVerdict =
   | { readonly kind: 'done'; readonly record?: TransitionRecord }
-  /** The switchover could not finish and was rolled back. */
+  /** The switchover failed. The old primary is back, which clears `failedAttempt.back`, and its programs started. */
   | {
       readonly kind: 'rolledBack';
       readonly reason: string;

@@ -10,7 +10,7 @@ import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
 import { type Claim, claimOn, heldBy, quietMs, released } from './claim.ts';
 import type { Shard } from './shard.ts';
 
-/** The next shard's challenge usually conflicts with the first attempt. */
+/** The shard that selects the group now writes a challenge on it, which usually conflicts with the first attempt. */
 const releaseAttempts = 3;
 
 /** Reads and releases a shard's claims on groups (see claim.ts) at the API server, not the cache. Rejects with ApiFault. */
