@@ -125,7 +125,7 @@ function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedG
   };
 }
 
-/** Reports config files that Redis cannot start from, or that CONFIG REWRITE might damage. */
+/** Reports config files that Redis cannot start from, or else an unsafe CONFIG REWRITE if no start hook sets roles. */
 const configFindings = ({ nodes }: ExaminedGroup): WithFix<Finding>[] =>
   nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];

@@ -80,7 +80,7 @@ function parentOf(ledger: Ledger, history: History): Prefix | undefined {
   return isRecordedLater ? recorded : { replicationId, offset: end - 1 };
 }
 
-/** Maps each replication ID to the offset up to which the data set has its writes: as an ancestor, or by `includes`. */
+/** Maps each ID to the offset up to which the data set has its writes: its ancestors, and IDs proved to be included. */
 export function offsetsById(ledger: Ledger, history: History): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>();
   const pending = ancestry(ledger, history);

@@ -77,7 +77,7 @@ export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boole
 const atLastWrite = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 
-/** Ranks two candidates for promotion. Offsets decide; else estimated losses, then being empty, then the recorded ID. */
+/** True if `one` is the better candidate for promotion. Offsets decide if they compare; otherwise it is a guess. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
@@ -100,7 +100,7 @@ export function holdsLostData(past: Past, standby: Standby, primary: Server): bo
   const { kind } = compare(ledger, data, primary);
   if (kind === 'unknown') return seemsNewer(past, { ...standby, data }, primary);
   if (!hasRecordedId(past, data)) return false;
-  // Deletions are writes too.
+  // An empty standby that is ahead has deletions that the primary lost, unless a resync may have flushed it.
   if (data.keys === 0) return kind === 'contains' && primary.keys > 0 && !mayBeFlushed(data);
   return mayLoseData(ledger, data, primary) && !hasBranchedEarlier(past, data, primary);
 }
@@ -196,7 +196,7 @@ export interface Incumbent {
   readonly isFenced: boolean;
 }
 
-/** Who wrote. `branch`: only the promoted standby. `both`: the recorded primary too. `pending`: keys are being compared. */
+/** `branch`: only the promoted standby wrote. `both`: so did the recorded primary. `pending`: keys will tell. */
 export type Writers = 'branch' | 'both' | 'pending';
 
 /** Returns who has accepted writes since the standby was promoted without the controller. undefined: the standby has not. */

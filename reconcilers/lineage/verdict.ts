@@ -27,7 +27,7 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
-/** True if an estimated loss may be false: the server was last probed behind, but may have caught up before it restarted. */
+/** True if the only sign of a loss is that the server lagged at its last probe before a restart that lost nothing. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);
   if (kind !== 'lacksWrites' || by !== 'files') return false;
@@ -60,9 +60,9 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
     return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
   }
-  // The node is back under another ID. If it has loaded an RDB, `branchOf` gives the position of that file.
+  // The node is back under another ID. A primary that loaded an RDB has that file's ID and offset as its branch point.
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
-  // A replica may have loaded an RDB of an ID that no probe saw. That counts if the ledger says it continues `lastSeen`.
+  // A replica keeps its RDB's ID, which no probe may have seen. Its writes count if that ID continues `lastSeen`.
   const lostAsReplica =
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&

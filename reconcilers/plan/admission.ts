@@ -83,7 +83,7 @@ export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effe
   return others.flatMap((node) => (node.primary === undefined ? [] : revokeOthers(node, others)));
 }
 
-/** An unreachable node keeps its admission, unless it was last seen as a primary: it may then have writes of its own. */
+/** An unreachable node stays admitted, unless it may have writes of its own: `lastSeen` shows it was a primary. */
 function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
   // The admissions of an unguarded primary do not count, because it may have loaded them from disk.
   return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
@@ -101,7 +101,7 @@ export function admissibleNodes(group: GroupFacts, primary: NodeFacts): NodeFact
 
 /**
  * Plans the admissions and guards around a healthy primary. A standby in sync admits the same nodes as its primary, so roles
- * can be swapped at once, also by hand. No other node admits more, since a replica can resync through it.
+ * can be swapped at once, also by hand. A replica can resync from any node, so the others revoke unsafe admissions.
  */
 export function guardActions(group: GroupFacts, primary: NodeFacts): Effect[] {
   const { nodes } = group;

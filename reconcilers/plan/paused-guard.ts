@@ -43,18 +43,19 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   // Unguard a replica of a server outside the group, because that server lacks the guard's ACL users.
   if (replica !== undefined && follows === undefined)
     return isGuarded(node) && isSafeToRelease(group, node) ? switchTo(false) : [];
+  // Guarding a node again rewrites its config file. An old file could make the primary copy older data at a restart.
   if (isGuarded(node))
     return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? switchTo(true) : [];
   // setGuard rewrites the config file, which must not record the role of a second primary.
   return replica !== undefined || name === group.status.currentPrimary ? switchTo(true) : [];
 }
 
-/** True for the primary if another has just started unguarded. An old config file could make it that one's replica. */
+/** True for the primary if another node has just come up as an unguarded primary, a sign that old files are back. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);
 
-/** True if all nodes answer and every primary would admit this one. Its unknown source may be an alias of a primary. */
+/** True if all nodes answer and every primary would admit this replica, as its source may be an alias of any one. */
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
   group.nodes.every(
     (other) =>

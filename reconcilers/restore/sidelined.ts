@@ -22,7 +22,7 @@ export function withSidelined(
   return withInternal(status, { sidelined, onlyCopy });
 }
 
-/** Takes nodes off the list once they have resynced or are named by `accept-data-of`. Updates or clears `onlyCopy`. */
+/** Takes nodes off the list once they have resynced, or `accept-data-of` names them while the primary is off. */
 export function withReleasedNodes(group: GroupFacts): Status {
   const { status, nodes } = group;
   const { sidelined, onlyCopy } = status.internal ?? {};
@@ -30,7 +30,8 @@ export function withReleasedNodes(group: GroupFacts): Status {
   if (activeRestore(status) !== undefined || isLoadingAhead(status.restores?.open)) return status;
   const primary = nodeOf(group, status.currentPrimary ?? '');
   const isLost = lostCopy(group) !== undefined;
-  // With restored data, only its replication ID proves a complete resync: after a failed one, a replica keeps its old ID.
+  // If the only copy has the restored data instead of the original, a replica must show its replication ID.
+  // That proves a complete resync, because a replica keeps its old ID after a failed one.
   const hasResynced = ({ replica, inSyncWith }: NodeFacts): boolean =>
     onlyCopy === undefined || isOriginal(onlyCopy)
       ? inSyncWith === primary.name && !isLost
@@ -54,7 +55,7 @@ export function withReleasedNodes(group: GroupFacts): Status {
     isLossAccepted ||
     nodes.some((node) => node !== primary && isReleased(node));
   if (hasOnlyCopyEnded || onlyCopy === undefined) return withSidelined(status, remaining, undefined);
-  // Keep a trusted copy's IDs current: a restarted Redis may change its replication ID when its first replica connects.
+  // Update `onlyCopy` while its data is trusted: a restarted Redis may take a new ID when its first replica connects.
   const trusted = isAccepted || isIntact(group, onlyCopy) ? primary.data : undefined;
   return withSidelined(status, remaining, { ...onlyCopy, ...(trusted && holderAt(primary.name, trusted)) });
 }

@@ -6,15 +6,14 @@ import { whyNoSecret, withoutBom } from './secret-text.ts';
 export class WatchedSecret {
   readonly isPassword: boolean;
   #value: string | undefined;
-  /** The last usable text. For a password, a change of only its outer white space leaves `#value` alone. */
+  /** The last usable text. An edit of only the white space around a password is ignored, so `#value` may differ. */
   #text: string | undefined;
-  /** The present text is missing or cannot be the secret. */
   #isUnusable = false;
   changes = 0;
-  /** The value that was last read. Callers may still use it, even if the source has changed since. */
+  /** The value that was last read. It stays masked in output, as callers may use it after the source has changed. */
   lastRead = '';
 
-  /** `inUse`: the password as the servers knew it last. It stays if `value` differs from it only in outer white space. */
+  /** `inUse` is the password that Redis last had. It is kept if `value` differs from it only in outer white space. */
   constructor(value: string | undefined, isPassword: boolean, inUse?: string) {
     this.isPassword = isPassword;
     this.#value = inUse;
@@ -22,11 +21,12 @@ export class WatchedSecret {
     this.changes = 0;
   }
 
+  /** True if the password in use differs from its source in outer white space. A finding then warns the user. */
   get differsInWhitespace(): boolean {
     return this.#text !== undefined && this.#text !== withoutBom(this.#value ?? '');
   }
 
-  /** Returns the value to use for a secret just read. `respell` records which white-space variant the servers accept. */
+  /** Wraps a secret just read. If Redis accepts it only with other white space, callers pass that to `respell`. */
   valueFor(read: Secret): SecretValue {
     this.lastRead = read.reveal();
     const isRespelled = this.#isSame(read.reveal()) && read.reveal() !== this.#value;

@@ -61,7 +61,6 @@ export class StatusWatch {
   }
 }
 
-/** Summarizes the group's status, for the error message of a failed demo. */
 export function describeStatus({ currentPrimary, epoch, transition, conditions }: Status): string {
   const head = `primary ${currentPrimary ?? 'none'}, epoch ${epoch ?? 0}${transition ? `, ${transition.kind} to ${transition.to} at ${transition.step}` : ''}`;
   const lines = (conditions ?? []).map(

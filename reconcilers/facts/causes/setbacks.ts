@@ -57,7 +57,7 @@ function advanceEpisode<T extends Episode>(
 function crashesNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Crashes | undefined {
   const { name, primary, inSyncWith, memory } = node;
   const before = memory.setbacks;
-  // A node that is being promoted counts as recovered, as in `failedRepairs`, unless it is already in a crash loop.
+  // A promotion resets the count of crashes, like that of failed repairs, unless the node is in a crash loop already.
   const isBeingPromoted = group.status.transition?.to === name && !isRepeated(before?.crashes);
   if (isBeingPromoted || node.isDrained) return undefined;
   // A new controller continues the episode that status records, or else starts from the number of failed repairs.

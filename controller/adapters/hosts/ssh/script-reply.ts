@@ -32,7 +32,6 @@ export function scriptReply(ran: Ran): ScriptReply {
   return unknown(unknownMatch === null ? 'its answer has no end' : remoteText(unknownMatch[1] ?? ''));
 }
 
-/** Explains why the script did not finish, from its exit code and the last line of its stderr. */
 export function failureOf(code: number, stderr: string): string {
   const why = lastLine(stderr);
   // timeout(1) exits with 124, or with 137 if it had to send SIGKILL.

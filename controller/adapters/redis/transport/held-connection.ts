@@ -101,7 +101,7 @@ export class HeldConnection {
       this.#certificates = { presented };
   }
 
-  /** Keeps reporting an address as foreign (used by a server outside this group) while it is unreachable or unresolved. */
+  /** If a server outside the group had this address, reports that while it is unreachable, to keep clients away. */
   #trackForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
     if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreignResult = undefined;
     else if (opened.view.isForeign === true) this.#foreignResult = opened;

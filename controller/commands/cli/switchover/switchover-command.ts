@@ -36,7 +36,7 @@ async function keepPrimary(access: GroupAccess, node: string): Promise<CommandOu
   const edited = before !== node && (await access.editSpec({ primary: node }));
   const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
   const cancelled = edited ? before : undefined;
-  // `withdrawn` is the name that c05b4ec released.
+  // `withdrawn` is the former name of `cancelled`. It stays for scripts that were written for release c05b4ec.
   const document = { outcome: 'alreadyThere', to: node, cancelled, withdrawn: cancelled };
   return { code: ExitCode.done, text: `${node} is already primary.${note}`, document };
 }
