@@ -10,7 +10,6 @@ import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { type Advice, type Finding, Reason, traitsOf } from '../reasons.ts';
 
-/** What every check sees: the facts, the verdict and the plan of this pass. */
 export interface Pass {
   readonly group: GroupFacts;
   readonly verdict: PrimaryVerdict;
@@ -42,7 +41,7 @@ const vitalConditions: readonly (string | undefined)[] = ['PrimaryAvailable', 'U
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vitalConditions.includes(condition) ? 'critical' : 'warning');
 
-/** True if critical although the group may work: connections outlive a certificate; a fence matters only in a failure. */
+/** True if critical, yet no outage: open connections outlive a certificate, and a fence matters only in a failure. */
 export const isLatent = ({ reason }: Identity): boolean =>
   reason === Reason.CertificateExpiring || reason === Reason.ScriptsBypassFence;
 

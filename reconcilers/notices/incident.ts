@@ -36,6 +36,8 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
+  // `part` is a `change` of primary, a program's hang or exit (`fault`), a stop of programs that lost Redis or their
+  // lease (`consequence`), lost writes (`loss`), other news of the data (`aftermath`), or an outage's end (`recovery`).
   for (const { part, variant = '', ...one } of news) {
     const id = `${one.subject}/${variant}`;
     const subscribed = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
@@ -96,7 +98,7 @@ const isStillDisrupted = (status: Status, { outages }: Pick<Incident, 'outages'>
     (one) => isDisruption(one) && (one.until === undefined || outages.length === 0),
   );
 
-/** True after `calmMs` of health. Alerts that are not yet clear for as long triple that, as when programs still load. */
+/** An incident ends after `calmMs` of health, or three times that if one of its alerts is not yet clear for as long. */
 function canClose({ wellSince }: Incident, { status, now, wall }: Context): boolean {
   const isHealthyFor = (since: string | undefined, ms: number): boolean =>
     since !== undefined && now - instantOf(wall, since) >= ms;
@@ -177,7 +179,7 @@ function withDraft(
 /** Copies each ended outage into the incident, as status keeps only the last. Sets `wellSince` once all is healthy. */
 function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
   const { startTime = '', endTime, cause = '', node, atLeast } = status.outage ?? {};
-  // A host that answers late can move the start of an outage back.
+  // Replace the earlier copy of this outage. Its start may differ, because a host that answers late can move it back.
   const earlier = incident.outages.filter(
     (one) => startTime === '' || orderOf(wall, one.startTime) < orderOf(wall, startTime),
   );

@@ -105,7 +105,7 @@ function reportedLag(bytes: number, maxLagBytes: number): number {
   return bytes <= maxLagBytes ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
-/** Keeps a failed switchover until its rollback to `back` is done, and after that while it is still requested. */
+/** Keeps a failed switchover until the old primary (`back`) is restored, then while the spec or a drain asks for it. */
 function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
@@ -117,7 +117,7 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
 /** How long (ms) an operator's `accept-data-of` stays valid while a node is unreachable. */
 const acceptanceValidMs = 60_000;
 
-/** True if `accept-data-of` is being applied, or may be needed after a pause, a failed snapshot or a node's return. */
+/** True if `accept-data-of` must not expire yet: it is being applied, or waits for a pause, a snapshot or a node. */
 function mayNeedAcceptance({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
@@ -207,7 +207,7 @@ function unitStates(node: NodeFacts): NodeStatus['units'] {
   }));
 }
 
-/** Returns the nodes whose Redis the controller or the watchdog stops. Each stays listed until it answers again. */
+/** Lists the nodes whose Redis the controller or the watchdog stops, until it answers, so that it is started again. */
 function stoppedRedis(
   { nodes, status, spec }: Pick<GroupFacts, 'nodes' | 'status' | 'spec'>,
   planned: readonly Effect[],
@@ -224,6 +224,7 @@ function stoppedRedis(
     (action.kind === 'kill' && action.units.includes(spec.redis.unit));
   const begun = planned.flatMap((action) => (stopsRedis(action) && 'node' in action ? [action.node] : []));
   const byWatchdog = nodes.filter(isStoppedByWatchdog).map(({ name }) => name);
+  // This Redis still rejects the controller after a restart. Unlist it, so that no start follows its next stop.
   const givenUp = nodes.filter(turnsAwayAfterRestart).map(({ name }) => name);
   return [...new Set([...before, ...begun, ...byWatchdog])].filter((name) => !givenUp.includes(name)).sort();
 }

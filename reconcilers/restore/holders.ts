@@ -1,4 +1,4 @@
-/** Checks on the parties to a restore: its background job, and the "holders", the Redis processes that have its data. */
+/** Checks a restore's background job, and its "holder": the Redis process with the data to keep, old or restored. */
 import type { DataHolder, Restore } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -48,6 +48,7 @@ export const hasRecentTimeout = (group: GroupFacts): boolean =>
         observedMs(group, node.memory.hostUnreachableSince ?? group.now) <= maxBlockedMs),
   );
 
+/** True if the node has left the spec, or its Redis has long given no usable answer, not even LOADING or BUSY. */
 export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts): boolean {
   if (spec === undefined) return true;
   return (
@@ -68,6 +69,7 @@ export function holderOf(
     const hasExited = redis.state === 'refused' || redis.state === 'loading';
     return { node, state: hasExited || isLongGone(node, group) ? 'lost' : 'unknown' };
   }
+  // A promotion keeps the old ID as the previous one. Only the standby that loaded the backup may still be a replica.
   const hasData =
     replica === undefined
       ? [data.replicationId, data.previousReplicationId].includes(replicationId)

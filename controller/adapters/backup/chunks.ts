@@ -7,7 +7,6 @@ export async function* oneChunk(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
 }
 
-/** Passes a stream through unchanged, and calls `onChunk` with each chunk. */
 export async function* tapped(
   content: AsyncIterable<Buffer>,
   onChunk: (chunk: Buffer) => void,

@@ -2,7 +2,6 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { didYouMean } from '../../../crd/nearest-name.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/** Throws UnderstudyError when the group has no such node. */
 export function checkNode({ spec }: FailoverGroup, node: string): void {
   const names = spec.nodes.map(({ name }) => name);
   if (names.includes(node)) return;

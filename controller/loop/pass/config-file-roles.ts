@@ -88,10 +88,11 @@ class SavedAdmissions {
     const { found, isNew } = check;
     check.isNew = false;
     const admitting = typeof found === 'string' ? [] : found;
-    // Have the planner rewrite redis.conf, once per result. Other files may have edits that Redis has not loaded yet.
+    // Have the planner rewrite redis.conf with the users off, once per result. This check only reports other files, as
+    // ResyncGuardBypassed: overwriting them could destroy edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const pollsFast = guard.hidesSaves === true || admitting.length > 0;
-    // Without an ACL file the users are in redis.conf. The check is then due (0) only when a read of that has just begun.
+    // Without an ACL file the users are in redis.conf, so share its read: the check is due only if one has just begun.
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
     const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
     job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {

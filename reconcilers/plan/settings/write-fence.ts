@@ -37,7 +37,7 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
   return isReplaceable && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/** True if a standby could take over, so that the write fence is of use. Turns false before the last standby stops. */
+/** True if a standby could take over, so the write fence is of use. A node that is drained or about to stop cannot. */
 export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
   if (losesReplicaToResync({ nodes, spec }, primary)) return false;
   const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
@@ -55,6 +55,7 @@ export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'appl
   // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other settings.
   const isFenced = fence === 'fenced' || fence === 'closedAtStart';
   if (!isFenced || wantedFence(primary, primary, isReplaceable) !== fenceValues.off) return undefined;
+  // If a standby could take over, the fence may return in a moment, so `mayPass` postpones the CONFIG REWRITE.
   return { ...openToWrites(primary.name), ...(isReplaceable ? { mayPass: true } : {}) };
 }
 

@@ -7,7 +7,7 @@ export const cutOffFrom = (lines: readonly string[], peers: ReadonlyMap<string, 
     return reached === 'no' ? (peers.get(address) ?? []) : [];
   });
 
-/** Parses the output of the node script's `examine` (deploy/understudy-node). */
+/** Parses the output of deploy/node/examine.sh. `script` is our node script's version; `peers` names each HOST:PORT. */
 export function machineExam(
   lines: readonly string[],
   {

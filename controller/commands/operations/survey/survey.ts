@@ -174,7 +174,6 @@ export async function linksBetween(
   return (await Promise.all(byHost)).flat();
 }
 
-/** Measures the round-trip time from this machine to each host's Redis. */
 export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly MeasuredLink[]> {
   return Promise.all(
     hosts.map(async ({ name, address, redis }) => ({
