@@ -54,9 +54,9 @@ export type Effect =
       readonly to: string;
       /** The old primary's replication ID at the last probe. Another one means that its Redis has restarted. */
       readonly history?: string;
-      /** The new primary's `unexpected_error_replies` count that is harmless, because a full resync has followed. */
+      /** The new primary's `unexpected_error_replies` from before a full resync. With more, it has rejected a write. */
       readonly knownErrorReplies?: number;
-      /** The new primary's `evicted_keys` and `maxmemory` (if set) at the last probe. */
+      /** The new primary's `evicted_keys` and `maxmemory` (if set) at the last probe, to notice a change since. */
       readonly knownEvictedKeys?: number;
       readonly knownMaxMemoryBytes?: number;
       /** The new primary's `repl-backlog-size` until the old one has connected to it. */
@@ -239,7 +239,6 @@ export type Effect =
   /** accept: the group's password and the previous one both work. retire: only the group's. No action holds a password. */
   | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
 
-/** One step of a plan: a write of status, or an operation on a node. */
 export type Action = Recording | Effect;
 
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;

@@ -31,7 +31,7 @@ export interface Examination {
 const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
   severity === 'info' && condition !== 'FailoverReady' && traitsOf(reason).failsDoctor !== true;
 
-/** Sorts findings into the lists. One of `fromDoctor` replaces a finding of status with the same fault and subject. */
+/** Sorts findings into the lists. Doctor's more detailed ones replace those of status on the same fault and subject. */
 export function examination(
   findings: readonly ReportedFinding[],
   fromDoctor: readonly WithFix<ReportedFinding>[] = [],
@@ -79,22 +79,22 @@ export function examine(
   more: readonly Finding[] = [],
 ): Examination {
   const checks = [groupFindings, fenceQueryFindings, machineFindings, redisFindings, rewriteFindings];
-  const outdated = findings.filter((finding) => isOutdatedFailure(finding, examined));
+  const oldFenceFailures = findings.filter((finding) => isOutdatedFailure(finding, examined));
   const fromDoctor = [
     ...withLogs(findings, examined),
     ...checks.flatMap((check) => check(examined, findings)),
     ...more,
   ].map((one) => {
     const finding = withDefaults(one);
-    // Doctor's reason `fence` replaces `FenceFailing`, so it is as urgent, and either name acknowledges it.
+    // Doctor's newer query of a power fence replaces `FenceFailing`. It is as urgent, and either name acknowledges it.
     const superseded =
-      one.reason === 'fence' ? outdated.find(({ subject }) => subject === one.subject) : undefined;
+      one.reason === 'fence' ? oldFenceFailures.find(({ subject }) => subject === one.subject) : undefined;
     const acknowledged =
       superseded?.acknowledged === true ||
       isAcknowledged(examined.group.spec, { ...finding, reason: faultOf(one.reason) });
     return { ...finding, ...(superseded?.condition && { condition: superseded.condition }), acknowledged };
   });
   const safe = findings.map((finding) => withSafeRemedy(finding, examined));
-  const current = safe.filter((finding) => !outdated.includes(finding));
+  const current = safe.filter((finding) => !oldFenceFailures.includes(finding));
   return { ...examination(current, fromDoctor), findings: safe };
 }

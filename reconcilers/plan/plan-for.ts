@@ -56,12 +56,12 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...finalActions];
   if (lift === undefined) return { ...plan, actions };
-  // Only an urgent lift (`Plan.lift`) precedes the status write, which records that the config file is outdated.
+  // Status should first record that the lift outdates the config file. An urgent lift (`Plan.lift`) runs before that.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
 
-/** Whether the plan leaves open which node is the primary, although the controller is in charge. */
+/** Whether the controller is in charge, but the plan settles on no primary. Rival primaries may then be closed. */
 function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict, { actions }: Plan): boolean {
   if (settled || spec.paused || blocked?.reason === Reason.OtherFailoverAgent) return false;
   return !actions.some(({ kind }) => kind === 'promote' || kind === 'repoint');
@@ -103,6 +103,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
     ...(current === undefined ? separatePrimaries(group) : restoreGuards(group, nodeOf(group, current))),
     ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
+  // A stale primary has restarted without its newest data. A `remedy` tries to revive a Redis, such as by starting it.
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
     const plan = preserveAndResync(group, nodeOf(group, current), blocked);

@@ -197,6 +197,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
   const isWithChange =
     after.transition !== undefined || freshChanges(before, after).some((one) => one.outage);
   const isNews = before.outage?.endTime !== outage?.endTime || before.outage?.startTime !== outage?.startTime;
+  // A `relapsed` outage has not ended: its programs failed again, and have yet to show that they have recovered.
   const hasEnded = isNews && outage?.relapsed !== true;
   const ended = hasEnded && !isWithChange ? describeOutage(after) : undefined;
   if (ended === undefined || outage === undefined) return [];
@@ -206,6 +207,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
   const isOfPrimary = outage.writesStopTime !== undefined || last?.outage?.startTime === outage.startTime;
   const kind = isOfPrimary ? 'PrimaryChanged' : 'ProgramTrouble';
   const isOfSwitchover = last?.outage?.startTime === outage.startTime && !isIncident(last);
+  // The downtime of a restore is planned, as is that of a switchover's programs. It is no incident's recovery.
   const isIntended =
     outage.cause === Reason.RestoreInProgress || (isOfSwitchover && outage.writesStopTime === undefined);
   const notice = { kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended } as const;
@@ -259,6 +261,7 @@ function recountNotice(known: TransitionRecord, last: TransitionRecord): News | 
 function newSnapshots(before: Status, after: Status): Occurrence[] {
   const { preserved = [], lastTransition } = after;
   const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
+  // A new snapshot is pending until its comparison with the primary's data ends or times out. It is then `settled`.
   const settled = settledSnapshots(before, after);
   return preserved.flatMap((snapshot, index) => {
     const { node, path: at, bytes, comparison } = snapshot;
@@ -277,7 +280,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
     if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
     // Skip an old snapshot that is listed again only because its host now has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
-    // The event of its change of primary has already reported this copy.
+    // Skip a snapshot that is pending or known, or that the event of its change of primary has already reported.
     if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
     return [{ event }];
   });

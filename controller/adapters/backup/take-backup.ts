@@ -63,6 +63,7 @@ export async function takeBackup(options: BackupOptions): Promise<Backup> {
   const stream = await node.snapshot(undefined, signal);
   const { replicationId, offset } = stream;
   const memoryBytes = view.usedMemoryBytes;
+  // The programs are stopped for a one-part backup before a restore, so its verification skips the test load.
   const isUrgent = before !== undefined && !isFirstPart;
   const { summary, bytes, sha256 } = await upload(store, files.data, stream);
   say?.('reading it back to verify it');

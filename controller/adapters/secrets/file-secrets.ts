@@ -22,7 +22,7 @@ interface WatchedFile {
   readonly stop: () => void;
 }
 
-/** Reads secrets from files and environment variables, and watches the files for changes. */
+/** Reads secrets from files and environment variables, and watches the files. `masker` hides their values in output. */
 export class FileSecrets implements SecretsPort {
   readonly loginBackoffs: Map<string, object>;
   readonly #surroundings: SecretSurroundings;
@@ -57,19 +57,19 @@ export class FileSecrets implements SecretsPort {
   }
 
   version({ spec }: FailoverGroup): string {
-    const changes = connectionSecrets(spec).map(({ file }) =>
+    const changeCounts = connectionSecrets(spec).map(({ file }) =>
       file === undefined
         ? 0
         : (this.#watched.get(resolve(this.#surroundings.folder, file))?.secret.changes ?? 0),
     );
-    return changes.join(' ');
+    return changeCounts.join(' ');
   }
 
   onChange(listener: () => void): void {
     this.#listener = listener;
   }
 
-  /** Forgets all other groups, and stops watching the files that none of these names. */
+  /** Forgets the passwords of all groups but these, and stops watching the files that none of these groups uses. */
   keepOnly(groups: readonly FailoverGroup[]): void {
     const { folder, masker } = this.#surroundings;
     const sources = groups.flatMap(({ spec }) => secretSourcesIn(spec));
@@ -91,6 +91,7 @@ export class FileSecrets implements SecretsPort {
     this.keepOnly([]);
   }
 
+  /** Watches the file and returns its value. A password edited only in outer white space stays as Redis knows it. */
   #track(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
     const inUse = passwordOf && this.#passwords.recall(passwordOf, file)[0];
     const { secret } =

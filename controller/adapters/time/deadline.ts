@@ -15,7 +15,7 @@ export class Deadline {
     this.#extraMs = extraMs;
   }
 
-  /** Extends the deadline by stalls of this process in `race` or `onExpiry`. It then no longer limits when a call acts. */
+  /** Adds stalls of this process in `race` or `onExpiry` to the time. A call may then act after the original limit. */
   ignoreStalls(): this {
     this.#ignoresStalls = true;
     return this;

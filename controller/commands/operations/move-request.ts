@@ -52,7 +52,6 @@ export function whyInactive(document: GroupDocument, controllerRunning: boolean)
   };
 }
 
-/** Whether the node is primary, alive, and no change of primary is in progress. */
 export function isPrimaryAlready({ recorded, decision }: GroupView, node: string): boolean {
   const { current, analysis } = decision.verdict;
   return current === node && analysis?.verdict === 'alive' && recorded.transition === undefined;
@@ -77,7 +76,6 @@ function refusalIfUnreachable(situation: Situation, to: string): RequestRefusal 
   return { reason: Reason.CandidateUnreachable, message: `${to} ${redisProblem(redis)}.` };
 }
 
-/** The situation as it would be with the request stored. */
 export function withRequest(situation: Situation, { to, failbackEpoch }: MoveRequest): Situation {
   const failback = failbackEpoch === undefined ? {} : { failbackEpoch };
   return {
@@ -87,6 +85,7 @@ export function withRequest(situation: Situation, { to, failbackEpoch }: MoveReq
   };
 }
 
+/** Returns what blocks the move to `to`. A verdict that only waits for a snapshot or a catch-up is no refusal. */
 function plannersRefusal(situation: Situation, to: string): Finding | undefined {
   const { verdict, plan } = reconcile(situation);
   if (verdict.change?.to === to) return plan.blocked;

@@ -203,7 +203,6 @@ export class EndpointPublisher {
     this.#groups.delete(key);
   }
 
-  /** Resolves the nodes' host names again, and republishes every group. */
   async #resync(): Promise<void> {
     const specs = [...this.#groups.values()].map(({ endpoints }) => endpoints.spec);
     await this.#hosts.refresh(new Set(specs.flatMap(({ nodes }) => nodes.map(({ redis }) => redis.host))));

@@ -62,7 +62,7 @@ function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFac
   );
 }
 
-/** Returns the primary whose data a large restore has yet to back up. Later writes are added to that backup. */
+/** Returns the primary that a large restore has yet to back up. That backup reads later writes from the backlog. */
 function backupSource({ status }: GroupFacts): string | undefined {
   const open = status.restores?.open;
   return open !== undefined && open.before === undefined && isLarge(open.bytes)

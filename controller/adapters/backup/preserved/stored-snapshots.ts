@@ -36,7 +36,7 @@ const listIntervalMs = 30_000;
 const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
   `${basename(path)}_${bytes}_${replicationId}_${offset}`;
 
-/** Describes a snapshot by its label. A snapshot without a label is incomplete, and is never listed. */
+/** Parses the label of a snapshot, or of damaged files set aside. A snapshot without one counts as incomplete. */
 function parseLabel(folder: string, label: string): HostCopy | undefined {
   const [, setAside = '', size] = /^([\dT-]+Z-[a-z]+)_(\d+)$/.exec(label) ?? [];
   const files = { path: `${folder}/${setAside}`, epoch: 0, bytes: Number(size), offset: 0 };
@@ -159,7 +159,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (place === undefined) throw new Error('the spec no longer names its store');
     const store = await place.open();
     try {
-      // Judging a comparison needs the snapshot's replication ID and offset, which status does not have.
+      // List first: a comparison with the primary needs the snapshot's replication ID and offset, which status lacks.
       await this.#list(place, store);
       yield* await store.read(basename(path));
     } finally {

@@ -12,7 +12,6 @@ export interface CallResult {
   readonly reply: ScriptReply;
 }
 
-/** A shell's exit code for an unknown command. */
 const notFoundCode = 127;
 
 /** How often a host without `serveCommand` is checked again: `node install` may have been run since. */

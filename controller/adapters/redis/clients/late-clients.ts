@@ -35,7 +35,6 @@ export class LateClients {
   readonly until: number;
   /** True if another controller demoted the node, or it restarted as a replica. Then only refused writes cause kills. */
   readonly isInherited: boolean;
-  /** The times of the remaining sweeps. */
   #sweeps: readonly number[];
   #nextListAt = 0;
   #drops = 0;

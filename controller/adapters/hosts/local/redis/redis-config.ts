@@ -14,7 +14,7 @@ export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleA
   return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
 }
 
-/** Lists what CONFIG REWRITE has left behind in redis.conf. Without a path, takes it from the unit's command. */
+/** Lists side effects of CONFIG REWRITE (see `leftoverKinds`) in the file `named`, or else the one in the command. */
 export async function configLeftovers(named?: string, unit?: RedisUnit): Promise<Leftover[] | undefined> {
   const file =
     named ??
@@ -43,7 +43,7 @@ export async function runReader(name: string, file: string, unit?: RedisUnit): P
   }
 }
 
-/** Converts the command line's options to config lines, as Redis does. Adds `#unread` if they are not fully known. */
+/** Converts the command's options to config lines, as Redis does. `#unread` tells the parser that some are unknown. */
 function optionsOf(file: string, command: readonly string[]): string {
   const isKnown = command[1] === file && !command.some((word) => word.includes('$'));
   const args = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));

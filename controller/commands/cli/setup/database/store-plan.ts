@@ -23,7 +23,7 @@ export interface StorePlan {
   /** Where the group is stored while the nodes are being installed, and after the setup. */
   readonly during: ServiceGroup;
   readonly after: ServiceGroup;
-  /** Plans the steps that move the group to its target store and start its controllers. */
+  /** Plans to move the group to its store and start its controllers. `earlier` says what the preceding steps change. */
   services(earlier: { readonly hasNewSecrets: boolean; readonly hasNewRecord: boolean }): Promise<Change[]>;
   /** Waits until all of the group's controllers run. */
   settle(): Promise<void>;
