@@ -59,7 +59,7 @@ interface RefusedConfig extends Attempts {
 
 /** A config file that could not be updated. `count` and `at`: the write attempts since, and the time (ms) of the last. */
 export interface Unwritable extends Attempts {
-  /** The error of Redis when it could not write its config file, or the line of the included file. */
+  /** Redis's error from writing its config file, or the line of `includedFile` that gives it another role. */
   readonly message: string;
   readonly errno?: string;
   readonly includedFile?: string;
@@ -78,7 +78,7 @@ interface KeptCopy {
   readonly at: number;
 }
 
-/** A primary's replication offset at one probe, and how fast it grew. */
+/** A primary's replication offset at one probe, how fast it grew, and the sample before this one (`earlier`). */
 export interface Pace {
   readonly replicationId: string;
   readonly offset: number;
@@ -345,7 +345,7 @@ interface FencingMemory {
   /** The length (s) of the lease that a probe last sent to its watchdog. */
   readonly leaseSent?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;
-  /** For a primary that refuses writes alone: when (ms) it last had no acknowledgement. Cleared after a while. */
+  /** When (ms) it was last without acknowledgements under a write fence. Once lifted, that stays off for a while. */
   readonly quietAt?: number | undefined;
   readonly replicaContact?: ReplicaContact | undefined;
   readonly reception?: Reception | undefined;
@@ -375,7 +375,7 @@ export interface Repetition {
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
-  /** The record of a change of primary was sent, and no later write has settled whether it arrived. */
+  /** A transition may have reached the store. Until a status write succeeds, lifting a write fence waits for one. */
   readonly isChangeInDoubt?: true;
   /** The lineage of replication IDs. It goes into status with the next write. */
   readonly ledger?: Ledger;

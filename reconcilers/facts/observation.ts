@@ -39,9 +39,9 @@ export interface RedisData extends Pick<Server, 'loaded' | 'tookOver'>, ClientVi
   readonly ip?: string;
   /** The server itself has another address than `ip`. */
   readonly isBehindProxy?: boolean;
-  /** A pod that no controller has set up has announced itself here. */
+  /** A pod that no controller has set up subscribes to `__understudy__:unlisted` here. `spec.nodes` may lack it. */
   readonly hasUnlistedPod?: boolean;
-  /** A hook has announced that Redis is about to stop. With host access, `HostView.leaving` reports that instead. */
+  /** Its pod's stop hook signals that it is about to stop (`StopSign`). Nodes with a host use `HostView.leaving`. */
   readonly isStopping?: boolean;
   /** The server and its version, such as 'Redis 7.0.15'. */
   readonly version?: string;
@@ -180,7 +180,6 @@ export interface ReplicaView extends RedisData {
   readonly chained?: readonly AttachedReplica[];
 }
 
-/** The observation of a usable Redis, whatever its role. */
 export type ServerView = PrimaryView | ReplicaView;
 
 export const addressOf = ({ of }: ReplicaView): string => `${of.host}:${of.port}`;
@@ -355,7 +354,7 @@ export type HostView =
       readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
-      /** The role of its Redis at the next start, and since which epoch. Absent: the host lacks `assignStandby`. */
+      /** The role of its Redis at the next start, and since which epoch. Absent: this host cannot be given a role. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** The host's log of Redis's starts, stops and promotions. Absent: it keeps none. */
       readonly journal?: Journal;
@@ -391,7 +390,6 @@ export const withoutLeftovers = (unit: UnitView): UnitView =>
 export const isBehindGate = ({ state, gate }: UnitView): boolean =>
   (gate === 'closed' || gate === 'waiting') && state !== 'stopped' && state !== 'failed';
 
-/** A disk that holds preserved snapshots of one node. */
 export type SnapshotDisk = Pick<
   Extract<HostView, { state: 'answers' }>,
   'freeDiskBytes' | 'copies' | 'unlistedCopies' | 'copying'

@@ -4,7 +4,7 @@ import { hasWrongPin, needsName, sharedIp } from '../facts/replication/node-addr
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { couldReconnect } from './stalled-links.ts';
 
-/** Points ("pins") the replicas of a primary that has a host name at an IP address that works, so they need no DNS. */
+/** Gives replicas an IP address (a "pin") for their primary's host name, because Redis blocks during a DNS lookup. */
 export function pinLinks(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[] {
   if (primary.primary?.ip === undefined) return [];
   return group.nodes.flatMap((node) => {

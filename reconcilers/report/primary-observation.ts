@@ -56,7 +56,7 @@ const maxIntervalMs = 3_600_000;
 /** True if the primary's position alone justifies a status write. It does only while no replica is in sync. */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
-  // An API server with an older CRD drops the field, so without this check it would be written with every probe.
+  // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;

@@ -99,10 +99,11 @@ export function withRequestedRestore(group: GroupFacts): Status {
     return withOutcome(status, 'restores', restores);
   }
   const lastAt = Date.parse(known?.last?.request ?? '');
-  // A wrong clock may have dated the last request far ahead.
+  // Ignore a request that is no newer than the last one, unless a wrong clock has dated that one far ahead.
   const isOlder = at <= lastAt && !hasExpired(lastAt, group);
   if (hasExpired(at, group) || isOlder || isAnswered(known, request)) return status;
   const choice = placement(group, node);
+  // Do not refuse yet if a node has only just timed out, since it may answer again. A later pass decides.
   if ('kind' in choice && hasRecentTimeout(group)) return status;
   const time = stamp(wall, now);
   if ('kind' in choice)
@@ -111,6 +112,7 @@ export function withRequestedRestore(group: GroupFacts): Status {
     request,
     ...(backup === undefined ? {} : { backup }),
     ...(directory === undefined ? {} : { directory }),
+    // A `supplier` is a CLI command that reads and writes the backups, because the controller cannot reach them.
     ...(supplier === undefined ? {} : { supplied: true, wantsAhead: true }),
     ...choice,
     startTime: time,

@@ -2,8 +2,9 @@
 import type { RestoreResult, Restores } from '../../crd/requests/restore-request.ts';
 
 /**
- * True if the request got as far as starting a restore. False if it was refused at once or named no known backup, and for an
- * undo that ended in the Prepare step, which may be repeated.
+ * True if the request began a restore. Its result has no `primary` if it was refused at once, and no `backup` if it
+ * was an undo that ended before it found its backup. `Refused` with `inStore` means that the Prepare step rejected the
+ * request, as when it names an unknown backup. These requests changed nothing, so `--undo` ignores them.
  */
 const wasBegun = ({ primary, backup, failure }: RestoreResult): boolean =>
   primary !== undefined && backup !== undefined && !(failure?.kind === 'Refused' && failure.inStore === true);

@@ -7,7 +7,7 @@ const requestSchema = z.looseObject({
   added: z.array(z.string()),
   /** Entries of the group's file that commands replaced or withdrew. */
   hidden: z.array(z.string()),
-  /** Of two copies, the higher revision counts. A withdrawn request stays on record, so no old copy revives it. */
+  /** About when (ms) it last changed. The newest copy counts. A withdrawal is kept, so no old copy revives it. */
   revision: z.number(),
 });
 
@@ -34,7 +34,7 @@ const entriesInFile = (group: FailoverGroup, name: string): string[] =>
 const without = (entries: readonly string[], others: readonly string[]): string[] =>
   entries.filter((entry) => !others.includes(entry));
 
-/** Adapts to an edited file: forgets hidden entries that are gone. Except in a list, a new value cancels the request. */
+/** Forgets hidden entries that have left the file. A new value there cancels a request, except a hold or a drain. */
 export function rebase(overlay: Overlay, group: FailoverGroup): Overlay {
   const entries = Object.entries(overlay).map(([name, request]) => {
     const present = entriesInFile(group, name);
@@ -56,7 +56,7 @@ export function applyOverlay(overlay: Overlay, group: FailoverGroup): FailoverGr
   return { ...group, metadata: { ...group.metadata, annotations } };
 }
 
-/** Returns the overlay, changed so that the annotation `name` has this value once it is applied. */
+/** Returns an overlay that gives the annotation this value. An entry stays in `added` even if the file now has it. */
 export function withValue(
   overlay: Overlay,
   group: FailoverGroup,
@@ -72,7 +72,7 @@ export function withValue(
   return { ...overlay, [name]: request };
 }
 
-/** A withdrawn request outside understudy.dev/ is forgotten after an hour: each has a new name, so they would pile up. */
+/** Withdrawn requests outside understudy.dev/, such as tasks, expire in an hour: their unique names would pile up. */
 function isExpired([name, { added, hidden, revision }]: [string, Overlay[string]]): boolean {
   const isWithdrawn = added.length + hidden.length === 0;
   return isWithdrawn && !name.startsWith('understudy.dev/') && Date.now() - revision > 3_600_000;

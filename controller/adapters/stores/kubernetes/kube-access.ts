@@ -18,7 +18,6 @@ export interface ApiCall {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean>>;
   readonly body?: unknown;
-  /** The Content-Type of a PATCH. */
   readonly patch?: (typeof PatchType)[keyof typeof PatchType];
   /** The Accept header. Absent: plain JSON. */
   readonly accept?: string;

@@ -37,7 +37,6 @@ export async function holdCommand(access: GroupAccess, options: HoldOptions): Pr
   return (isStopped ? done : timedOut)(text, { unit, held: true, ...until });
 }
 
-/** Lets the controller start a held unit again. */
 export async function releaseCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
   let wasHeld = false;
   const held = parseHolds(access.group.metadata.annotations?.[holdAnnotation] ?? '').names.map(

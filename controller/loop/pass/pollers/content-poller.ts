@@ -14,7 +14,7 @@ export interface Pair {
   readonly primaryRunId: string;
   /** The replica's replication ID and, unless it is promoted, its offset. A change of any field starts a new comparison. */
   readonly position: string;
-  /** Both are primaries by now. No keys are read: the result only says whether `primary` had a write since its start. */
+  /** The replica is a primary by now, so no keys are compared. See `promotedPair` for what is checked instead. */
   readonly isPromoted?: boolean;
 }
 
@@ -90,8 +90,8 @@ function changesOf(node: string, seen: Observation): number | undefined {
 }
 
 /**
- * True if a node's comparison must be cancelled and forgotten. If this probe shows no pair, as when a node missed it, only
- * `different` is kept: a failure may only mean that a node was unreachable. A failure is also retried after a reconnect.
+ * True if a node's comparison must be dropped. Without a pair, as when a node misses a probe, only `different` is kept.
+ * A failure may only mean that a node was unreachable, so it is also retried after a reconnect, which replaces `nodes`.
  */
 function isOutdated(
   comparison: Comparison | undefined,
@@ -124,10 +124,10 @@ export function pairOf(
     const endpoint = nodes.get(other.name)?.endpoint;
     return endpoint?.host === redis.of.host && endpoint.port === redis.of.port;
   });
-  // A previous primary's pod starts as a replica of itself.
+  // A previous primary's pod starts as a replica of itself, so compare it with the group's only primary.
   const source = upstream?.name === name ? onlyPrimary(seen) : upstream;
   if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
-  // A new, empty replica has nothing to compare. One that was emptied by its primary has.
+  // An empty replica whose link was never up is new. If the link was up, its primary emptied it, so it is compared.
   if (redis.keys === 0 && redis.linkDownSeconds === undefined) return undefined;
   if (compare(ledger, redis, source.redis).kind !== 'unknown') return undefined;
   return {
@@ -144,7 +144,10 @@ function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
   return second === undefined ? only : undefined;
 }
 
-/** Pairs a promoted replica with a primary restarted from an AOF: with no previous replication ID, offsets prove nothing. */
+/**
+ * Pairs a promoted replica with a primary that restarted from an AOF, whose offset does not show if it has had writes.
+ * The job asks it that. If only the promoted node has had writes, it stays primary. If both have, an operator chooses.
+ */
 function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: PairContext): Pair | undefined {
   if (own.previousReplicationId === undefined) return undefined;
   for (const { name: primary, redis } of seen.nodes) {

@@ -9,7 +9,7 @@ export const loginPauses = {
   healthy: 300,
   /** A renewed certificate shows only in a new handshake. */
   expiring: 60,
-  /** A rejected attempt raises the finding `ConnectionsRejected`. The next comes before that ends, so it does not flap. */
+  /** A rejected attempt raises the finding `ConnectionsRejected` for 30 s. Retry sooner, or the finding would flap. */
   failing: 20,
   /** Each attempt leaves lines in the host's log. */
   failingSsh: 60,
@@ -88,7 +88,7 @@ export class LoginPoller {
     return failedLogins === undefined ? {} : { failedLogins };
   }
 
-  /** Returns the login's state. A reconnect since the last attempt counts as a success, once a probe has used it. */
+  /** Returns the login's state. If a connection was lost and a later probe is answered, a new login has succeeded. */
   #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
     const attempts = this.#attempts.get(login) ?? this.#shareAttempts(login);
     const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;
