@@ -6,7 +6,7 @@ import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 
-/** True if the pass from `before` to `after` begins a non-urgent switchover, or a drill or rollout that leads to one. */
+/** True if `after` begins a drill, rollout or non-urgent switchover. The pass then reads ACL users and replans. */
 export function beginsDeferrableMove(before: Status, after: Status): boolean {
   const opens = (of: (status: Status) => object | undefined): boolean =>
     of(before) === undefined && of(after) !== undefined;

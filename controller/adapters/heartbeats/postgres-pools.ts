@@ -105,7 +105,7 @@ export class PostgresPools {
       idleTimeoutMillis: 60_000,
       allowExitOnIdle: true,
     });
-    // Losing an idle connection is harmless: the next query opens another.
+    // Losing an idle connection is harmless: the pool is discarded, and the next query opens another.
     pool.on('error', onLost);
     // A running query reports a lost connection itself, but an error event without a listener would crash the process.
     pool.on('connect', (opened) => void opened.on('error', () => undefined));
@@ -150,7 +150,7 @@ function parseHeartbeatRow(row: readonly unknown[] | undefined): Reply<Liveness>
 const maxErrorLength = 200;
 const oneLine = (text: string): string => remoteText(text).slice(0, maxErrorLength);
 
-/** `hindrance` says why a program's heartbeats cannot show up on this server. */
+/** `hindrance` says why new heartbeats cannot show up on this server. An old one then does not prove a hang. */
 type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
 /** A standby that has had changes to replay for this long (s) is stalled. */

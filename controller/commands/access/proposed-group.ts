@@ -77,7 +77,7 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
     (await import('./database/document-checks.ts')).checkPortable(group, file);
 }
 
-/** Adds to the proposed group the requests and edits of commands that would still apply. Throws UnderstudyError. */
+/** The proposed group as if stored, with the requests and CLI edits that would survive. Throws UnderstudyError. */
 export async function asIfStored(
   choice: GroupChoice,
   access: GroupAccess,
@@ -111,7 +111,7 @@ async function withManagedFields(choice: GroupChoice, group: FailoverGroup): Pro
   return { ...group, metadata };
 }
 
-/** The group after a cluster applies the manifest. An omitted field is removed only if an earlier manifest has set it. */
+/** The group once Kubernetes applies it. An omitted annotation or `paused` stays, unless a manifest had set it. */
 export function asIfApplied(
   live: FailoverGroup,
   { group, written }: Omit<ProposedGroup, 'file'>,

@@ -7,7 +7,6 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type GitSource, transportOf } from './git-options.ts';
 import { runTool, type ToolOptions } from './run-tool.ts';
 
-/** What one call of git needs beyond the repository. */
 export interface GitSetup extends Pick<ToolOptions, 'sent' | 'signal' | 'idleMs'> {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
@@ -55,7 +54,7 @@ export class Credentials {
       const { origin, username } = new URL(this.#source.git);
       await this.#write('login', `${username === '' ? 'username=git\n' : ''}password=${token}`);
       sent.push(token, `${username || 'git'}:${token}`);
-      // For this server only, so that a redirect does not get the token.
+      // For this server only, so that a redirect does not get the token. `#` hides the argument that git appends.
       config.push(`credential.${origin}.helper=!cat login #`);
     }
     const env = { GIT_SSH_COMMAND: commandLine(['ssh', ...ssh.flatMap((option) => ['-o', option])]) };

@@ -144,7 +144,7 @@ export async function repoint(
     ...(options.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
     ...(options.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
     () => node.redis.follow(to.endpoint),
-    // As a second primary, the node was made to refuse writes. That setting must not outlast its next promotion.
+    // `closed`: as a second primary, the node was made to refuse writes. That must end before its next promotion.
     ...(options.closed === true ? [() => node.redis.setConfig(fenceOff)] : []),
     ...(options.wasPrimary ? [() => releaseClients(node)] : []),
   ]);
@@ -214,7 +214,7 @@ export function applyConfig(
     () => redis.claim(epoch),
     ...(options.replicationLogin ? [() => redis.setReplicationLogin()] : []),
     () => setEach(node, options.settings),
-    // `mayPass`: the setting may change again in a moment, so it is saved only once it has lasted.
+    // A setting that may soon change again (`mayPass`) is saved only once it has lasted. A transient one never is.
     ...(options.mayPass === true || options.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
 }

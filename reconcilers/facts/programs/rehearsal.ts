@@ -28,14 +28,14 @@ export interface RehearsalMemory {
   readonly problem?: string | undefined;
 }
 
-/** The version of its `sameFiles` that a warm program has loaded, or would load if it started now. */
+/** The version (joined hashes) of `sameFiles` that a warm program has loaded, or would load if it started now. */
 export interface LoadedCode {
   readonly files: string;
   /** Since when (ms) it has had that version. */
   readonly since: number;
   /** The process that has loaded it; undefined: none runs. */
   readonly instance?: string;
-  /** The files have not been hashed since that process began. */
+  /** The files have not been hashed since that process began, so it may have loaded a newer version. */
   readonly isUnconfirmed?: true;
 }
 

@@ -7,11 +7,12 @@ const canCarryMark = ({ data, host, spec }: NodeFacts): boolean =>
   data?.guard?.canCarryMark === true &&
   (spec?.ssh === undefined || (host.state === 'answers' && host.keepsMark === true));
 
-/** Returns the ID that all nodes carry, if status has none and some count as foreign only because their address changed. */
+/** Returns the ID that all nodes carry, if the group seems to have lost its status and moved to other addresses. */
 export function markOfMovedNodes({
   status,
   nodes,
 }: Pick<GroupFacts, 'status' | 'nodes'>): string | undefined {
+  // The mark also has a hash of the node's address. A server at another one is foreign: `silent`, but with its ID.
   if (status.groupId !== undefined || !nodes.some(({ redis }) => 'isForeign' in redis)) return undefined;
   const ids = nodes.map(({ redis, data }) => (redis.state === 'silent' ? redis : data?.guard)?.groupId);
   return new Set(ids).size === 1 ? ids[0] : undefined;
@@ -20,7 +21,7 @@ export function markOfMovedNodes({
 /** Returns the `status.groupId` to record, if there is none yet: the ID that the servers carry, or else a new one. */
 export function groupIdOnRecord({ status, nodes, overrides }: GroupFacts): Pick<Status, 'groupId'> {
   const movedId = markOfMovedNodes({ status, nodes });
-  // Require an operator's consent or one node at its old address, because clones of a group look like a moved group.
+  // A clone looks like a moved group. So require the `accept-mark` annotation, or one node at its old address.
   if (movedId !== undefined && (overrides.acceptedMark === movedId || nodes.some(({ data }) => data)))
     return { groupId: movedId };
   const primary = nodes.find(({ name }) => name === status.currentPrimary);

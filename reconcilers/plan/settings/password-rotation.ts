@@ -14,7 +14,7 @@ import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 
 const stepTimeoutMs = 20_000;
 
-/** Returns the node's reply to the current step, if this controller has seen one. Sending the command again is harmless. */
+/** Returns the node's reply to the current step. It is only in memory: a new controller harmlessly asks again. */
 function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: NewPassword) {
   return reply?.hash === hash && reply.isAccepted === (step === 'Adding') ? reply : undefined;
 }
@@ -84,6 +84,8 @@ export function newPasswordActions({ nodes, status: { newPassword: known } }: Gr
 
 type Nodes = readonly NodeFacts[];
 
+// `data.password` says which passwords a Redis accepts: only the old one (`former`), the old and the new one (`both`),
+// the new one and others that the controller never had (`accepted`), or only the new one (`only`).
 const nodesOnOldPassword = (nodes: Nodes): NodeFacts[] =>
   nodes.filter(({ data }) => data?.password === 'former');
 
@@ -150,12 +152,12 @@ export function rotationActions(group: GroupFacts): Effect[] {
   // First every reachable node accepts both passwords. Then redis-config.ts updates `masterauth`.
   if (outdatedNodes.length > 0) return outdatedNodes.map(rotate('accept'));
   if (isOldPasswordGone(nodes)) return disconnects(group);
-  // Revoke the old password once all nodes have got that far, and `keepFormerSeconds` has passed (`formerUntil`).
+  // Revoke the old password once every `masterauth` is new, and `keepFormerSeconds` has passed since (`formerUntil`).
   if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
   return mayStart(group, 'revokePassword') ? nodes.filter(hasExtraPassword).map(rotate('retire')) : [];
 }
 
-/** Whether replicas may log in with the present password, because their primary accepts it. */
+/** Whether the replicas' `masterauth` may change to the new password: no reachable node still refuses it. */
 export function mayUpdateLogin(nodes: Nodes, { primary }: NodeFacts): boolean {
   return primary !== undefined && nodesOnOldPassword(nodes).length === 0;
 }

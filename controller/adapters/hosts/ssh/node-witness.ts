@@ -13,7 +13,6 @@ import type { Unreached } from './transport/ssh-login.ts';
 
 export interface WitnessOptions {
   readonly script: NodeScript;
-  /** Name of the group, under which the host stores the group's state. */
   readonly group: string;
   readonly units: readonly string[];
   readonly redisUnit: string;
@@ -40,9 +39,9 @@ export class NodeWitness {
   readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #clock = new NodeClock();
-  /** Whether the watchdog can activate the write fence, as of the last probe. Older scripts refuse `holdsFence`. */
+  /** Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays that. */
   #wakesFence = false;
-  /** Each controller arms once, since the options hash hides a changed password. That does not restart the watchdog. */
+  /** Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
   /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
@@ -98,7 +97,7 @@ export class NodeWitness {
     const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
     if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
       const isArmed = await this.#armWithin(deadline, renewal, command);
-      // This probe predates the arming. If the options changed, drop the fields that promise a fast fence or kill.
+      // This probe predates the arming. If the options changed, omit these fields, so the planner assumes the worst.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.optionsHash === command.optionsHash ? lease : slowest;
       return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
@@ -132,7 +131,7 @@ export class NodeWitness {
     this.#wakesFence = false;
     const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const pending = this.#commands.ask(call, deadline);
-    // The race only keeps the deadline counting. The call is awaited even after that, since a slow host gets extra time.
+    // The race only lets the deadline notice stalls of this process. A slow host gets extra time, so wait beyond it.
     const asked = (await deadline.race(pending, undefined)) ?? (await pending);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;

@@ -33,8 +33,8 @@ export class ConnectionPools {
   }
 
   /**
-   * Abandons the connections that a request used, unless that was done already. Other requests on them may still finish.
-   * New connections read the file of the cluster's certificate authority again.
+   * Abandons the present connections. A failed request passes the `givenUp` that it began with, so that it spares newer
+   * ones. Running requests may still finish. New connections read the cluster's CA file again.
    */
   giveUp(signal = this.givenUp): void {
     const previous = this.#givenUp;

@@ -38,7 +38,7 @@ export class PostgresStore implements StorePort {
   #names: readonly string[] = [];
   #specs: readonly Row[] = [];
   #unsubscribe: (() => void) | undefined;
-  /** The group whose own status write is in progress. */
+  /** The group whose status this store is writing, so that its own write is not reported to `onChange`. */
   #writingGroup: string | undefined;
 
   constructor(mirror: Mirror, scope?: LeaderScope) {

@@ -1,3 +1,4 @@
+/** Helps to prove from the AOFs that a restarted primary lost no write. Offsets cannot: its replication ID is new. */
 import type { Observation, RedisView, ServerView } from '../../../../reconcilers/facts/observation.ts';
 import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
 
@@ -19,7 +20,7 @@ const hasStableAof = (redis: RedisView | undefined): redis is ServerWithAof =>
 /** Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same offset. */
 export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
-  /** A wall-clock time before this probe read its sizes. An AOF whose base file is newer may have been rewritten since. */
+  /** A wall-clock time before this probe read its sizes. They are useless if the AOF was rewritten after that time. */
   #previousProbeAt = 0;
   #previousTick = 0;
 
@@ -36,7 +37,7 @@ export class InSyncProbes {
     }
   }
 
-  /** Returns what `hasSameAppends` needs to prove that a restarted primary lost no write. Undefined if it is not known. */
+  /** Returns the sizes from which `hasSameAppends` compares the two AOFs. If undefined, the caller compares keys. */
   since(pair: { replica: string; primary: string }, { nodes }: Observation): SinceInSync | undefined {
     const probe = this.#probes.get(pair.replica);
     const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;
