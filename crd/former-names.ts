@@ -30,7 +30,6 @@ export function withoutFormerNames(stored: unknown): unknown {
   return mapNames(stored, (name) => (hasFormer && formerNames.has(name) ? [] : [renamed[name] ?? name]));
 }
 
-/** Status as it is stored and printed: with both names of every renamed field. */
 export function withFormerNames<Stored>(status: Stored): WithFormerNames<Stored> {
   const both = mapNames(status, (name) => {
     const former = formerNames.get(name);

@@ -51,8 +51,8 @@ const latestFirst =
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
 /**
- * A restart or demotion ends a primary's replication ID. Returns the last observation under each ended ID of the node,
- * latest first, to count lost writes. An ID is included only if status still names it as the primary's, or `isUnrecorded`.
+ * Returns the node's last observation under each replication ID that a restart or demotion has ended, latest first.
+ * Lost writes are counted from these. It omits an ID that status has moved on from, unless the observation is newer.
  */
 export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
   const { status } = group;
@@ -62,8 +62,9 @@ export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
     .sort(latestFirst(group));
 }
 
-/** Like `endedHistories`, but for data seen only on the node's replicas. Skips IDs that began with a lossy restart. */
+/** Like `endedHistories`, but returns what the node's replicas held, in case no probe saw the node before a restart. */
 export function heldByReplicas(group: GroupRecords, name: string): LastSeen[] {
+  // Skip a replication ID that itself began with a restart in which data was lost.
   return ledgerOf(group)
     .filter(({ restart }) => (restart?.lostBytes ?? 0) === 0)
     .flatMap(({ node, lastOnReplica: held }) => (node === name && held !== undefined ? [held] : []))
@@ -81,9 +82,9 @@ export const pastOf = (group: GroupFacts): Past => ({
 });
 
 /**
- * Updates the last observation of a primary. Its `refusesAlone` says that the node will refuse writes if isolated, and is
- * withdrawn when the write fence can no longer be confirmed. The observation is dropped once the node has synced from
- * another primary, unless status still names the node as the primary: a manual promotion is compared with it.
+ * Updates the last observation of a primary. Its `refusesAlone` tells a later failover that the node will refuse writes
+ * if isolated, and is withdrawn once the write fence is in doubt. The observation is dropped when the node has synced
+ * from another primary. It stays while status names the node as primary, to compare a manual promotion against.
  */
 export function lastSeenNow(
   { status, now, wall, nodes }: Pick<GroupFacts, 'status' | 'now' | 'wall' | 'nodes'>,
@@ -120,8 +121,9 @@ export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memo
   );
 }
 
-/** Whether the watchdog would wake a dormant fence. A partition may begin mid-probe, so a host's first miss is excused. */
+/** Whether the watchdog would activate a dormant write fence if the node were cut off. */
 function wouldWakeFence({ host, memory }: NodeFacts): boolean {
+  // A partition may begin during a probe. So the first time that the host does not answer, the last result stands.
   if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
   // safeguard: fence-waker
   return host.lease?.wakesFence === true;

@@ -2,7 +2,7 @@ import type { GroupFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/** How long (ms) a pod's "I am not listed" announcement lasts. Listed pods send it too, until they get a resync guard. */
+/** A pod without a resync guard announces itself by a SUBSCRIBE on another pod, which ends within this time (ms). */
 const announcementMs = 20_000;
 
 /** Reports a node whose address leads to a foreign Redis, and a pod that is missing from spec.nodes. */
@@ -18,6 +18,7 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
           ? `${name} carries a mark that was made for another address, so the controller leaves it alone for now.`
           : `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
       });
+  // A listed pod also announces itself until it is set up. So wait until every replica has been in sync for that long.
   const isSettled =
     nodes.every(
       ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,

@@ -22,8 +22,8 @@ export function chooseSuccessor(
     else refused.push({ node, finding });
   }
   const refusals = refused.map(({ finding }) => finding);
-  // If a node was refused because it may lack recent writes, also drop those behind it, unless `accept-data-of` names them.
-  // Their own link time can mislead: after a long script, Redis says that its link was lost just now.
+  // A node that is behind one refused as possibly stale is stale too, so drop it unless `accept-data-of` names it.
+  // It may have passed only because, after a long script, Redis reports that its replication link was lost just now.
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
   const upToDate = allowed.filter(
     (node) =>

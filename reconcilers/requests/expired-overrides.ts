@@ -34,7 +34,7 @@ export function withoutExpired(situation: Situation): Situation {
   return { ...situation, overrides, status: isGone ? { ...status, expiredOverrides: expired } : status };
 }
 
-/** True if the node came back empty after its data was accepted. Nobody agreed to that (test seed 400276). */
+/** True if the node is empty now, but had keys. The operator accepted those, not an empty Redis (test seed 400276). */
 function isDataGone({ memory, observation }: Situation, node: string): boolean {
   const redis = observation.nodes.find(({ name }) => name === node)?.redis;
   return memory.nodes[node]?.hadKeys === true && redis?.state === 'answers' && redis.keys === 0;
@@ -54,7 +54,7 @@ export function expiredOverrides(
   { asksForData, isAtWork }: AcceptanceNeed,
 ): string[] {
   const { conditions = [], expiredOverrides: before = [], currentPrimary, transition } = status;
-  // A primary that returns with its last writes makes it needless to give them up, even if only its replicas reach it.
+  // Once the primary is back with its last writes, they need not be given up, even if only its replicas reach it.
   const isHeardByReplicas = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
   const isPrimaryBack = (isTrue(status, 'PrimaryAvailable') || isHeardByReplicas) && transition === undefined;
   // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (test seed 330163).
@@ -74,7 +74,7 @@ export function expiredOverrides(
   return expired;
 }
 
-/** Lists timed holds and drains that have ended. Their annotations may stay for years, and a clock may be set back. */
+/** Lists ended holds and drains for status. Their annotations may stay, and a clock set back must not revive them. */
 export function endedCommands({
   overrides: { holds = [], drains = [] },
   spec,

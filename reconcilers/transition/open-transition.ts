@@ -19,12 +19,13 @@ export function isUnderWay(group: GroupFacts, change: Change): boolean {
   // A change from another node is another change, even if it has the same target.
   const isSame =
     open?.to === change.to && open.kind === change.kind && (open.from ?? open.to) === change.from;
-  // Under an epoch that the nodes refuse, the change would wait until this process ends.
+  // The nodes refuse commands under an epoch older than theirs. The change then needs a new one, or it stays stuck.
   const isRefused = highestEpoch(group) > epochOf(status);
+  // A new `accept-data-of` also needs a new epoch, so that it expires with this change and cannot allow a later one.
   return isSame && group.progress !== undefined && !isRefused && !isJustAccepted(group, change);
 }
 
-/** True if `accept-data-of` names the target in the transition's epoch. The change is then stored again, in a new epoch. */
+/** True if the operator ran `accept-data-of` for the target since the transition got its current epoch. */
 function isJustAccepted(
   { overrides, status }: Pick<GroupFacts, 'overrides' | 'status'>,
   change: Change,
@@ -37,9 +38,10 @@ function isJustAccepted(
 export function openTransition(group: GroupFacts, change: Change, firstStep: TransitionStep): Transition {
   const { status, now, wall } = group;
   const earlier = status.transition;
+  // `open` is set if the same move is only being stored again. It then keeps what was recorded when it began.
   const open = earlier?.to === change.to && earlier.from === change.from ? earlier : undefined;
   const old = nodeOf(group, change.from);
-  // If the primary came back without its data, the loss is counted from its position before the restart.
+  // Lost writes are counted from the old primary's last position. If it has restarted, take the one from before that.
   const restarted = change.how === 'promote' && old.primary !== undefined;
   const last =
     change.kind === 'Failover' && change.from !== change.to ? lastSeenAtDemotion(old) : old.memory.lastSeen;
@@ -69,7 +71,7 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
   };
 }
 
-/** Flags a mere re-promotion of the recorded primary, which restarted as a replica. `from` was never seen as primary. */
+/** Sets `isRestart` if the recorded primary only restarted as a replica of `from`, which was never seen as primary. */
 function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'isRestart'> {
   const { transition: open, currentPrimary, primaryReplicationId } = group.status;
   if (open?.to === to) return open.isRestart === true && open.from === from ? { isRestart: true } : {};
@@ -101,7 +103,7 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
   return 'StartUnits';
 }
 
-/** Returns status with a new epoch if another controller process began the open transition, or else undefined. */
+/** Returns status with a new epoch if another process began the transition (no `progress` here), or else undefined. */
 export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;
   const { transition } = status;

@@ -62,7 +62,6 @@ function noPeerFinding({ others }: Peers): Finding {
   };
 }
 
-/** Sets up the Sentinel port: its server, certificate, password and peers. */
 export function sentinelSide(
   options: SentinelOptions,
   { directory, failover, warn, listen }: SentinelContext,

@@ -21,7 +21,6 @@ const fullProbeEvery = 5;
 const staleAfterMs = { absence: 1_500, timeout: 5_000 };
 const maxAttempts = 3;
 
-/** Probes every Redis and host in parallel. One that was unreachable last time gets only a short time to answer. */
 export class Observer {
   /** Called when an unreachable Redis or host answers after the probe has stopped waiting for it. */
   onLateAnswer: () => void = () => undefined;
@@ -31,7 +30,7 @@ export class Observer {
   #probeCount = 0;
   readonly #probes = new Map<string, Probe<{ readonly state: string }>>();
 
-  /** Callers that probe only once omit `files` and `paths`. */
+  /** `files` reads each redis.conf, and `paths` tests stalled links. Callers that probe only once omit both. */
   constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
     this.#clock = clock;
     this.#files = files;

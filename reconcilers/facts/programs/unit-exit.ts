@@ -1,6 +1,6 @@
 import { isUnitDown, type UnitView } from '../observation.ts';
 
-/** How a program exited. clean: without an error, after doing its work. quick: without an error, within `quickExitMs`. */
+/** How a program exited. A `quick` exit has no error, but comes within `quickExitMs` and counts toward a crash loop. */
 export type Exit = 'clean' | 'quick' | 'crash';
 
 /** What earlier probes have shown of a program's run, as needed to classify its exit. */

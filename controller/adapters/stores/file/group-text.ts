@@ -37,7 +37,6 @@ export function parseUnlessStray(text: string, file: string): ParsedGroup {
   return { ok: false, problems: [...syntax, { file, line: 0, column: 0, path: '', message }] };
 }
 
-/** The files of a folder that should hold a group, sorted. */
 export async function groupFilesIn(folder: string): Promise<string[]> {
   return (await readdir(folder))
     .filter(isGroupFileName)
@@ -58,7 +57,6 @@ export async function readGroupText(file: string): Promise<string> {
   }
 }
 
-/** The error for a --file that cannot be used at all. */
 export function unreadablePath(path: string, cause: unknown): UnderstudyError {
   const message =
     codeOf(cause) === 'ENOENT'

@@ -23,10 +23,10 @@ export async function rehearseCommand(access: GroupAccess, seconds: number): Pro
   return rehearsalOutcome(access, health, rehearsal);
 }
 
-/** How long (s) the controller gets to notice a fix, such as a check that passes now. */
+/** How long (s) to wait for status to drop an obstacle that the checks and this command's probe no longer show. */
 const catchUpSeconds = 10;
 
-/** Returns the group's health after the checks. Uses status if they ran, but this command's probe missed a node. */
+/** Returns the group's health. If the checks ran, but only the controller reaches some node, status alone is used. */
 async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Promise<GroupHealth> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {

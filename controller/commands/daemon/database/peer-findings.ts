@@ -23,7 +23,7 @@ const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.Pee
 
 /** The leader's warnings that no peer controller could take over, or that the database or backups depend on one machine. */
 export class PeerFindings {
-  /** The start (ms) of the grace period: when a peer was last "fit" to take over, with our reach and our secrets. */
+  /** The start (ms) of the grace period: when a peer was last fit, that is, had our secrets and reached our nodes. */
   #fitAt: number | undefined;
   #hasSeenReadyPeer = false;
 
