@@ -11,14 +11,12 @@ import { absenceNote, whyPending } from '../../operations/who-acts.ts';
 import { checkNode } from '../check-node.ts';
 import { ExitCode } from '../exit-code.ts';
 import { type CommandOutcome, refused } from '../outcome.ts';
+import type { WaitFlags } from '../program-frame.ts';
 
-interface DrainOptions {
+interface DrainOptions extends WaitFlags {
   readonly node: string;
   /** How long (ms) it stays drained; absent: until undrain. */
   readonly forMs?: number | undefined;
-  readonly wait?: boolean | undefined;
-  /** How long to wait (s). */
-  readonly timeout: number;
 }
 
 /** Without --wait: how long (s) to check whether the node can already be shut down. */

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { type Frame, onGroup, seconds, type TimeoutFlags, timeSpan } from '../program-frame.ts';
+import { type Frame, onGroup, seconds, timeSpan, type WaitFlags } from '../program-frame.ts';
 
 export function addDrainCommands(program: Command, { runOnGroup }: Frame): void {
   onGroup(
@@ -11,16 +11,14 @@ export function addDrainCommands(program: Command, { runOnGroup }: Frame): void 
     .option('--wait', 'wait until it can be shut down')
     .option('--for <time>', 'undrain it automatically after this duration: 30m, 2h, 3d', timeSpan)
     .option('--timeout <seconds>', 'how long to wait', seconds, 120)
-    .action(
-      async (node: string, { for: forMs, ...flags }: TimeoutFlags & { for?: number; wait?: boolean }) => {
-        const { drainCommand } = await import('./drain-command.ts');
-        await runOnGroup(flags, (access) => drainCommand(access, { ...flags, node, forMs }));
-      },
-    );
+    .action(async (node: string, { for: forMs, ...flags }: WaitFlags & { for?: number }) => {
+      const { drainCommand } = await import('./drain-command.ts');
+      await runOnGroup(flags, (access) => drainCommand(access, { ...flags, node, forMs }));
+    });
   onGroup(program.command('undrain').description('make <node> eligible for promotion again'))
     .argument('<node>', 'name of the node')
     .option('--timeout <seconds>', 'how long to wait for the controller to confirm', seconds, 10)
-    .action(async (node: string, flags: TimeoutFlags) => {
+    .action(async (node: string, flags: WaitFlags) => {
       const { undrainCommand } = await import('./drain-command.ts');
       await runOnGroup(flags, (access) => undrainCommand(access, { ...flags, node }));
     });
