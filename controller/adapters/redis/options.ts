@@ -1,10 +1,9 @@
+import type { Endpoint } from '../../ports/redis-node.ts';
 import type { Secret } from '../../ports/secret.ts';
 import type { Membership } from './membership/membership.ts';
 
 /** How to connect to one node's Redis, and what its probes report. */
-export interface RedisNodeOptions {
-  readonly host: string;
-  readonly port: number;
+export interface RedisNodeOptions extends Endpoint {
   /** The names of this node and of the others in its group. Absent: probes do not report the resync guard. */
   readonly member?: { readonly node: string; readonly peers: readonly string[] };
   /** Verifies that the server belongs to this group. Absent: any server at that address is accepted. */

@@ -12,11 +12,8 @@ import { recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
 import { type UnitRecord, writeRecord } from './unit-record.ts';
 
-export interface StopOptions {
-  readonly killSignal: NodeJS.Signals;
-  /** Seconds until SIGKILL. */
-  readonly stopSeconds: number;
-}
+/** The signal that stops a unit, and the seconds until SIGKILL. */
+export type StopOptions = Pick<UnitDefinition, 'killSignal' | 'stopSeconds'>;
 
 const defaultStopOptions: StopOptions = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
