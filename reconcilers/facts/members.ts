@@ -3,14 +3,12 @@ import type { FailoverGroup, FailoverGroupSpec, NodeSpec } from '../../crd/failo
 import { nodeSpec } from '../../crd/spec/node-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { isSame } from './is-same.ts';
+import type { Situation } from './situation.ts';
 
 /** A node of the effective spec: `spec.nodes`, plus the removed nodes that the group still needs. */
 type Member = NodeSpec & { readonly isRemoved?: true };
 
-interface SpecAndStatus {
-  readonly spec: FailoverGroupSpec;
-  readonly status: Status;
-}
+type SpecAndStatus = Pick<Situation, 'spec' | 'status'>;
 
 /** Whether the node has left `spec.nodes`, and is in the group only because it is still needed. */
 export const isRemoved = (node: Member | undefined): boolean => node?.isRemoved === true;

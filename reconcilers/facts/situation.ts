@@ -8,7 +8,7 @@ import type { Status } from '../../crd/status.ts';
 import type { Finding } from '../reasons.ts';
 import type { Memory } from './memory.ts';
 import type { Observation } from './observation.ts';
-import type { Wall } from './time/wall-clock.ts';
+import type { Clocks } from './time/wall-clock.ts';
 
 /** An operator's requests, parsed from the group's annotations. CLI commands write most of them. */
 export interface Overrides {
@@ -34,15 +34,13 @@ export interface Overrides {
 }
 
 /** The whole input of `reconcile` for one pass. `now` is in ms on a monotonic clock; `wall` relates it to the wall clock. */
-export interface Situation {
+export interface Situation extends Clocks {
   readonly spec: FailoverGroupSpec;
   readonly generation: number;
   readonly overrides: Overrides;
   readonly status: Status;
   readonly observation: Observation;
   readonly memory: Memory;
-  readonly now: number;
-  readonly wall: Wall;
   /** Why the latest edit of the group was rejected, so that `spec` is an older version. */
   readonly problem?: Finding;
   /** The CLI options that select this group in suggested commands: `--file /etc/group.yaml`. Absent: none are needed. */

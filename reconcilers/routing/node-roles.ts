@@ -1,18 +1,16 @@
-import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
-import type { NodeStatus, Status } from '../../crd/status.ts';
+import type { NodeStatus } from '../../crd/status.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import { isFenced } from '../facts/closed-to-writes.ts';
 import { nodeAt } from '../facts/derive.ts';
 import type { NodeObservation, ServerView } from '../facts/observation.ts';
 import { hears } from '../facts/replication/replication-link.ts';
+import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
 import { recordedRival } from '../report/unconnected.ts';
 
 export type RedisProbe = readonly Pick<NodeObservation, 'name' | 'redis'>[];
 
-export interface Knowledge {
-  readonly spec: FailoverGroupSpec;
-  readonly status: Status;
+export interface Knowledge extends Pick<Situation, 'spec' | 'status'> {
   /** The store is out of reach, so another controller may have written a newer status. */
   readonly isStale?: boolean;
   /** This controller's own probe, unless it predates the primary that status names. */
