@@ -2,7 +2,6 @@ import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { passwordTextIn, withoutNewline } from '../../adapters/secrets/resolve-secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
-import type { Directory, ListedGroup } from '../../serve/clients/directory.ts';
 import { type Listen, splitAddress } from '../../serve/clients/listening.ts';
 import type { SentinelBackend } from '../../serve/sentinel/commands.ts';
 import { Peers } from '../../serve/sentinel/peers.ts';
@@ -20,9 +19,7 @@ export interface SentinelOptions {
   readonly sentinelPeers?: readonly string[] | undefined;
 }
 
-interface SentinelContext {
-  readonly directory: Directory;
-  readonly failover: (group: ListedGroup) => Promise<void>;
+interface SentinelContext extends Pick<SentinelBackend, 'directory' | 'failover'> {
   /** Called when a changed certificate file cannot be used. */
   readonly warn: (detail: string) => void;
   readonly listen?: Listen;

@@ -2,10 +2,9 @@ import type { Status } from '../../../crd/status.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import { connectGroups } from '../../loop/connect/connect-group.ts';
 import type { GroupAccess } from '../../ports/group-access.ts';
-import type { GroupNode } from '../../ports/group-nodes.ts';
-import { closeNode } from '../../ports/group-nodes.ts';
+import { closeNode, type GroupNode } from '../../ports/group-nodes.ts';
 
-type Source = Pick<
+export type NodeSource = Pick<
   GroupAccess,
   'group' | 'secrets' | 'hasPeers' | 'isRemote' | 'stateDir' | 'databaseFolder'
 > &
@@ -18,7 +17,7 @@ interface ConnectOptions {
 
 /** Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError. */
 export async function connectNodes(
-  source: Source,
+  source: NodeSource,
   { status, commandTimeoutMs = 2_000 }: ConnectOptions = {},
 ): Promise<readonly GroupNode[]> {
   const { secrets, hasPeers, isRemote, stateDir, databaseFolder } = source;
@@ -36,7 +35,7 @@ export function closeNodes(nodes: readonly GroupNode[]): void {
 }
 
 export async function withNodes<T>(
-  source: Source,
+  source: NodeSource,
   use: (nodes: readonly GroupNode[]) => Promise<T>,
   options: ConnectOptions = {},
 ): Promise<T> {

@@ -19,25 +19,13 @@ import type { GroupNode } from '../../ports/group-nodes.ts';
 import { type ControllerConnection, isLive } from '../../ports/presence.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { whileOpen } from '../../ports/while-open.ts';
-import type { GroupView } from '../../serve/render/group-view.ts';
+import type { GroupDocument, GroupView } from '../../serve/render/group-view.ts';
 import { adviceIfStuck } from '../access/frozen-controller.ts';
-import { closeNodes, connectNodes } from './connect-nodes.ts';
+import { closeNodes, connectNodes, type NodeSource } from './connect-nodes.ts';
 
-type ProbeSource = Pick<
-  GroupAccess,
-  | 'group'
-  | 'specProblem'
-  | 'hasPeers'
-  | 'isRemote'
-  | 'stateDir'
-  | 'databaseFolder'
-  | 'location'
-  | 'commandOptions'
-  | 'controllerAdvice'
-  | 'secrets'
-  | 'record'
-  | 'isControllerRunning'
->;
+type ProbeSource = NodeSource &
+  GroupDocument &
+  Pick<GroupAccess, 'specProblem' | 'record' | 'isControllerRunning'>;
 
 const commandTimeoutMs = 500;
 const maxRetryMs = 8_000;

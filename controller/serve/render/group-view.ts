@@ -1,13 +1,13 @@
 import type { Status } from '../../../crd/status.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import type { Decision } from '../../../reconcilers/reconcile.ts';
-import type { GroupAccess } from '../../ports/group-access.ts';
+import type { GroupAccess, RecordedStatus } from '../../ports/group-access.ts';
 
 /** A group, and how messages refer to it. */
 export type GroupDocument = Pick<GroupAccess, 'location' | 'group' | 'commandOptions' | 'controllerAdvice'>;
 
 /** A view of a group at one moment: its spec, its recorded status, its probed nodes, and the resulting decision. */
-export interface GroupView {
+export interface GroupView extends Pick<RecordedStatus, 'leader' | 'leaderProblem'> {
   readonly document: GroupDocument;
   /** A controller works on this very document. */
   readonly controllerRunning: boolean;
@@ -15,10 +15,6 @@ export interface GroupView {
   readonly controllers: readonly string[];
   /** The status that the controller last wrote. */
   readonly recorded: Status;
-  /** The elected controller, where the store names it. */
-  readonly leader?: string | undefined;
-  /** Why the leader cannot keep its lease. */
-  readonly leaderProblem?: string | undefined;
   readonly recordProblem?: string;
   readonly situation: Situation;
   /** The planner's decision. A CLI command computes it from `recorded`, without the controller's memory. */

@@ -28,7 +28,6 @@ import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
 import type { ControllerEvent, ControllerOptions } from '../../../loop/pass/controller.ts';
 import { ownNode } from '../../../loop/pass/own-machine.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
-import type { SpecSource } from '../../../ports/store.ts';
 import type { FindDocument } from '../../../serve/page/group-feed.ts';
 import type { GroupView } from '../../../serve/render/group-view.ts';
 import { describeFault, EventLog } from '../../../serve/telemetry/event-log.ts';
@@ -38,12 +37,11 @@ import { runTerm } from '../run-term.ts';
 import { expectUnreachable, reuseSshLogins } from './leader-nodes.ts';
 import { PeerFindings, secretMismatch, secretReport } from './peer-findings.ts';
 
-export interface ContenderOptions {
+export interface ContenderOptions extends Pick<ControllerOptions, 'probeMs' | 'namesOf' | 'specSource'> {
   readonly mirror: Mirror;
   readonly store: PostgresStore;
   readonly find: FindDocument;
   readonly log: Log;
-  readonly probeMs: number;
   /** The name of this controller. Default: its node, or else its host name. */
   readonly identity?: string | undefined;
   /** Wraps the function that connects to the nodes. Outside tests, the wrapper refuses `local` hosts. */
@@ -51,8 +49,6 @@ export interface ContenderOptions {
   readonly loginBackoffs: FileSecrets['loginBackoffs'];
   readonly findingSources: readonly FindingSource[];
   readonly portFindings: () => readonly Finding[];
-  readonly namesOf?: ControllerOptions['namesOf'];
-  readonly specSource?: SpecSource | undefined;
   readonly hasDatabase: () => boolean;
   /** Returns why database faults keep ending this controller's leadership, or undefined if they do not. */
   readonly flapping: () => string | undefined;

@@ -17,7 +17,6 @@ import { guardedStore } from '../../../loop/guarded/guarded-store.ts';
 import type { ConnectGroup } from '../../../loop/pass/connected-groups.ts';
 import type { ControllerEvent, ControllerOptions } from '../../../loop/pass/controller.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
-import type { PerformTask } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { CheckTimes } from '../../../serve/kubernetes/check-times.ts';
 import { EndpointPublisher } from '../../../serve/kubernetes/endpoint-publisher.ts';
@@ -27,7 +26,8 @@ import type { Metrics } from '../../../serve/telemetry/metrics.ts';
 import { runTerm } from '../run-term.ts';
 import { type ShardStore, shardStore } from './shard-store.ts';
 
-export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
+export interface ReplicaOptions
+  extends Pick<ControllerOptions, 'probeMs' | 'namesOf' | 'findingSources' | 'performTask'> {
   /** Absent: the whole cluster. */
   readonly namespace?: string | undefined;
   /** The groups that --selector assigns to this controller. Absent: it manages all groups. */
@@ -35,11 +35,8 @@ export interface ReplicaOptions extends Pick<ControllerOptions, 'namesOf'> {
   /** The namespace in which Redis passwords are saved for the next leader. Absent: they are not saved. */
   readonly ownNamespace?: string;
   readonly identity: string;
-  readonly probeMs: number;
   readonly log: Log;
   readonly metrics: Metrics;
-  readonly findingSources?: readonly FindingSource[];
-  readonly performTask?: PerformTask;
   readonly note?: (event: ControllerEvent) => void;
   /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
@@ -72,8 +69,7 @@ export class Replica {
     this.#options = options;
     this.#access = access;
     this.faults = new FaultLog(options.log);
-    const note = (resource: string) => (fault: Parameters<FaultLog['note']>[1]) =>
-      this.faults.note(resource, fault);
+    const note = (resource: string) => (fault: ApiFault) => this.faults.note(resource, fault);
     const selector = options.shard?.selector;
     const onFault = (fault: ApiFault): void => {
       this.faults.note('failovergroups', fault);

@@ -4,11 +4,9 @@ export interface Window {
   to: number;
 }
 
-export interface Gap {
+export interface Gap extends Window {
   /** The time between two consecutive acknowledgements, not clipped to the window. 0 if there is no gap. */
   gapMs: number;
-  from: number;
-  to: number;
   /** True if no acknowledgement followed, so `gapMs` is a lower bound. */
   open: boolean;
 }
