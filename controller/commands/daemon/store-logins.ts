@@ -42,13 +42,8 @@ export function startStoreLoginChecks(login: StoreLogin): () => readonly Finding
         why = errorText(firstError(cause)).replace(/\.$/, '');
       }
       const probesBetweenLogins = expiryFindings().length > 0 ? loginPauses.expiring : loginPauses.healthy;
-      await delay(
-        loginPauseMs(failures > 0 ? loginPauses.failing : probesBetweenLogins, probeMs),
-        undefined,
-        {
-          ref: false,
-        },
-      );
+      const pauseMs = loginPauseMs(failures > 0 ? loginPauses.failing : probesBetweenLogins, probeMs);
+      await delay(pauseMs, undefined, { ref: false });
     }
   };
   void poll();
