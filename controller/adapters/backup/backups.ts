@@ -77,6 +77,7 @@ export async function removeParts(store: BackupStore, id: string): Promise<void>
     if (name.startsWith(`${dataName(id)}.`) && name.endsWith('.part')) await store.remove(name);
 }
 
+/** Deletes the backups that retention no longer keeps, and the `.part` files of killed uploads. */
 export async function removeOld(store: BackupStore, backups: readonly Backup[], keep: number): Promise<void> {
   for (const backup of expiredBackups(backups, keep)) await removeBackup(store, backup);
   // This clock may be ahead, so partial files that were begun after the previous backup are kept.

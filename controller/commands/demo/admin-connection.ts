@@ -39,6 +39,7 @@ export async function connectAdmin(address: RedisAddress, options: ConnectOption
   }
 }
 
+/** A connection that neither resends a command nor reconnects by itself. */
 export async function connectOnce(options: Omit<RedisOptions, 'replyMapping'>): Promise<Redis> {
   const connection = new Redis({
     ...options,
