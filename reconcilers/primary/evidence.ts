@@ -38,7 +38,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
   const { now } = group;
   const { data } = node;
   // Our own power-off during a failover changes what the witnesses say. That must not restart the timeouts.
-  const isFenced = node.off === 'PoweredOff' && group.status.transition?.from === node.name;
+  const isPoweredOff = node.off === 'PoweredOff' && group.status.transition?.from === node.name;
   return {
     port: portEvidence(group, node),
     host: hostEvidence(node),
@@ -46,7 +46,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
     stale: isStale(group, node),
     unverified: whyUnverified(group, node) !== undefined,
     diskFailing: data?.diskFailing ?? false,
-    heldMs: isFenced
+    heldMs: isPoweredOff
       ? forever
       : {
           port: observedMs(group, portSince(node, now)),

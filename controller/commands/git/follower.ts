@@ -39,7 +39,7 @@ const firstRetrySeconds = 5;
 const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
-/** Returns the commits that the stored groups came from. A group deleted from Git has an old one: a last resort. */
+/** The commits that the stored groups came from. A deleted group's is outdated, so it counts only if all are deleted. */
 function originsOf(inForce: StoredGroups): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
   const current = all.filter(
