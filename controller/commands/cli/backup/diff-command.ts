@@ -17,8 +17,15 @@ export async function diffCommand(terminal: Terminal, options: CopyOptions): Pro
   );
   const { compared, expired, missing, otherValue, otherExpiry } = result;
   if (json) {
-    const lists = { missing: [missing], other: [otherValue, otherExpiry], otherExpiry: [otherExpiry] };
-    return printPaged(terminal, { outcome: 'done', id, compared, expired, ...lists });
+    const lists = {
+      missing: paged(missing),
+      other: paged(otherValue, otherExpiry),
+      otherExpiry: paged(otherExpiry),
+    };
+    return printPaged(terminal, {
+      code: ExitCode.done,
+      document: { outcome: 'done', id, compared, expired, ...lists },
+    });
   }
   const differences = [
     ...keyLines(`${name} lacks`, missing),
@@ -50,27 +57,31 @@ function keyLines(what: string, names: KeyNames): string[] {
   ];
 }
 
-/** The parts of a JSON list that is too long to hold in memory. */
-type PagedList = readonly KeyNames[];
+/** A JSON list that is too long to hold in memory. */
+interface PagedList {
+  readonly parts: readonly KeyNames[];
+}
 
-/** Prints the same JSON as printOutcome does for a success, page by page. */
+const paged = (...parts: readonly KeyNames[]): PagedList => ({ parts });
+
+/** Prints the same JSON as printOutcome, page by page. */
 async function printPaged(
   terminal: Terminal,
-  document: Record<string, string | number | PagedList>,
+  { code, document }: { code: ExitCode; document: Record<string, string | number | PagedList> },
 ): Promise<ExitCode> {
-  terminal.out(`{"ok":true,"exitCode":${ExitCode.done}`);
+  terminal.out(`{"ok":${code === ExitCode.done},"exitCode":${code}`);
   for (const [field, value] of Object.entries(document)) {
     terminal.out(`,"${field}":`);
     if (typeof value === 'object') await printList(terminal, value);
     else terminal.out(json(value));
   }
   terminal.out('}\n');
-  return ExitCode.done;
+  return code;
 }
 
 const json = (value: unknown): string => terminalText(JSON.stringify(value));
 
-async function printList(terminal: Terminal, parts: PagedList): Promise<void> {
+async function printList(terminal: Terminal, { parts }: PagedList): Promise<void> {
   let separator = '';
   terminal.out('[');
   for (const list of parts)
