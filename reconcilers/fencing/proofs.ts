@@ -1,8 +1,7 @@
 /** Proves that the group's programs (units) have stopped on a node, which must be known before they start on another. */
 import type { Fence, FencingProof } from '../../crd/status.ts';
 import type { ProvedStopped } from '../action.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { stamp } from '../facts/time/wall-clock.ts';

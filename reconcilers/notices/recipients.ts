@@ -1,8 +1,8 @@
-import type { SinkSpec } from '../../crd/spec/notify-spec.ts';
 import {
   kindOf,
   messagelessSinks,
   type NoticeKind,
+  type SinkSpec,
   sinkNames,
   wantedKinds,
 } from '../../crd/spec/notify-spec.ts';

@@ -12,12 +12,12 @@ import { admitForFailover, revokeForFailover } from './admission.ts';
 import { fenceOldPrimary } from './fence-old-primary.ts';
 import { moveFollowers } from './followers.ts';
 import type { Plan } from './plan.ts';
-import type { UnitStart } from './programs/unit-placement.ts';
 import {
   addressAndPrograms,
   startUnitsOn,
   stopDuplicates,
   stopElsewhere,
+  type UnitStart,
   withoutActive,
 } from './programs/unit-placement.ts';
 

@@ -2,8 +2,7 @@ import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import { closingOf } from '../facts/clients/turned-away.ts';
 import { maxLagSeconds } from '../facts/closed-to-writes.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { confirmOff } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
@@ -17,8 +16,7 @@ import {
 import { proofOfFence } from '../fencing/proofs.ts';
 import { bestEffortMissingNode, lastReplicaContact, missingNode } from '../fencing/replica-contact.ts';
 import type { Analysis } from '../primary/analysis.ts';
-import type { Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { powerSteps } from './power-off.ts';
 
 /** How the old primary is kept from accepting writes. A power-off runs in parallel, and the first proof counts. */

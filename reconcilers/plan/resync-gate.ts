@@ -1,8 +1,7 @@
 /** A last check of the plan, whichever planner made it: no action may let a resync destroy data that is not preserved. */
 import type { Effect, EffectOf } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { ledgerOf } from '../facts/group-facts.ts';
+import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { withoutDependents } from './action-order.ts';

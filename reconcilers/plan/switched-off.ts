@@ -2,12 +2,10 @@
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say, theController } from '../facts/advice.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { othersThan } from '../facts/group-facts.ts';
+import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { shellWord } from '../facts/shell-word.ts';
 import { pastInstantOf } from '../facts/time/wall-clock.ts';
-import type { Advice, Finding } from '../reasons.ts';
-import { Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** How long (ms) a node may take to boot before it is switched on once more. */
 const bootMs = 180_000;

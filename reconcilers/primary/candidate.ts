@@ -23,11 +23,12 @@ import { verdictOn } from '../lineage/verdict.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { positionHandedTo, promotionOf } from '../transition/progress.ts';
 import { hasSavedWrites } from './clean-stop.ts';
-import type { Candidacy, Succession } from './enough-data.ts';
 import {
   appliedEveryWrite,
+  type Candidacy,
   hadRecentContact,
   isCloseBehind,
+  type Succession,
   wasNotEmptied,
   withGiveUpAdvice,
 } from './enough-data.ts';

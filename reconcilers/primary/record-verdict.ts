@@ -1,7 +1,6 @@
 import type { NodeStatus, Status, Transition } from '../../crd/status.ts';
 import { nodeOf, withMemory, withStatus } from '../facts/derive.ts';
-import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { highestEpoch } from '../facts/group-facts.ts';
+import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-facts.ts';
 import { withNodeMemory } from '../facts/memory.ts';
 import { epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';

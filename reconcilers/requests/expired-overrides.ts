@@ -1,11 +1,11 @@
 /** Expires overrides: the annotations by which an operator accepts a node's data, confirms it is off, holds or drains. */
-import type { NodeAtEpoch } from '../../crd/annotations.ts';
 import {
   acceptDataOfAnnotation,
   confirmFencedAnnotation,
   drainAnnotation,
   formatNodeAtEpoch,
   holdAnnotation,
+  type NodeAtEpoch,
 } from '../../crd/annotations.ts';
 import type { Status } from '../../crd/status.ts';
 import { isTrue } from '../facts/condition-of.ts';

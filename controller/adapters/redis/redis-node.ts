@@ -29,8 +29,7 @@ import { RedisReason } from './refusals.ts';
 import { dropLink, forceResync, killReplica } from './replication-link.ts';
 import { LastProbe, pauseCommands } from './role-change.ts';
 import { savedFile, startSave } from './snapshot.ts';
-import type { NoAnswer } from './transport/classify-fault.ts';
-import { isStartOnlyReply } from './transport/classify-fault.ts';
+import { isStartOnlyReply, type NoAnswer } from './transport/classify-fault.ts';
 import { type Connection, foreignView, garbledView } from './transport/connection.ts';
 import { HeldConnection } from './transport/held-connection.ts';
 

@@ -1,5 +1,4 @@
-import type { Due, Schedule } from '../../../crd/spec/schedule-spec.ts';
-import { dueAt } from '../../../crd/spec/schedule-spec.ts';
+import { type Due, dueAt, type Schedule } from '../../../crd/spec/schedule-spec.ts';
 import type { LastDue } from '../../../reconcilers/facts/schedule-in-force.ts';
 import { onWall, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Clock } from '../../ports/clock.ts';

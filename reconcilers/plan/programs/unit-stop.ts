@@ -3,8 +3,7 @@ import { forCount } from '../../../crd/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
-import type { UnitView } from '../../facts/observation.ts';
-import { unitsOn } from '../../facts/observation.ts';
+import { type UnitView, unitsOn } from '../../facts/observation.ts';
 import { type Clocks, stampSecond } from '../../facts/time/wall-clock.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 

@@ -1,5 +1,4 @@
-import type { FSWatcher } from 'node:fs';
-import { watch } from 'node:fs';
+import { type FSWatcher, watch } from 'node:fs';
 
 /** Events within this time (ms) count as one change: each record is a new file that is then renamed. */
 const debounceMs = 3;

@@ -1,6 +1,5 @@
 import { Deadline } from '../../time/deadline.ts';
-import type { Answer, Command } from '../answers.ts';
-import { textOf } from '../answers.ts';
+import { type Answer, type Command, textOf } from '../answers.ts';
 import { type ClientLine, countClients, fieldOf, hasFlag, idOf, linesOf, listById } from '../client-list.ts';
 
 /** With more clients than this, listing them first saves time: Redis closes about 50 connections in a millisecond. */

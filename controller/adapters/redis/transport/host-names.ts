@@ -1,5 +1,4 @@
-import type { LookupAddress } from 'node:dns';
-import { ADDRCONFIG } from 'node:dns';
+import { ADDRCONFIG, type LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { isIP, type LookupFunction } from 'node:net';
 import { Deadline } from '../../time/deadline.ts';

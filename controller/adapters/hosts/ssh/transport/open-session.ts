@@ -10,8 +10,7 @@ import { remoteText } from '../remote-text.ts';
 import { fingerprint, hostKeyAlgorithms, KnownHosts, keyType, knownHostsName } from './known-hosts.ts';
 import type { AuthResult } from './login-backoff.ts';
 import { publicKeyOf } from './private-key.ts';
-import type { SshCredentials, SshLogin, Unreached } from './ssh-login.ts';
-import { loginMs, loginName } from './ssh-login.ts';
+import { loginMs, loginName, type SshCredentials, type SshLogin, type Unreached } from './ssh-login.ts';
 import { keepaliveMs, SshSession } from './ssh-session.ts';
 
 /** Limit (ms) for the TCP handshake. It is short, so that a host that returns is found without TCP's own backoff. */

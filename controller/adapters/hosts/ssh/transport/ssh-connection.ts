@@ -1,8 +1,7 @@
 import { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import type { Deadline } from '../../../time/deadline.ts';
 import { openSession } from './open-session.ts';
-import type { SshLogin, Unreached } from './ssh-login.ts';
-import { loginName } from './ssh-login.ts';
+import { loginName, type SshLogin, type Unreached } from './ssh-login.ts';
 import { SshSession } from './ssh-session.ts';
 
 /** The round trips from the TCP handshake to the first reply of the node script. */
