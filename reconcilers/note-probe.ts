@@ -180,6 +180,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   return fillMissing(before, updated);
 }
 
+/** For a config file that could not be written, notes that its host is back. That ends the backoff before a retry. */
 function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
   const isBack = host.state === 'answers' && hostAnswers === false;
   return unwritable !== undefined && isBack ? { ...unwritable, isHostBack: true } : unwritable;

@@ -90,5 +90,6 @@ export const fenceLimitMs = ({ timeoutSeconds = defaultFenceTimeoutSeconds }: Fe
 export const canPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent !== undefined || powerOn !== undefined;
 
+/** True if the node is to be powered on again after a failover. With an agent, that is possible but off by default. */
 export const wantsPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent?.powerOn === true || powerOn !== undefined;

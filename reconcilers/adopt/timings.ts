@@ -27,6 +27,7 @@ export function timingsFor(links: readonly MeasuredLink[], controllers: 'one' | 
   const rttText = `The longest round trip is ${ms < 1 ? 'under 1' : Math.round(ms)} ms (${from} to ${to})`;
   if (ms > maxLanRttMs) return { lines: '', message: `${rttText}, ${defaults}` };
   return {
+    // With a controller on each node, the lease must outlast an election, so `pairLines` sets a longer one.
     lines: controllers === 'one' ? lanLines : pairLines,
     message: `${rttText}, so the group gets the fast timings for a LAN in spec.failover.`,
   };

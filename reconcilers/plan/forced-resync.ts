@@ -17,6 +17,7 @@ export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
     (one) => couldReconnect(one, source) && mayRepair(group, repairOf(one)),
   );
   if (primary === undefined || node === undefined) return emptyPlan;
+  // Do not overwrite the replica from a primary that is about to stop, or that may have lost data in a restart.
   if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined)
     return emptyPlan;
   // The replica stops acknowledging, so wait until `min-replicas-to-write` is lifted, or clients would see NOREPLICAS.

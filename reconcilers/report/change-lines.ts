@@ -124,6 +124,7 @@ const minReportedSeconds = 5;
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
 
+/** Describes the last outage's downtime. An outage omits the write pauses of switchovers, so they are added here. */
 export function outageDowntime(status: Status): string[] {
   const { outage } = status;
   const handovers = changesInOutage(status)

@@ -95,6 +95,7 @@ export function closeTransition(group: GroupFacts): Status {
     ...(disconnectedSubscribers === undefined ? {} : { disconnectedSubscribers }),
     ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
+  // Keep the record of a failed switchover to another node, but drop `back`, the primary that it had to return to.
   const keepsAttempt = failedAttempt !== undefined && failedAttempt.to !== open.to;
   const attemptField = keepsAttempt ? { failedAttempt: withoutReturn(failedAttempt) } : {};
   return { ...rest, ...attemptField, ...withRecord(rest, record) };

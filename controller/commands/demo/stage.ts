@@ -146,6 +146,7 @@ const botYaml = (bot: string): string => `    - name: ${bot}.service
       standby: Warm # loaded on the standby too, and waiting there
       heartbeat: { redis: { key: "bot:${bot}" }, staleAfterSeconds: 15, startupSeconds: 20 } # restarted when stale`;
 
+/** A script that stops only the processes with the folder in their arguments, and then removes the folder. */
 function endScript(folder: string): string {
   return `#!/bin/sh
 # Stops what this demo started and removes its folder.
