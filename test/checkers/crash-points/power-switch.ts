@@ -1,4 +1,4 @@
-import { appendFile } from 'node:fs/promises';
+import { appendFileSync } from 'node:fs';
 import { UnitFolder } from '../../../controller/adapters/hosts/local/unit-folder.ts';
 import { processesOf } from '../../../controller/adapters/hosts/local/unit-processes.ts';
 import { readRecord } from '../../../controller/adapters/hosts/local/unit-record.ts';
@@ -63,8 +63,8 @@ async function carryOut(
     return say(channel, running.length === 0 ? 'status: stopped\n' : 'status: running\n');
   for (const place of running) {
     for (const { pid } of processesOf(place, readRecord(place.record))) end(pid);
-    // It cannot say so itself any more.
-    if (place.name !== redisUnit) await appendFile(records, `end ${place.name} ${node}\n`);
+    // A killed unit cannot log its end. Log it at once, or a status query could report the machine off before that.
+    if (place.name !== redisUnit) appendFileSync(records, `end ${place.name} ${node}\n`);
   }
   say(channel, '');
 }

@@ -117,10 +117,10 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     // Neither its Redis nor its host answers, and its units run on: another machine switches it off first.
+    // The default timeout lets a power check see the machine on. Without that, a new controller reports NodeFoundOff.
     name: 'failover from a silent machine',
     prepare: async (stage) => {
       await stage.giveFences();
-      await stage.ask({ unreachableAfterSeconds: 2 });
       await settled(stage);
     },
     before: readyOn('a'),
