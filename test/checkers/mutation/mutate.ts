@@ -32,6 +32,13 @@ export function parse(source: string) {
   return { nodes: nodesIn(program), comments };
 }
 
+/** The code before a comment in `const f = () => a && b` is `b`, although the whole declaration ends there too. */
+function lastOperandIfFunction(node: SyntaxNode): SyntaxNode {
+  const { init } = node;
+  if (!isNode(init) || init.type !== 'ArrowFunctionExpression' || !isNode(init.body)) return node;
+  return init.body.type === 'LogicalExpression' && isNode(init.body.right) ? init.body.right : init.body;
+}
+
 /** A line comment marks the statement below it, and a block comment marks the code before it. */
 export function markersIn(source: string): { name: string; node: SyntaxNode }[] {
   if (!source.includes('safeguard:')) return [];
@@ -42,7 +49,7 @@ export function markersIn(source: string): { name: string; node: SyntaxNode }[] 
     const codeEnd = source.slice(0, start).trimEnd().length;
     const node = nodes.find((one) => (type === 'Line' ? one.start >= end : one.end === codeEnd));
     if (node === undefined) throw new Error(`safeguard ${name} marks no code`);
-    return [{ name, node }];
+    return [{ name, node: lastOperandIfFunction(node) }];
   });
 }
 

@@ -81,3 +81,11 @@ test('a pattern that matches no code, or several places, is an error that names 
       /safeguard limit must match this pattern exactly once/,
     );
 });
+
+test('a marker at the end of an arrow function marks its last operand, not the function', () => {
+  const source = 'const isOurs = (node) => node.isOff && node.wasOn === true /* safeguard: ours */;';
+  assert.equal(
+    mutate(source, { ours: 'true' }),
+    'const isOurs = (node) => node.isOff && true /* safeguard: ours */;',
+  );
+});
