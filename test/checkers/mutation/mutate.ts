@@ -33,10 +33,11 @@ export function parse(source: string) {
 }
 
 /** The code before a comment in `const f = () => a && b` is `b`, although the whole declaration ends there too. */
-function lastOperandIfFunction(node: SyntaxNode): SyntaxNode {
-  const { init } = node;
-  if (!isNode(init) || init.type !== 'ArrowFunctionExpression' || !isNode(init.body)) return node;
-  return init.body.type === 'LogicalExpression' && isNode(init.body.right) ? init.body.right : init.body;
+function lastOperand(node: SyntaxNode): SyntaxNode {
+  const { type, init, right } = node;
+  if (type === 'LogicalExpression' && isNode(right)) return right;
+  if (type !== 'VariableDeclarator' || !isNode(init)) return node;
+  return lastOperand(isNode(init.body) ? init.body : init);
 }
 
 /** A line comment marks the statement below it, and a block comment marks the code before it. */
@@ -49,7 +50,7 @@ export function markersIn(source: string): { name: string; node: SyntaxNode }[] 
     const codeEnd = source.slice(0, start).trimEnd().length;
     const node = nodes.find((one) => (type === 'Line' ? one.start >= end : one.end === codeEnd));
     if (node === undefined) throw new Error(`safeguard ${name} marks no code`);
-    return [{ name, node: lastOperandIfFunction(node) }];
+    return [{ name, node: lastOperand(node) }];
   });
 }
 

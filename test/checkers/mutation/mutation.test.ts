@@ -82,10 +82,14 @@ test('a pattern that matches no code, or several places, is an error that names 
     );
 });
 
-test('a marker at the end of an arrow function marks its last operand, not the function', () => {
-  const source = 'const isOurs = (node) => node.isOff && node.wasOn === true /* safeguard: ours */;';
-  assert.equal(
-    mutate(source, { ours: 'true' }),
-    'const isOurs = (node) => node.isOff && true /* safeguard: ours */;',
-  );
+test('a marker after an operand marks that operand, although more code ends there', () => {
+  for (const [before, after] of [
+    ['const isOurs = (node) => node.isOff &&', ';'],
+    ['const isOurs = (node) =>', ';'],
+    ['const isOurs = node.isOff &&', ';'],
+    ['const isOurs = node.isOff && node.isFenced &&', ' && node.isDrained;'],
+  ]) {
+    const marked = (operand: string) => `${before} ${operand} /* safeguard: ours */${after}`;
+    assert.equal(mutate(marked('node.wasOn === true'), { ours: 'true' }), marked('true'));
+  }
 });
