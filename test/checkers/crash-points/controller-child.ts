@@ -8,6 +8,7 @@ import { PassGate } from './pass-gate.ts';
 import { ReplayedProbes } from './replayed-probes.ts';
 import type { ChildOptions, Report } from './reports.ts';
 import { passOf } from './rest-detector.ts';
+import { withStalledPowerChecks } from './stalled-power-checks.ts';
 
 /** The controller that is killed: a process of its own, which nothing of it survives. */
 function run(folder: string): void {
@@ -43,7 +44,7 @@ function run(folder: string): void {
   };
   const seams = seamsThrough(between);
   const { controller, close } = openController(folder, emit, {
-    ...seams,
+    connect: (connect) => seams.connect(withStalledPowerChecks(connect, () => options.stallsPowerChecks)),
     store: (store) => seams.store(gate.before(store)),
   });
   const carryOut = async (line: string): Promise<void> => {

@@ -45,6 +45,22 @@ test('a machine that falls silent is switched off by another one before its repl
       assert.deepEqual(killed.counts, undisturbed.counts);
     },
   );
+
+  await t.test(
+    'after a kill at a power-off that no power check preceded, the failover ends and the machine counts as found off',
+    async () => {
+      const killAfter = { name: 'fence a powerOff', occurrence: 1 };
+      const killed = await runScenario(scenario, { killAfter, stallsPowerChecks: true });
+      assert.equal(killed.disturbed, true);
+      const switchedOff = JSON.stringify(undisturbed.end);
+      assert.match(switchedOff, /NodeSwitchedOff/);
+      assert.deepEqual(
+        JSON.parse(JSON.stringify(killed.end)),
+        JSON.parse(switchedOff.replaceAll('NodeSwitchedOff', 'NodeFoundOff')),
+      );
+      assert.deepEqual(killed.counts, undisturbed.counts);
+    },
+  );
 });
 
 test('an edit that is taken back between two looks is never seen, however long it stood', async () => {

@@ -7,11 +7,13 @@ export interface EffectId {
   readonly occurrence: number;
 }
 
-/** What is to happen after an effect has taken place, before its answer is had. */
+/** How the controller is disturbed. `killAfter` and `replayAfter` act when an effect has taken place, before its reply. */
 export interface ChildOptions {
   readonly killAfter?: EffectId;
   /** The observation from before that effect is replayed in place of the next one. */
   readonly replayAfter?: EffectId;
+  /** No periodic power check returns, as when a power-off comes before the first one. */
+  readonly stallsPowerChecks?: boolean;
 }
 
 /** What the controller's process reports, one line each. */
