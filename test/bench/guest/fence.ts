@@ -3,8 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Lab } from '../../e2e/lab/lab.ts';
-import { LabPaths } from '../../e2e/lab/lab-paths.ts';
+import { temporaryLab } from '../../e2e/lab/temporary-lab.ts';
 import { unpackSource } from '../../support/released-source.ts';
 import { repository } from '../../support/repository.ts';
 
@@ -16,7 +15,7 @@ export async function benchFence(seconds: number, commit?: string): Promise<obje
   await using cleanup = new AsyncDisposableStack();
   const folder = await mkdtemp(join(tmpdir(), 'understudy-source-'));
   cleanup.defer(() => rm(folder, { recursive: true }));
-  const lab = new Lab({ folder: join(LabPaths.shared, `fence-${process.pid}`) });
+  const lab = temporaryLab('fence');
   cleanup.defer(() => lab.clean());
   await lab.up({ hypervisor: true });
   for (const node of ['n27', 'n28', 'hypervisor']) await lab.disconnect(node);

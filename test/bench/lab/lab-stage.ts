@@ -1,12 +1,11 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keysOf } from '../../../controller/commands/demo/traffic/acked-keys.ts';
 import { ackedKeys, type BotRecord, overlapMs, readBotRecords, unitsGapMs } from '../../e2e/lab/bot-log.ts';
-import { Lab } from '../../e2e/lab/lab.ts';
-import { LabPaths } from '../../e2e/lab/lab-paths.ts';
+import type { Lab } from '../../e2e/lab/lab.ts';
 import { RootFileSystem } from '../../e2e/lab/root-file-system.ts';
+import { temporaryLab } from '../../e2e/lab/temporary-lab.ts';
 import { freshHosts } from '../../e2e/scenarios/fresh-hosts.ts';
 import type { GroupOptions, NodeName } from '../../e2e/scenarios/group-document.ts';
 import { nodeNames } from '../../e2e/scenarios/group-document.ts';
@@ -27,19 +26,12 @@ export async function inLab<T>(
   work: (lab: Lab) => Promise<T>,
   { name = 'bench', nodes = 2, base = new RootFileSystem() } = {},
 ): Promise<T> {
-  const lab = new Lab({ folder: join(LabPaths.shared, `${name}-${process.pid}`), say: progress, base });
-  // A signal makes the benchmark exit at once, so this clean-up cannot be asynchronous.
-  const cleanOnExit = () =>
-    spawnSync(process.execPath, [join(import.meta.dirname, '../../e2e/lab/main.ts'), 'clean'], {
-      env: { ...process.env, UNDERSTUDY_LAB: lab.folder },
-    });
-  process.once('exit', cleanOnExit);
+  const lab = temporaryLab(name, { say: progress, base });
   try {
     await lab.up({ nodes, hypervisor: true });
     return await work(lab);
   } finally {
     await lab.clean();
-    process.off('exit', cleanOnExit);
   }
 }
 

@@ -1,11 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Status } from '../../../crd/status.ts';
 import { until } from '../../support/redis/until.ts';
 import { ackedKeys, monotonicMs, overlapMs, readBotRecords, runsOf } from '../lab/bot-log.ts';
-import { Lab } from '../lab/lab.ts';
-import { LabPaths } from '../lab/lab-paths.ts';
+import type { Lab } from '../lab/lab.ts';
+import { temporaryLab } from '../lab/temporary-lab.ts';
 import { groupName, nodeNames, units } from '../scenarios/group-document.ts';
 import { ApiServer } from './api-server.ts';
 import { ClusterController, type ControllerOptions } from './cluster-controller.ts';
@@ -33,8 +32,7 @@ export class LabCluster {
   }
 
   static async raise(name: string, namespace: string): Promise<LabCluster> {
-    const folder = join(LabPaths.shared, `${name}-${randomBytes(3).toString('hex')}`);
-    const lab = new Lab({ folder, say: console.error });
+    const lab = temporaryLab(`${name}-${randomBytes(3).toString('hex')}`);
     let server: ApiServer | undefined;
     try {
       const [started] = await Promise.all([ApiServer.start(), lab.up()]);

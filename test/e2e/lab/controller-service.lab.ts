@@ -3,19 +3,17 @@
  * `npm run test:shipped` does not run. Needs root.
  */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { until } from '../../support/redis/until.ts';
 import { makeBare } from './bare-redis.ts';
 import { checkKeyIsConfined, checkSecretsAreHidden } from './exposure.ts';
-import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
 import { installManually } from './manual-installation.ts';
 import { blocksOf, guide, type PageBlock, unattended, yamlOf } from './page-blocks.ts';
 import { redisPackage } from './root-file-system.ts';
 import { cacheCompiledCode, prepareController, shell } from './shell.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `service-${process.pid}`), say: console.error });
+const lab = temporaryLab('service');
 const controller = 'ct102';
 const folder = '/var/lib/understudy-controller';
 const page = guide('two-hosts');

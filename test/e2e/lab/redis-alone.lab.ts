@@ -1,6 +1,5 @@
 /** The group that `setup` writes for hosts without programs, through one event after another. Needs root. */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../support/redis/until.ts';
@@ -8,11 +7,10 @@ import { machines, Understudy } from '../clients/applications/systems.ts';
 import { groupName, type NodeName, nodeNames, otherThan, redisUnit } from '../scenarios/group-document.ts';
 import { assertServed, startWriter, writerRecords, writerWrites } from '../scenarios/local-clients.ts';
 import { lateWrites, type Move, monotonicMs, writeGapMs } from './bot-log.ts';
-import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
 import { shell } from './shell.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `redis-alone-${process.pid}`), say: console.error });
+const lab = temporaryLab('redis-alone');
 const system = new Understudy(lab, { hasProgram: false });
 const [controller] = machines;
 const on = (node: string, script: string) => shell(lab, node, script);

@@ -1,14 +1,12 @@
 /** `understudy setup` and `teardown` on hosts with Valkey's names, reached through ssh_config. Needs root. */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { until } from '../../support/redis/until.ts';
-import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
 import { guide, yamlOf } from './page-blocks.ts';
 import { cacheCompiledCode, prepareController, shell } from './shell.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `setup-${process.pid}`), say: console.error });
+const lab = temporaryLab('setup');
 const controller = 'ct102';
 const nodes = ['ct100', 'ct101'];
 const file = '/var/lib/understudy-controller/quantshift.yaml';

@@ -1,16 +1,14 @@
 /** Shutdowns and an uninstall under real systemd, in the group that `setup` writes, with a program and a virtual IP. Needs root. */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { parseDocument } from 'yaml';
 import { until } from '../../support/redis/until.ts';
 import { machines, Understudy } from '../clients/applications/systems.ts';
 import { groupName, type NodeName, otherThan, units } from '../scenarios/group-document.ts';
-import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
 import { shell } from './shell.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `shutdown-${process.pid}`), say: console.error });
+const lab = temporaryLab('shutdown');
 const system = new Understudy(lab);
 const [controller] = machines;
 const [program] = units;

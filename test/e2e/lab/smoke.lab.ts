@@ -7,11 +7,11 @@ import { until } from '../../support/redis/until.ts';
 import { ackedKeys, monotonicMs, overlapMs, readBotRecords, runsOf, unitsGapMs } from './bot-log.ts';
 import { attempt } from './command.ts';
 import { ControlGroup } from './control-group.ts';
-import { Lab } from './lab.ts';
 import { findNode } from './lab-nodes.ts';
 import { LabPaths } from './lab-paths.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `smoke-${process.pid}`), say: console.error });
+const lab = temporaryLab('smoke');
 const records = () => readBotRecords(lab, ['n27', 'n28']);
 
 /** Everything of a lab that could be left behind. */

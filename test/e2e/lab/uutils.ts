@@ -2,15 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { until } from '../../support/redis/until.ts';
-import { Lab } from './lab.ts';
-import { LabPaths } from './lab-paths.ts';
+import { temporaryLab } from './temporary-lab.ts';
 
-const lab = new Lab({ folder: join(LabPaths.shared, `uutils-${process.pid}`), say: console.error });
+const lab = temporaryLab('uutils');
 const bot = 'quantshift-equity.service';
 
 async function on(command: string, input = ''): Promise<string> {
