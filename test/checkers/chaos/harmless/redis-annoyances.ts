@@ -105,7 +105,8 @@ export const redisAnnoyances: readonly Annoyance[] = [
     causes: 'BUSY',
     play: (scene) => onPrimaries(scene, 'EVAL', spin, '0', String(scene.lengthMs(2_500, 7_000))),
   },
-  { name: 'failing-saves', play: (scene) => whileSavesFail(scene, () => last(scene, 6_000, 9_000)) },
+  // Well over the 8 s for which the Sentinel port holds a query that it has no primary for.
+  { name: 'failing-saves', play: (scene) => whileSavesFail(scene, () => last(scene, 12_000, 15_000)) },
   { name: 'slow-save', play: (scene) => withSlowDisk(scene, 'BGSAVE', 'rdb_bgsave_in_progress') },
   {
     name: 'slow-aof-rewrite',
