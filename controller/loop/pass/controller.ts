@@ -461,6 +461,7 @@ export class Controller {
     this.#owners.forget(key);
     this.#queue.setFailing(key, false);
     this.#recorders.delete(key);
+    this.#claimFailures.delete(key);
     this.#decisions.forget(key);
     this.#wallTrackers.delete(key);
     this.#groups.release(key);

@@ -6,7 +6,7 @@ import { EventLog } from '../../../../controller/serve/telemetry/event-log.ts';
 import { awayNode, GroupsStore } from './groups-in-memory.ts';
 import { ManualTimers } from './manual-timers.ts';
 
-test('a finalizer that the store does not take is logged once, and not as a fault of the document', async () => {
+test('a finalizer that the store does not take is logged once for each group, and not as a fault of the document', async () => {
   const [store, timers, lines] = [new GroupsStore(), new ManualTimers(), [] as unknown[]];
   store.put('prod/cache');
   store.claim = async () => ({ kind: 'unknown', reason: 'OutcomeUnknown', message: 'no answer within 2 s' });
@@ -30,8 +30,13 @@ test('a finalizer that the store does not take is logged once, and not as a faul
   });
   await controller.start();
   for (let time = 0; time <= 10_000; time += 100) await timers.moveTo(time);
+  const warning = ['warn', 'finalizer not added', { group: 'prod/cache', detail: 'no answer within 2 s' }];
+  assert.deepEqual(lines, [warning]);
+  store.take('prod/cache');
+  await timers.moveTo(11_000);
+  lines.length = 0;
+  store.put('prod/cache');
+  await timers.moveTo(12_000);
   await controller.stop();
-  assert.deepEqual(lines, [
-    ['warn', 'finalizer not added', { group: 'prod/cache', detail: 'no answer within 2 s' }],
-  ]);
+  assert.deepEqual(lines, [warning]);
 });
