@@ -99,7 +99,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
     return { cause: Reason.RestoreInProgress, since: instantOf(pass.wall, restore.stepTime) };
   const { hostHeardAt, redisHeardAt, redisDownSince } = primary.memory;
   const replyTimes = wantedPrograms(pass).length > 0 ? [redisHeardAt, hostHeardAt] : [redisHeardAt];
-  // Nobody saw it stop. `withoutLastLease` makes a lower bound of its downtime.
+  // No replica can confirm that it stopped. `withoutLastLease` makes a lower bound of its downtime.
   const hasVanished =
     analysis?.reason === Reason.PrimaryUnreachable &&
     primary.redis.state === 'silent' &&

@@ -61,6 +61,21 @@ test('the time in which a primary served behind a dead switch is no downtime, ev
   assert.ok(missingMs >= -500 && missingMs < 3_000, `${missingMs} ms are missing`);
 });
 
+for (const hasPrograms of [false, true])
+  test(`a power loss that the standby confirms counts in full, and is no lower bound, ${hasPrograms ? 'with' : 'without'} programs`, async () => {
+    const group = await MeasuredGroup.healthy(hasPrograms);
+    const since = group.world.now;
+    group.losePower('a', 30);
+    await group.run(60);
+    assert.deepEqual(
+      group.outages.map(({ cause, atLeast }) => [cause, atLeast]),
+      [['PrimaryHostDown', undefined]],
+    );
+    // A silence is dated back to the last reply, by at most the second between two probes.
+    const earlyMs = Math.floor(since) - timeOf(group, 'writesStopTime');
+    assert.ok(earlyMs >= 0 && earlyMs <= 1_000, `${earlyMs} ms`);
+  });
+
 test('writes stop when Redis begins to wait for its replicas in a shutdown', async () => {
   const group = await MeasuredGroup.healthy(false);
   const connect = group.nodes.bind(group);
