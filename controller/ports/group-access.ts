@@ -117,6 +117,15 @@ export interface GroupAccess {
   close(): void;
 }
 
+/** A copy with other methods. Unlike a plain spread, it sees `controllerAdvice` change at a freeze. */
+export const withMethods = (access: GroupAccess, methods: Partial<GroupAccess>): GroupAccess => ({
+  ...access,
+  ...methods,
+  get controllerAdvice() {
+    return access.controllerAdvice;
+  },
+});
+
 /** A stored document, which may be invalid. */
 export interface ListedDocument
   extends Pick<

@@ -6,7 +6,7 @@ import { forceAnnotation } from '../../../crd/annotations.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';
 import { loadSeconds } from '../../../reconcilers/facts/programs/loading.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
-import type { GroupAccess } from '../../ports/group-access.ts';
+import { type GroupAccess, withMethods } from '../../ports/group-access.ts';
 import { untilTrue } from '../operations/follow-status.ts';
 import { LiveProgress } from './live-progress.ts';
 import type { TimeoutFlags } from './program-frame.ts';
@@ -22,7 +22,7 @@ export function withForce(access: GroupAccess): GroupAccess {
     forced ??= access.request(forceAnnotation, () => isoTime(Date.now()));
     return forced;
   };
-  const writes: Pick<GroupAccess, 'editSpec' | 'request'> = {
+  return withMethods(access, {
     editSpec: async (edit) => {
       const { currentPrimary, transition } = (await access.record()).status;
       // Naming the present primary only cancels a request, so there is no move to force.
@@ -30,9 +30,7 @@ export function withForce(access: GroupAccess): GroupAccess {
       return access.editSpec(edit);
     },
     request: (annotation, edit) => force().then(() => access.request(annotation, edit)),
-  };
-  // Inherit from `access`, because a copy would not see `controllerAdvice` change.
-  return Object.assign(Object.create(access), writes);
+  });
 }
 
 /** Adds the time that warm programs may take to load to a default `--timeout`. One that was given stays. */

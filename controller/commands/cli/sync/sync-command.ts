@@ -3,7 +3,7 @@ import { commitText, gitOriginOf } from '../../../../crd/git-source.ts';
 import type { Status } from '../../../../crd/status.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
-import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
+import { type GroupAccess, type GroupChoice, withMethods } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { listDocuments, usingGroup } from '../../access/open-group.ts';
 import { missingGroup, type SyncResult, syncFinding } from '../../git/source-findings.ts';
@@ -139,10 +139,7 @@ export async function followGroup(access: GroupAccess, seconds: number, say: Say
     group = await access.read();
     return access.record();
   };
-  // Inherit from `access`, because a copy would not see `controllerAdvice` change when the controller
-  // freezes.
-  const followed: GroupAccess = Object.create(access, { record: { value: record } });
-  const end = await followStatus(followed, seconds, (status) => {
+  const end = await followStatus(withMethods(access, { record }), seconds, (status) => {
     say(moveStep(status, group.spec.primary) ?? 'waiting for the controller');
     return status.source?.commit === gitOriginOf(group)?.commit ? effectOf(status, group.spec) : undefined;
   });

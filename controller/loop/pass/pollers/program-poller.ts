@@ -5,6 +5,7 @@ import type { HeartbeatView, Observation, RehearsalView } from '../../../../reco
 import { sourceHash } from '../../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
 import { isCrashLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
+import { openOutage } from '../../../../reconcilers/facts/situation.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { errorText } from '../../../ports/error-code.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
@@ -26,11 +27,12 @@ export class ProgramPoller {
   take(
     group: FailoverGroup,
     nodes: ReadonlyMap<string, GroupNode>,
-    { currentPrimary = '', transition, outage }: Status,
+    status: Status,
   ): Pick<Observation, 'heartbeats' | 'rehearsals'> {
-    const isDown = outage !== undefined && outage.endTime === undefined;
+    const outage = openOutage(status);
+    const isDown = outage !== undefined;
     const hasResumed = isDown && (outage.unitsStartTime ?? outage.writesResumeTime) !== undefined;
-    const primary = nodes.get(transition?.to ?? currentPrimary);
+    const primary = nodes.get(status.transition?.to ?? status.currentPrimary ?? '');
     const heartbeats = this.heartbeats?.take(group, primary, { isDown, hasResumed }) ?? [];
     const rehearsals = this.rehearsals.take(group.spec, nodes.values());
     return {
