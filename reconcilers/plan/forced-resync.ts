@@ -1,10 +1,10 @@
 import type { RepairPlan } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { mayRepair, type Repair } from '../facts/repairs.ts';
+import { couldReconnect } from '../facts/replication/could-reconnect.ts';
 import { awaitingResync } from '../facts/replication/full-resync.ts';
 import { needsEveryReplica } from '../facts/replication/replication-link.ts';
 import { isStale, whyUnverified } from '../primary/stale-primary.ts';
-import { couldReconnect } from './stalled-links.ts';
 
 const emptyPlan: RepairPlan = { actions: [], repairs: [] };
 

@@ -1,5 +1,6 @@
 import type { EffectOf } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { couldReconnect } from '../facts/replication/could-reconnect.ts';
 import {
   hasWrongPin,
   needsName,
@@ -9,7 +10,6 @@ import {
 } from '../facts/replication/node-addresses.ts';
 import { hasUnknownLink } from '../facts/replication/replication-addresses.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
-import { couldReconnect } from './stalled-links.ts';
 
 /**
  * Chooses the address at which each replica reaches its primary. One with an unknown address tries the

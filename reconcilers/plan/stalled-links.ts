@@ -1,12 +1,10 @@
 import type { EffectOf } from '../action.ts';
-import { isAtMaxClients } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { peakWriteRate } from '../facts/last-seen.ts';
-import type { PrimaryView } from '../facts/observation.ts';
+import { couldReconnect } from '../facts/replication/could-reconnect.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
-import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 import type { Plan } from './plan.ts';
 
@@ -54,15 +52,3 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   if (replica.offset + 1 < start || lagBytes(replica, primary) > maxLagBytes) return undefined;
   return { kind: 'reconnectReplica', node: name, to: source.name, maxLagBytes };
 }
-
-/** Whether the primary would accept a new connection of this replica. */
-export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
-  const isAdmitted = !isGuarded(node) || admittedBy(source).includes(node.name);
-  const { primary } = source;
-  return (
-    isAdmitted && node.data?.replicationLogin !== 'wrong' && primary !== undefined && acceptsReplica(primary)
-  );
-}
-
-/** A primary that cannot save answers a replica's handshake with MISCONF. */
-const acceptsReplica = (primary: PrimaryView): boolean => !primary.diskFailing && !isAtMaxClients(primary);

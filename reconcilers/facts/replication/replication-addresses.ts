@@ -8,7 +8,8 @@ import type { Address, ReplicationAddresses } from '../../../crd/status/internal
 import type { Status } from '../../../crd/status.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
 import type { ReplicaView } from '../observation.ts';
-import { admittedBy, isGuarded } from './resync-guard.ts';
+import { couldReconnect } from './could-reconnect.ts';
+import { isGuarded } from './resync-guard.ts';
 
 const maxAddresses = 4;
 
@@ -87,7 +88,7 @@ function entryFor(group: GroupFacts, node: NodeFacts, source: NodeFacts): Replic
 function workingAddress(group: GroupFacts, node: NodeFacts, source: NodeFacts): Address | undefined {
   const { replica, follows } = node;
   if (replica?.link !== 'up' || replica.replicationId !== source.primary?.replicationId) return undefined;
-  const canTry = group.whyIdle === undefined && (!isGuarded(node) || admittedBy(source).includes(node.name));
+  const canTry = group.whyIdle === undefined && couldReconnect(node, source);
   if (follows !== source.name && (follows !== undefined || !canTry)) return undefined;
   const [used, entry] = [usedAddress(replica), addressesBetween(group.status, node.name, source.name)];
   return entry?.addresses.some((one) => isSameAddress(one, used)) ? used : replica.of;

@@ -92,3 +92,11 @@ test("an unknown address is not recorded until the replica is admitted, and can 
   assert.deepEqual(outcome(), [[], []]);
   assert.deepEqual(outcome('ct101'), [['ct100'], ['ct101 at inner:6379']]);
 });
+
+test('an unknown address is not recorded while the primary would refuse a new connection', () => {
+  const groups = [
+    groupWith({ diskFailing: true }, { of: at('inner') }),
+    groupWith({}, { of: at('inner'), replicationLogin: 'wrong' }),
+  ];
+  for (const group of groups) assert.deepEqual([triedHosts(group), firstAddresses(group)], [[], []]);
+});
