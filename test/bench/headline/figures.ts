@@ -62,6 +62,7 @@ export const passages: readonly (readonly [string, ...Figure[]])[] = [
     writeGap('handover', 'understudy'),
     writeGap('handover', 'redis-failover'),
   ],
+  ["Sentinel's takes #, but loses acknowledged writes", writeGap('handover', 'sentinel')],
 ];
 
 export const figures: readonly Figure[] = passages.flatMap(([, ...ofPassage]) => ofPassage);

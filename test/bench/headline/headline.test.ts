@@ -24,7 +24,8 @@ const readme = `## Headline figures
 | A power loss of Redis alone, without power fencing | 4.9 s | | Writes with Sentinel (down-after 2 s): 6.4 s |
 
 There a crash stops writes for 51 ms, against 2,259 ms with Sentinel (down-after 1 s).
-A switchover takes 10 ms, against 399 ms with \`FAILOVER\`. All come from [one machine with 2 cores](k8s.md).
+A switchover takes 10 ms, against 399 ms with \`FAILOVER\`. Sentinel's takes 12 ms, but loses acknowledged writes.
+All come from [one machine with 2 cores](k8s.md).
 
 ## Next
 It probes every 1 s.`;
@@ -66,7 +67,7 @@ const results = {
   handover: {
     bench: 'handover',
     runs: 10,
-    contenders: { understudy: gaps(10.2), 'redis-failover': gaps(399) },
+    contenders: { understudy: gaps(10.2), 'redis-failover': gaps(399), sentinel: gaps(12) },
   } satisfies HandoverResult,
 } satisfies Record<Bench, object>;
 
