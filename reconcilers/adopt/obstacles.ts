@@ -14,7 +14,7 @@ import {
 } from '../doctor/doctor-finding.ts';
 import { theController } from '../facts/advice.ts';
 import { opensWithoutPassword } from '../facts/redis-command.ts';
-import { commandLine, shellWord } from '../facts/shell-word.ts';
+import { commandLine } from '../facts/shell-word.ts';
 import { severityOf } from '../findings/reported.ts';
 import { hasUnfencedScripts, unfencedScripts } from '../findings/script-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -39,15 +39,12 @@ type HostCheck = (
 
 const minVersion = [6, 2] as const;
 
-const noRedis: HostCheck = ({ name, redis, ports, usesDnf }) =>
+const noRedis: HostCheck = ({ name, redis, ports }) =>
   redis === undefined &&
   ports.length < 2 && {
     reason: 'no-redis',
-    message: `No Redis listens on ${name}.`,
+    message: `No Redis listens on ${name}. Start it, or install it as in docs/two-hosts.md.`,
     on: name,
-    command: usesDnf
-      ? 'dnf install -y redis && systemctl enable --now redis'
-      : 'apt-get install -y redis-server && systemctl start redis-server',
   };
 
 const severalServers: HostCheck = ({ name, ports }, _hosts, rerun) =>
@@ -113,17 +110,12 @@ const notStandalone: HostCheck = ({ name, redis }) => {
   return { reason: 'redis-mode', message };
 };
 
-const tooOld: HostCheck = ({ name, redis, usesDnf }) => {
+const tooOld: HostCheck = ({ name, redis }) => {
   const version = redis?.info?.version;
   const [, major = 99, minor = 0] = (/ (\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number);
   if (major > minVersion[0] || (major === minVersion[0] && minor >= minVersion[1])) return undefined;
-  const message = `${name} runs ${version}. Understudy needs ${minVersion.join('.')} or newer.`;
-  return {
-    reason: 'old-redis',
-    message,
-    on: name,
-    command: usesDnf ? 'dnf module switch-to -y redis:6' : 'apt-get install --only-upgrade -y redis-server',
-  };
+  const message = `${name} runs ${version}. Understudy needs ${minVersion.join('.')} or newer. An upgrade restarts Redis, so save its data first, and begin with a replica.`;
+  return { reason: 'old-redis', message, on: name };
 };
 
 const scriptsBypassFence: HostCheck = ({ name, redis }) =>
@@ -153,13 +145,10 @@ const hasNoLogin = ({ password, tlsOptions = [] }: SurveyedRedis): boolean =>
 
 const loopbackOnly: HostCheck = ({ name, address, redis }) => {
   if (redis === undefined || !answersPing(redis) || !redis.listens.every(isLocal)) return undefined;
-  const cli = redis.info?.version?.startsWith('Valkey') === true ? 'valkey-cli' : 'redis-cli';
-  const cliCommand = `${commandLine([cli, '-p', String(redis.port), ...(redis.tlsOptions ?? [])])}${redis.password === undefined ? '' : ' --askpass'}`;
   return {
     reason: 'listens',
-    message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it. The command needs no restart. Also add ${address} to the bind line of its config file.${hasNoLogin(redis) ? opensWithoutPassword : ''}`,
+    message: `Redis on ${name} listens for programs on its own machine only: no replica and no controller can reach it. Add ${address} to the bind line of its config file, which applies from its next start.${hasNoLogin(redis) ? opensWithoutPassword : ''}`,
     on: name,
-    command: `${cliCommand} CONFIG SET bind "127.0.0.1 ${address}"`,
   };
 };
 
@@ -182,14 +171,10 @@ const otherPassword: HostCheck = ({ name, redis }, [first]) =>
 const restartsItself: HostCheck = ({ name, redis }) => {
   const { unit = '', restart = 'no' } = redis ?? {};
   if (unit === '' || restart === 'no') return undefined;
-  const folder = shellWord(`/etc/systemd/system/${unit}.d`);
-  const lines =
-    '[Unit]\\nWants=network-online.target\\nAfter=network-online.target\\n[Service]\\nRestart=no\\n';
   return {
     reason: 'restarts-itself',
-    message: `systemd starts Redis on ${name} again after a crash (Restart=${restart}): the resync guard protects the standby's data, but programs may read an old snapshot until the failover. Restart=no is optional, and avoids that. The command restarts nothing.`,
+    message: `systemd starts Redis on ${name} again after a crash (Restart=${restart}): the resync guard protects the standby's data, but programs may read an old snapshot until the failover. Restart=no is optional, and avoids that. understudy setup sets it.`,
     on: name,
-    command: `mkdir -p ${folder} && printf '${lines}' >${folder}/restart.conf && systemctl daemon-reload`,
   };
 };
 
@@ -212,9 +197,8 @@ const sentinelGuide = 'docs/migrating-from-sentinel.md';
 const competingSentinel: HostCheck = ({ name, sentinels: [unit] = [] }) =>
   unit !== undefined && {
     reason: 'other-agent',
-    message: `${unit} runs on ${name}. If it moves Redis, the two of them would fight. If your clients still use it, follow ${sentinelGuide} instead of stopping it now.`,
+    message: `${unit} runs on ${name}. If it moves Redis, the two of them would fight. Your clients may still use it, so stop it as ${sentinelGuide} says.`,
     on: name,
-    command: commandLine(['systemctl', 'disable', '--now', unit]),
   };
 
 /** Until the group is resumed, failover and discovery depend on Sentinel. */
@@ -227,9 +211,8 @@ const sentinelStillNeeded: HostCheck = ({ name, sentinels: [unit] = [] }) =>
 const otherAgents: HostCheck = ({ name, agents: [agent] }) =>
   agent !== undefined && {
     reason: 'other-agent',
-    message: `${agent} runs on ${name}. If it moves Redis or its address, the two of them would fight.`,
+    message: `${agent} runs on ${name}. If it moves Redis or its address, the two of them would fight. Stopping it also stops what it manages, so first take Redis, its programs and its address out of its control.`,
     on: name,
-    command: commandLine(['systemctl', 'disable', '--now', agent]),
   };
 
 const unreachablePeer: HostCheck = ({ name, cutOffFrom }, hosts) => {

@@ -1,6 +1,5 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { WithFix } from '../doctor/doctor-finding.ts';
-import { commandLine } from '../facts/shell-word.ts';
 import type { Finding } from '../reasons.ts';
 import { type FoundProgram, foundPrograms, isSingleton, serviceOf } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
@@ -22,9 +21,8 @@ const runsTwice: ProgramCheck = ({ unit, on, peers }, hosts) => {
   if (peers === undefined || on.length < 2 || extraHost === undefined) return [];
   return {
     reason: 'runs-twice',
-    message: `${unit} runs on ${hostNames(on)} at once. If each machine needs its own, leave it as it is. If it must run exactly once, stop it here, and take it into the group's file, where it stands as a comment.`,
+    message: `${unit} runs on ${hostNames(on)} at once. If each machine needs its own, leave it as it is. If it must run exactly once, stop and disable it on ${extraHost.name}, and take it into the group's file, where it stands as a comment.`,
     on: extraHost.name,
-    command: commandLine(['systemctl', 'disable', '--now', unit]),
   };
 };
 
@@ -39,9 +37,8 @@ const enabledAtBoot: ProgramCheck = (program, hosts) =>
     .filter(({ units }) => units[program.unit]?.startsAtBoot === true)
     .map(({ name }) => ({
       reason: 'starts-at-boot',
-      message: `${program.unit} starts by itself when ${name} boots, also when it runs elsewhere by then. The command does not stop it.`,
+      message: `${program.unit} starts by itself when ${name} boots, also when it runs elsewhere by then. Disable it once the controller runs, which then starts it. understudy setup does that.`,
       on: name,
-      command: commandLine(['systemctl', 'disable', program.unit]),
     }));
 
 const fixedAddress: ProgramCheck = (program, hosts) => {

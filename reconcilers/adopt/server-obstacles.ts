@@ -1,6 +1,7 @@
 /** The checks of `adopt` for servers that it reaches through their Redis port alone, as in containers. */
 import { asObstacle, byUrgency, type DoctorFinding } from '../doctor/doctor-finding.ts';
 import type { RedisView } from '../facts/observation.ts';
+import { modulesInFileOnly } from '../plan/settings/config-rewrite.ts';
 import type { Finding } from '../reasons.ts';
 import { type RerunCommand, redisObstacles, tlsFlags } from './obstacles.ts';
 import { isLocal, type SurveyedHost, type SurveyedInfo } from './surveyed-host.ts';
@@ -13,6 +14,8 @@ interface ServerView {
   /** The port of `info.follows`. */
   readonly primaryPort: number;
   readonly hasConfigFile: boolean;
+  /** The loaded modules, except built-in ones. */
+  readonly modules: readonly string[];
   readonly hasSentinel: boolean;
   /** The server has another address than the one that was dialled, as behind a published port. */
   readonly isBehindProxy: boolean;
@@ -83,8 +86,11 @@ const watchedBySentinel: ServerCheck = (server) => {
 };
 
 const noConfigFile: ServerCheck = (server) => {
-  if (answerOf(server)?.hasConfigFile !== false) return undefined;
-  const message = `Redis on ${server.name} has no config file, so it forgets its role when it restarts, and may then overwrite newer data. Move its options into a file that it can write, and start it as: redis-server /data/redis.conf`;
+  const view = answerOf(server);
+  if (view?.hasConfigFile !== false) return undefined;
+  const modules =
+    view.modules.length === 0 ? '' : ` It has modules (${view.modules.join(', ')}). ${modulesInFileOnly}`;
+  const message = `Redis on ${server.name} has no config file, so it forgets its role when it restarts, and may then overwrite newer data. Start it from a file that it can write, with the same options and its data saved first. See docs/docker.md#your-own-containers.${modules}`;
   return { reason: 'no-config-file', message };
 };
 

@@ -2,7 +2,6 @@
  * Reports side effects ("leftovers") of CONFIG REWRITE in redis.conf, such as a line that overrides
  * `requirepass`.
  */
-import { runOn } from '../facts/advice.ts';
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { implicitSettings } from '../plan/settings/imposed-settings.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -61,8 +60,7 @@ function findingOf(node: string, { kind, name, at, overrides }: Leftover): Findi
     case 'readable':
       return {
         reason: Reason.ConfigFileReadable,
-        message: `Every user of ${node} can read the password in ${here} (${name}). CONFIG REWRITE resets a file's mode, so run Redis with umask 007. Check that Redis's user or group owns the file, and make it private.`,
-        remedies: [runOn(node, 'chmod', 'o-rwx', at.file)],
+        message: `Every user of ${node} can read the password in ${here} (${name}). CONFIG REWRITE resets a file's mode, so run Redis with umask 007. Make the file private to Redis's user or group: Redis does not start if it cannot read it.`,
       };
   }
 }

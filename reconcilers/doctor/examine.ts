@@ -1,7 +1,5 @@
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
-import { noPersistence } from '../findings/redis-limits.ts';
 import { type Found, isAcknowledged, underCauses } from '../findings/reported.ts';
-import { rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { type Finding, Reason, traitsOf } from '../reasons.ts';
 import { rewriteFindings } from './config-leftovers.ts';
 import { containerFindings } from './container-checks.ts';
@@ -62,16 +60,6 @@ export function examination(
   };
 }
 
-/**
- * Removes CONFIG REWRITE from the advice for `NoPersistence` where the config files show that it is unsafe.
- */
-function withSafeRemedy(finding: ReportedFinding, { group, nodes }: ExaminedGroup): ReportedFinding {
-  const node = nodes.find(({ facts }) => facts.name === finding.subject);
-  if (finding.reason !== Reason.NoPersistence || !node?.config || !rewriteHazard(node.config)) return finding;
-  const { message, remedies = [] } = noPersistence(group, node.facts, true) ?? finding;
-  return { ...finding, message, remedies: [...remedies] };
-}
-
 /** Adds the end of each stopped program's log to the finding that names them. */
 const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup): Found[] =>
   nodes.flatMap(({ facts: { name }, logs }) => {
@@ -118,7 +106,6 @@ export function examine(
       isAcknowledged(examined.group.spec, { ...finding, reason: faultOf(one.reason) });
     return { ...finding, ...(superseded?.condition && { condition: superseded.condition }), acknowledged };
   });
-  const safe = findings.map((finding) => withSafeRemedy(finding, examined));
-  const current = safe.filter((finding) => !oldFenceFailures.includes(finding));
-  return { ...examination(current, fromDoctor), findings: safe };
+  const current = findings.filter((finding) => !oldFenceFailures.includes(finding));
+  return { ...examination(current, fromDoctor), findings };
 }

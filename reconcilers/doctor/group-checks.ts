@@ -1,6 +1,5 @@
-import { runOn, theController } from '../facts/advice.ts';
+import { runOn } from '../facts/advice.ts';
 import { type UnitView, unitsOn } from '../facts/observation.ts';
-import { redisCommand } from '../facts/redis-command.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
@@ -15,8 +14,7 @@ export const groupFindings = (examined: ExaminedGroup): Finding[] => [
     (file): Finding => ({
       reason: 'open-secret',
       subject: file,
-      message: `Every user of the controller's machine can read the secret in ${file}.`,
-      remedies: [runOn(theController, 'chmod', '600', file)],
+      message: `Every user of the controller's machine can read the secret in ${file}. Make it private to the user that the controller runs as: without the secret, there is no failover.`,
     }),
   ),
 ];
@@ -30,8 +28,7 @@ const refusedLoginFindings = ({ group, refusedLogins }: ExaminedGroup): Finding[
     return {
       reason: 'refused-login',
       subject: node.name,
-      message: `Redis on ${node.name} refused the password of ${[...clients].join(', ')}: it may be a previous one. Give these programs the current one. The command clears the log of refusals.`,
-      remedies: [redisCommand(group.spec, node, ['ACL', 'LOG', 'RESET'])],
+      message: `Redis on ${node.name} refused the password of ${[...clients].join(', ')}: it may be a previous one. Give these programs the current one. This report ends 10 minutes after the last refusal.`,
     };
   });
 

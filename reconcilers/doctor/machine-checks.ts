@@ -1,6 +1,6 @@
 import { runOn } from '../facts/advice.ts';
 import { installNode } from '../facts/operator-command.ts';
-import { opensWithoutPassword, redisCommand } from '../facts/redis-command.ts';
+import { opensWithoutPassword } from '../facts/redis-command.ts';
 import { redisProblem } from '../facts/why-unusable.ts';
 import { outdatedScript } from '../findings/node-setup.ts';
 import { maxSkewSeconds } from '../primary/standby-readiness.ts';
@@ -14,22 +14,13 @@ const minFreeDisk = 0.1;
 const overcommit: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.overcommitMemory === '0' && {
     reason: 'overcommit-memory',
-    message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. If ${name} is a container, run the command on the host below it.`,
-    remedies: [
-      runOn(
-        name,
-        'sh',
-        '-c',
-        'sysctl -w vm.overcommit_memory=1 && echo vm.overcommit_memory=1 >/etc/sysctl.d/redis.conf',
-      ),
-    ],
+    message: `The kernel of ${name} may refuse Redis the memory for a snapshot (vm.overcommit_memory 0): then nothing is saved, and no replica gets a copy. Redis recommends 1, which applies to every program there. A container takes the value of its host.`,
   };
 
 const hugePages: MachineCheck = ({ facts: { name }, machine }) =>
   machine?.hugePages?.includes('[always]') && {
     reason: 'huge-pages',
-    message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. If ${name} is a container, run the command on the host below it.`,
-    remedies: [runOn(name, 'sh', '-c', 'echo madvise >/sys/kernel/mm/transparent_hugepage/enabled')],
+    message: `The kernel of ${name} uses huge pages for everything: Redis takes more memory, and stands still at times while it saves. Redis recommends madvise for transparent_hugepage, which applies to every program there. A container takes the value of its host.`,
   };
 
 /** Reports the controller's clock as wrong if the nodes' clocks agree with each other, but not with it. */
@@ -40,7 +31,7 @@ function controllerSkew({ nodes }: ExaminedGroup): Finding | undefined {
     return undefined;
   return {
     reason: 'clock',
-    message: `The clock of the controller's machine is ${most > 0 ? 'behind' : 'ahead of'} those of the nodes, which agree with each other. Run there: timedatectl set-ntp true`,
+    message: `The clock of the controller's machine is ${most > 0 ? 'behind' : 'ahead of'} those of the nodes, which agree with each other. Synchronise it.`,
   };
 }
 
@@ -49,8 +40,7 @@ const clockSkew: MachineCheck = ({ facts: { name }, machine }, examined) => {
   if (Math.abs(ahead) <= maxSkewSeconds || controllerSkew(examined) !== undefined) return undefined;
   return {
     reason: 'clock',
-    message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong.`,
-    remedies: [runOn(name, 'timedatectl', 'set-ntp', 'true')],
+    message: `The clock of ${name} is ${ahead > 0 ? 'ahead' : 'behind'}: its logs, certificates and the times of programs are wrong. Synchronise it while ${name} is a standby, because a primary expires keys by its clock.`,
   };
 };
 
@@ -96,8 +86,7 @@ const pendingUpdate: MachineCheck = ({ facts: { name }, machine }) => {
   if (installed === undefined || installed === candidate || candidate === '(none)') return undefined;
   return {
     reason: 'update',
-    message: `An update of Redis waits for ${name} (${candidate}), maybe one that closes a hole. Upgrade the standby first.`,
-    remedies: [runOn(name, 'apt-get', 'install', '--only-upgrade', '-y', 'redis-server')],
+    message: `An update of Redis waits for ${name} (${candidate}), maybe one that closes a hole. It restarts Redis, so upgrade the standby first. See docs/maintenance.md#upgrade-redis.`,
   };
 };
 
@@ -112,8 +101,7 @@ const unreachablePeer: MachineCheck = ({ facts: { name }, machine }, { nodes, gr
   if (isLoopbackOnly ?? (isRunning && redis.state === 'refused'))
     return {
       reason: 'reach',
-      message: `${fact} Redis runs there, but does not seem to listen on ${address}. If bind and port are right, check the firewall of ${peer}.${group.spec.redis.auth === undefined ? opensWithoutPassword : ''}`,
-      remedies: [redisCommand(group.spec, other.facts, ['CONFIG', 'SET', 'bind', `127.0.0.1 ${address}`])],
+      message: `${fact} Redis runs there, but does not seem to listen on ${address}. Add that address to bind in its redis.conf.${group.spec.redis.auth === undefined ? opensWithoutPassword : ''} If bind and port are right, check the firewall of ${peer}.`,
     };
   const cause =
     redis.state === 'silent' || redis.state === 'refused'

@@ -1,4 +1,5 @@
-import { keepInConfig, lastingRedisCommand } from '../facts/redis-command.ts';
+import type { NodeFacts } from '../facts/group-facts.ts';
+import { keepInConfig, redisCommand } from '../facts/redis-command.ts';
 import {
   type Declaration,
   mustBeUnique,
@@ -7,6 +8,7 @@ import {
   type StartupConfig,
 } from '../plan/settings/config-rewrite.ts';
 import { replicaBuffer } from '../plan/settings/resync-buffer.ts';
+import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import type { Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './doctor-finding.ts';
 import type { ExaminedGroup, ExaminedNode } from './examined-group.ts';
@@ -17,6 +19,8 @@ interface RiskySetting {
   readonly isRisky: (value: string, node: ExaminedNode, examined: ExaminedGroup) => boolean;
   readonly why: string;
   readonly better: string | ((node: ExaminedNode, examined: ExaminedGroup) => string);
+  /** What the better value may cost later. Such a setting gets no command. */
+  readonly caution?: string;
 }
 
 const mib = 1_048_576;
@@ -41,12 +45,14 @@ const riskySettings: readonly RiskySetting[] = [
     isRisky: (value, { machine }) => Number(value) > (machine?.memoryBytes ?? Number.POSITIVE_INFINITY) * 0.9,
     why: 'may use more memory than its machine has: the kernel kills it one day',
     better: ({ machine }) => String(Math.floor(((machine?.memoryBytes ?? 0) * 0.6) / mib) * mib),
+    caution: 'At a lower limit, Redis evicts keys or refuses writes sooner.',
   },
   {
     setting: 'repl-backlog-size',
     isRisky: (value, _node, examined) => Number(value) < backlogFor(examined),
     why: 'remembers less than a minute of writes for its replicas (repl-backlog-size): after a short cut of the network they copy everything again, and none can take over meanwhile',
     better: (_node, examined) => String(backlogFor(examined)),
+    caution: 'A larger backlog takes that much memory on every node.',
   },
   {
     setting: 'client-output-buffer-limit',
@@ -65,6 +71,7 @@ const riskySettings: readonly RiskySetting[] = [
     isRisky: (value) => value === 'no',
     why: 'goes on when it cannot write to its disk (stop-writes-on-bgsave-error no): nobody notices that nothing is saved',
     better: 'yes',
+    caution: 'With yes, Redis refuses all writes whenever a snapshot has failed.',
   },
   {
     setting: 'replica-priority',
@@ -108,21 +115,25 @@ export const redisFindings = (examined: ExaminedGroup): WithFix<Finding>[] => [
 ];
 
 function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedGroup): Finding | undefined {
-  const { setting, why, better } = risk;
-  const { facts, config, settings } = node;
-  const value = settings[setting];
+  const { setting, why, better, caution } = risk;
+  const { group, nodes } = examined;
+  const value = node.settings[setting];
   if (value === undefined || !risk.isRisky(value, node, examined)) return undefined;
-  const isRewriteUnsafe = config !== undefined && rewriteHazard(config) !== undefined;
-  const configSet = ['CONFIG', 'SET', setting, typeof better === 'string' ? better : better(node, examined)];
-  const { remedies = [] } = lastingRedisCommand(examined.group.spec, facts, configSet, isRewriteUnsafe);
-  const saveHint =
-    remedies[0]?.andThen === undefined ? ` The command changes the setting. ${keepInConfig}` : '';
-  return {
+  const wanted = typeof better === 'string' ? better : better(node, examined);
+  const found = (advice: string): Finding => ({
     reason: setting,
-    subject: facts.name,
-    message: `Redis on ${facts.name} ${why}.${saveHint}`,
-    remedies,
-  };
+    subject: node.facts.name,
+    message: `Redis on ${node.facts.name} ${why}. ${advice}`,
+  });
+  const valueOn = (facts: NodeFacts) => nodes.find((one) => one.facts.name === facts.name)?.settings[setting];
+  const cost = presentCost(group, setting, wanted, valueOn);
+  if (cost !== undefined) return found(`${cost} Fix that first.`);
+  if (caution !== undefined) return found(`${caution} To accept that, ${specEdit(setting, wanted)}.`);
+  // The controller would undo a command.
+  if (Object.hasOwn(group.spec.redis.config, setting))
+    return found(`To change that, ${specEdit(setting, wanted)}.`);
+  const command = redisCommand(group.spec, node.facts, ['CONFIG', 'SET', setting, wanted]);
+  return { ...found(`The command changes the setting. ${keepInConfig}`), remedies: [command] };
 }
 
 /**

@@ -28,6 +28,8 @@ export function redisCommand(
     spec?.name ?? 'that node',
     data?.version?.startsWith('Valkey ') === true ? 'valkey-cli' : 'redis-cli',
     ...(port === 6379 ? [] : ['-p', String(port)]),
+    // Without -h, it would reach whichever Redis listens on 127.0.0.1.
+    ...['-h', spec?.redis.host ?? 'HOST'],
     // Skip verification: the connection does not leave the machine, and the CA may not be known there.
     ...(tls === undefined ? [] : ['--tls', '--insecure']),
     ...(tls?.clientCertFrom === undefined ? [] : ownCertificate(data?.config ?? {})),
@@ -58,26 +60,20 @@ function ownCertificate(config: Readonly<Record<string, string>>): string[] {
 
 /** Follows the advice to bind another address. */
 export const opensWithoutPassword =
-  ' Redis has no password, so the command may open it to everybody who reaches that address.';
+  ' Redis has no password, so that may open it to everybody who reaches the address.';
 export const keepInConfig = 'To keep that after a restart, put it into redis.conf too.';
-export const keepInAcl =
-  'To keep the change after a restart, make it in redis.conf too, or run ACL SAVE if Redis has an aclfile.';
+export const keepInAcl = 'To keep the change after a restart, make it in redis.conf or the aclfile too.';
 
 /**
- * Advises a permanent change of a setting. Adds CONFIG REWRITE only where it is safe and the controller runs
- * it anyway.
+ * Advises a change of a setting. Never add CONFIG REWRITE: only the controller checks that Redis can start
+ * from the result, and keeps the resync guard's admissions out of it.
  */
-export function lastingRedisCommand(
+export const settingCommand = (
   spec: Pick<FailoverGroupSpec, 'redis'>,
-  node: TargetNode & Partial<Pick<NodeFacts, 'memory' | 'host'>>,
-  args: readonly string[],
-  isRewriteUnsafe: boolean = node.memory?.unwritable?.isSkipped === true,
-): Advice {
-  const command = redisCommand(spec, node, args);
-  if (isRewriteUnsafe || (node.host?.state === 'answers' && node.host.hasStartHook === true))
-    return say`${command}\n${keepInConfig}`;
-  return say`${{ ...command, andThen: redisCommand(spec, node, ['CONFIG', 'REWRITE']).args }}`;
-}
+  node: TargetNode,
+  name: string,
+  value: string,
+): Advice => say`${redisCommand(spec, node, ['CONFIG', 'SET', name, value])}\n${keepInConfig}`;
 
 /** The end of a sentence that asks the operator to run these commands over one connection. */
 export function redisCommands(

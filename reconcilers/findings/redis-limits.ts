@@ -7,10 +7,11 @@ import { say } from '../facts/advice.ts';
 import { clientShare } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { onWall } from '../facts/time/wall-clock.ts';
+import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { chainFindings } from './certificate.ts';
@@ -89,23 +90,19 @@ function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding 
   };
 }
 
-export function noPersistence(
-  { spec, status }: GroupFacts,
-  node: NodeFacts,
-  isRewriteUnsafe?: boolean,
-): Finding | undefined {
+function noPersistence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   const reason = Reason.NoPersistence;
   // An unreachable node keeps the finding.
-  const isOff = data === undefined ? wasListed(status, reason, name) : !isPersistent(data);
+  const isOff = data === undefined ? wasListed(group.status, reason, name) : !isPersistent(data);
   if (!isOff) return undefined;
-  const remedy = Object.hasOwn(spec.redis.config, 'save')
-    ? 'set spec.redis.config.save to "900 1".'
-    : say`run on ${name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'save', '900 1'], isRewriteUnsafe)}`;
+  const remedy =
+    presentCost(group, 'save', '900 1') ??
+    `If it can write its data folder, ${specEdit('save', '900 1')}; a failed snapshot then stops all writes.`;
   return {
     reason,
     subject: name,
-    ...say`Redis on ${name} has no persistence (save "" and appendonly no), so it restarts without its data. To enable snapshots, ${remedy}`,
+    message: `Redis on ${name} has no persistence (save "" and appendonly no), so it restarts without its data. ${remedy}`,
   };
 }
 

@@ -2,21 +2,19 @@
  * Reports config files that CONFIG REWRITE has not updated, and values of `spec.redis.config` that are not
  * applied.
  */
-import { runOn, say } from '../facts/advice.ts';
 import { writeRemedy } from '../facts/causes/file-errors.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Unwritable } from '../facts/memory.ts';
-import { redisCommand } from '../facts/redis-command.ts';
 import { withheldChanges } from '../plan/settings/costly-settings.ts';
-import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { carriedOver, type Pass } from './reported.ts';
 
 /** Returns why the node's config file is outdated, so that Redis would restart in an old role. */
 export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
   const { unwritable, saved } = node.memory;
   if (unwritable !== undefined)
-    return { reason: Reason.ConfigFileNotWritten, ...say`${notWrittenAdvice(node, unwritable)}` };
+    return { reason: Reason.ConfigFileNotWritten, message: notWrittenAdvice(node, unwritable) };
   // A new controller has not tried to save the file yet, so it repeats the previous controller's finding.
   // Only the first unsaved node inherits it, because the fallback below, FailoverReady, has the message of
   // just one node.
@@ -31,9 +29,9 @@ export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Fi
 const retryNote = 'The controller tries again by itself, at least every 5 minutes.';
 
 function notWrittenAdvice(
-  { name: node, data, spec, host }: NodeFacts,
+  { name: node, data, host }: NodeFacts,
   { message, errno, includedFile, isSkipped, isHostBack }: Unwritable,
-): Advice | string {
+): string {
   if (isSkipped === true && isHostBack === true && host.state === 'answers')
     return `${node}'s role and settings are not saved yet, so after a restart Redis would have its old ones. Its host answers again, and the controller saves them as soon as its Redis has its role.`;
   if (isSkipped === true)
@@ -43,13 +41,8 @@ function notWrittenAdvice(
     return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${retryNote}`;
   if (data !== undefined && file === undefined)
     return `${node}'s Redis was started without a config file: after a restart it would have its old role again, and newer data could be overwritten. Start it with a redis.conf in a folder that it may write, and move replicaof from the command line into that file.`;
-  const folder = file?.slice(0, Math.max(1, file.lastIndexOf('/')));
-  // Only a packaged Redis is known to run as the user redis.
-  const ifDenied =
-    file === undefined || spec?.local !== undefined
-      ? 'Let Redis write that file and its folder.'
-      : say`To let Redis write it, run on ${node}: ${runOn(node, 'chown', 'redis:', folder ?? '/', file)}`;
-  return say`${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${retryNote} ${writeRemedy(errno, ifDenied)}`;
+  const ifDenied = 'Redis needs its config file in a folder of its own, and must be able to write both.';
+  return `${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${retryNote} ${writeRemedy(errno, ifDenied)}`;
 }
 
 /**
@@ -57,7 +50,7 @@ function notWrittenAdvice(
  * then do.
  */
 export function withheldSettings(group: GroupFacts): Finding[] {
-  const { spec, status, nodes } = group;
+  const { status, nodes } = group;
   const reason = Reason.SettingWithheld;
   return nodes.flatMap((node): Finding[] => {
     // An unreachable node keeps its findings.
@@ -68,7 +61,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
     return withheldChanges(group, node).map(({ name, shown, wanted, cost }) => ({
       reason,
       subject: `${node.name}/${name}`,
-      ...say`${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. To accept the cost instead, run on ${node.name}: ${redisCommand(spec, node, ['CONFIG', 'SET', name, wanted])}`,
+      message: `${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. A later edit of it is applied, whatever it costs.`,
     }));
   });
 }

@@ -6,7 +6,6 @@ import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { redisCommands } from '../facts/redis-command.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { admissibleNodes, guardActions, releaseGuard, whyNotAdmitted } from './admission.ts';
@@ -84,21 +83,14 @@ const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
 
 function notAdmittedFinding(group: GroupFacts, node: NodeFacts): (Finding & { subject: string }) | undefined {
   const source = group.nodes.find(({ name }) => name === node.follows);
-  if (source?.primary === undefined || source.spec === undefined) return undefined;
+  if (source?.primary === undefined) return undefined;
   const finding = whyNotAdmitted(group, node, source)?.finding;
   if (finding === undefined) return undefined;
   // The comparison may still show that there is nothing to lose.
   if (finding.reason === Reason.ComparingData) return { ...finding, subject: node.name };
-  const { host, port } = source.spec.redis;
-  // Not a transaction: a replica would refuse to queue FLUSHALL.
-  const discardCommands = redisCommands(group.spec, node, [
-    'REPLICAOF NO ONE',
-    'FLUSHALL',
-    `REPLICAOF ${host} ${port}`,
-  ]);
   return {
     reason: Reason.ResyncHeldBack,
     subject: node.name,
-    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}\nTo delete the data of ${node.name} instead${discardCommands}`,
+    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}`,
   };
 }

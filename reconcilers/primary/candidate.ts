@@ -10,7 +10,7 @@ import { faultOn } from '../facts/internal.ts';
 import { lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
-import { lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { settingCommand } from '../facts/redis-command.ts';
 import { otherAddresses } from '../facts/replication/node-addresses.ts';
 import { addressText } from '../facts/replication/replication-addresses.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
@@ -41,7 +41,7 @@ const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
   node.isNeverPromoted
     ? {
         reason: Reason.CandidatePriorityZero,
-        ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', 'replica-priority', '100'])}`,
+        ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${settingCommand(group.spec, node, 'replica-priority', '100')}`,
       }
     : undefined;
 
@@ -137,8 +137,9 @@ const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
   if (from.primary?.diskFailing === true) {
     if (verdictOn(ledgerOf(group), data, historyOf(from.primary)).kind === 'whole') return undefined;
-    const ignore = redisCommand(group.spec, from, ['CONFIG', 'SET', 'stop-writes-on-bgsave-error', 'no']);
-    const instead = from.primary.isAofFailing ? '' : say`\nTo go on without snapshots, run there: ${ignore}`;
+    const instead = from.primary.isAofFailing
+      ? ''
+      : '\nTo go on without snapshots, set spec.redis.config.stop-writes-on-bgsave-error to "no".';
     const advice = say`${node.name} is behind and disconnected: ${from.name} cannot save its data, and may refuse replicas (MISCONF). ${failedSave(group.spec, from)}${instead}`;
     return { reason: Reason.CandidateLinkDown, ...advice };
   }
@@ -252,7 +253,7 @@ const recoveryShare = 0.95;
 export function tooSmallFor(
   node: NodeFacts,
   { name: from, data: present }: NodeFacts,
-  { spec, status }: GroupFacts,
+  { status }: GroupFacts,
 ): Finding | undefined {
   const { name, data } = node;
   const limit = data?.maxMemoryBytes;
@@ -262,7 +263,6 @@ export function tooSmallFor(
   const wasTooSmall = faultOn(status, name, Reason.CandidateTooSmall) !== undefined;
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? recoveryShare : 1)) return undefined;
   const wanted = present.maxMemoryBytes ?? 0;
-  const command = lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'maxmemory', String(wanted)]);
-  const advice = say`${name}'s data takes more memory than its maxmemory allows (${plural(limit, 'byte')}; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. Set spec.redis.config.maxmemory, or run on ${name}: ${command}`;
-  return { reason: Reason.CandidateTooSmall, ...advice };
+  const message = `${name}'s data takes more memory than its maxmemory allows (${plural(limit, 'byte')}; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. If its machine has the memory, set spec.redis.config.maxmemory to ${wanted}.`;
+  return { reason: Reason.CandidateTooSmall, message };
 }

@@ -1,4 +1,4 @@
-import { joined, runOn, say } from '../facts/advice.ts';
+import { joined, say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
@@ -70,9 +70,9 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
   const sentinelNode = group.nodes.find(({ data }) => data?.otherAgent === true);
   if (sentinelNode !== undefined) {
-    const advice = say`A Sentinel watches ${sentinelNode.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. First prepare its clients, as docs/migrating-from-sentinel.md says. Then stop each Sentinel that watches no other group: ${runOn(sentinelNode.name, 'systemctl', 'disable', '--now', 'redis-sentinel')}`;
+    const message = `A Sentinel watches ${sentinelNode.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. Its clients and other groups may depend on it, so stop it as docs/migrating-from-sentinel.md says.`;
     const known = status.currentPrimary === undefined ? {} : { current: status.currentPrimary };
-    return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, ...advice } };
+    return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, message } };
   }
   const expected = expectedPrimary(group);
   if (expected.kind === 'none')

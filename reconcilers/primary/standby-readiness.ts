@@ -32,7 +32,7 @@ const clocksAgree: Check<Move> = ({ from, to }) => {
   const ahead = (to.data?.clockAheadSeconds ?? 0) - (from.data?.clockAheadSeconds ?? 0);
   if (from.data === undefined || Math.abs(ahead) <= maxSkewSeconds) return undefined;
   const [side, effect] = ahead > 0 ? ['ahead of', 'early'] : ['behind', 'late'];
-  const message = `The clock of ${to.name} is over ${maxSkewSeconds} s ${side} that of ${from.name}, so locks, sessions and other keys would expire too ${effect} there. Synchronise both machines' clocks, for example with timedatectl set-ntp true.`;
+  const message = `The clock of ${to.name} is over ${maxSkewSeconds} s ${side} that of ${from.name}, so locks, sessions and other keys would expire too ${effect} there. Synchronise both machines' clocks.`;
   return { reason: Reason.ClocksDiffer, subject: to.name, message };
 };
 

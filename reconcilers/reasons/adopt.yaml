@@ -60,7 +60,7 @@ reasons:
   other-agent:
     severity: critical
     meaning: Another failover agent, such as Sentinel, runs on a host. `setup --paused` only warns.
-    remedy: Stop and disable it. If clients still use a Sentinel, [migrate](../migrating-from-sentinel.md) first.
+    remedy: Take Redis out of its control, then stop it. For Sentinel, [migrate](../migrating-from-sentinel.md).
     repaired: { ground: reach }
   no-config-file:
     severity: warning
@@ -98,7 +98,7 @@ reasons:
     severity: warning
     setup: fixes
     meaning: A program starts at boot, even if it runs elsewhere by then.
-    remedy: Run `systemctl disable UNIT`.
+    remedy: Disable it once the controller runs.
     repaired: { ground: reach }
   fixed-address:
     severity: warning

@@ -10,7 +10,6 @@ reasons:
     waitsFor: person
     meaning: A Sentinel also monitors these servers, so the controller changes nothing.
     remedy: Stop every Sentinel, in [the order of the migration](../migrating-from-sentinel.md).
-    advice: judgement
     repaired:
       ground: choice
       detail: only one of the two may manage the group
@@ -102,7 +101,7 @@ reasons:
     repaired: { ground: unproved }
   ReplicaWritable:
     meaning: "The primary has `replica-read-only no`: once demoted, it would accept writes and lose them."
-    remedy: If it lasts, run `CONFIG SET replica-read-only yes` there.
+    remedy: If it lasts, allow the controller `CONFIG SET` there.
     repaired:
       fully: sets `replica-read-only yes`
   RetryingLater:

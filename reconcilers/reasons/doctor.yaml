@@ -27,14 +27,12 @@ reasons:
   refused-login:
     severity: warning
     meaning: Redis rejected a client's password in the last 10 minutes.
-    remedy: Give the client the current password, then run `ACL LOG RESET`.
-    advice: safe
+    remedy: Give the client the current password.
     repaired: { ground: reach }
   open-secret:
     severity: warning
     meaning: Every user of the controller's machine can read the Redis password or the SSH key.
-    remedy: Run `chmod 600 FILE`.
-    advice: safe
+    remedy: Make it private to the controller's user.
     repaired: { ground: reach }
   unreadable-secret:
     severity: warning
@@ -65,13 +63,11 @@ reasons:
     severity: critical
     meaning: A node cannot connect to another node's Redis, so it could not replicate from there. `adopt` and `setup` check this too.
     remedy: Check `bind`, the firewalls and the route.
-    advice: safe
     repaired: { ground: reach }
   overcommit-memory:
     severity: warning
     meaning: The kernel may refuse Redis the memory for a snapshot.
-    remedy: Run `sysctl -w vm.overcommit_memory=1`, and make it permanent. For a container, do so on its host.
-    advice: judgement
+    remedy: Set `vm.overcommit_memory` to 1. For a container, do so on its host.
     repaired: { ground: reach }
   disk:
     severity: warning
@@ -115,21 +111,18 @@ reasons:
     failsDoctor: true
     meaning: Transparent huge pages are always on, which costs Redis memory and latency while it saves.
     remedy: Set them to `madvise`. For a container, do so on its host.
-    advice: judgement
     repaired: { ground: reach }
   clock:
     severity: info
     failsDoctor: true
     meaning: A node's clock differs from the controller's by more than 5 s.
-    remedy: Run `timedatectl set-ntp true` on the node, or on the controller's machine if the nodes agree with each other.
-    advice: judgement
+    remedy: Synchronise it, while that node is a standby.
     repaired: { ground: reach }
   update:
     severity: info
     failsDoctor: true
     meaning: An update of the Redis package is available.
     remedy: Install it, on the standby first.
-    advice: judgement
     repaired: { ground: reach }
   config-damaged:
     severity: critical
@@ -152,14 +145,12 @@ reasons:
   maxmemory:
     severity: warning
     meaning: The memory limit is above 90% of the machine's memory.
-    remedy: Lower it to about 60%.
-    advice: judgement
+    remedy: Lower it to about 60%, if the data fits.
     repaired: { ground: choice }
   repl-backlog-size:
     severity: warning
     meaning: The backlog holds less than a minute of writes, so a short network partition causes a full resync.
-    remedy: Raise it with the command that `doctor` prints.
-    advice: safe
+    remedy: Raise it, if memory allows.
     repaired: { ground: choice }
   client-output-buffer-limit:
     severity: warning
@@ -176,8 +167,7 @@ reasons:
   stop-writes-on-bgsave-error:
     severity: warning
     meaning: Redis keeps accepting writes when it cannot save them.
-    remedy: Set it to `yes`.
-    advice: safe
+    remedy: Set it to `yes`, if a failed snapshot may stop writes.
     repaired: { ground: choice }
   replica-priority:
     severity: warning

@@ -77,7 +77,6 @@ reasons:
     inDoctor: { subject: save, urgency: 2 }
     meaning: A Redis has neither snapshots nor an AOF.
     remedy: Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.
-    advice: safe
     repaired:
       ground: choice
   ScriptsBypassFence:
@@ -178,16 +177,14 @@ reasons:
   SettingWithheld:
     title: A setting of the spec is not applied
     meaning: A node has another value than `spec.redis.config`, and the spec's would [cost keys, persistence or writes](../config-management.md#settings-that-would-cost-data).
-    remedy: Put the node's value into the spec, or accept the cost with the command in the message.
-    advice: judgement
+    remedy: Put the node's value into the spec. To accept the cost, change it back afterwards.
     repaired:
       ground: choice
       detail: the controller applies the value once it costs nothing
   SettingLeftOver:
     title: A setting has left the spec but still applies
     meaning: In the last 24 hours a setting was removed from `spec.redis.config`, and Redis still has its value.
-    remedy: Run the command in the message, or keep the value in the spec or in redis.conf.
-    advice: judgement
+    remedy: Put the value that you want into the spec or redis.conf.
     repaired:
       ground: choice
       detail: an earlier `maxmemory` or `appendonly` could cost data

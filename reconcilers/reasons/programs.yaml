@@ -89,7 +89,7 @@ reasons:
       detail: that instance runs outside the units that the controller manages
   UnitNotWarm:
     meaning: A rollout was refused because a program is cold.
-    remedy: "Give it a gate and `standby: Warm`, or restart it with `systemctl`."
+    remedy: "Give it a gate and `standby: Warm`."
     repaired: { ground: command }
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."

@@ -14,8 +14,7 @@ reasons:
       detail: either value may be the right one
   ConfigFileReadable:
     meaning: Every user of the node can read a password in a config file of Redis. Only `doctor` and `adopt` check this.
-    remedy: Run `chmod o-rwx FILE`, and run Redis with umask 007, since CONFIG REWRITE resets the mode.
-    advice: safe
+    remedy: Make it private to Redis, and run Redis with umask 007, since CONFIG REWRITE resets the mode.
     repaired: { ground: reach }
   ConfigFileRewritten:
     severity: info
@@ -80,7 +79,6 @@ reasons:
   ConfigFileNotWritten:
     meaning: The node's role is not saved, so it could restart in an old role. Its start record was not stored or, without a start hook, the rewrite of redis.conf failed, is overridden, or was skipped as unsafe.
     remedy: Fix the cause in the message, such as permissions, a full or read-only file system, or a line in an included file.
-    advice: judgement
     repaired:
       partly: retries a failed rewrite
       ground: reach
@@ -194,15 +192,14 @@ reasons:
   ResyncHeldBack:
     title: A replica has data that its primary may lack
     meaning: The group is paused, and a replica has data that its primary may lack. The resync guard keeps it from replicating.
-    remedy: Run `understudy resume`, which promotes or preserves that data, or delete it with the command in the message.
+    remedy: Run `understudy resume`, which promotes or preserves that data.
     advice: judgement
     repaired:
       ground: deliberate
   ResyncGuardBypassed:
     title: A file bypasses the resync guard
     meaning: A file that Redis reads at start-up enables a user of the resync guard, so its next restart is unguarded.
-    remedy: Delete the users `understudy-replica-*` from the file. For an `aclfile`, run `ACL LOAD` afterwards.
-    advice: judgement
+    remedy: Delete the users `understudy-replica-*` from the file.
     repaired:
       partly: rewrites redis.conf and the `aclfile`
       left: other or read-only files

@@ -6,7 +6,7 @@ import { type Check, firstAmong } from '../checklist.ts';
 import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { installNode, setupOf } from '../facts/operator-command.ts';
-import { lastingRedisCommand } from '../facts/redis-command.ts';
+import { settingCommand } from '../facts/redis-command.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
@@ -31,7 +31,7 @@ function howToListen({ spec, nodes }: GroupFacts): readonly Advice[] {
     const missing = unboundIps(node, spec);
     if (missing.length === 0) return [];
     const bind = [node.data?.config.bind, ...missing].join(' ');
-    return say`To let Redis on ${node.name} listen there, run on ${node.name}: ${lastingRedisCommand(spec, node, ['CONFIG', 'SET', 'bind', bind])}`;
+    return say`To let Redis on ${node.name} listen there, run on ${node.name}: ${settingCommand(spec, node, 'bind', bind)}`;
   });
 }
 

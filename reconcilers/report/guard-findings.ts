@@ -4,7 +4,7 @@
  */
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { grantCommand, redisCommand } from '../facts/redis-command.ts';
+import { grantCommand } from '../facts/redis-command.ts';
 import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
 import { carriedOver } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
@@ -40,7 +40,7 @@ const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
  * Finds a config or ACL file that enables a guard user at startup, and that the controller cannot or must not
  * rewrite.
  */
-function bypassingFile({ spec, status }: GroupFacts, node: NodeFacts): Finding | undefined {
+function bypassingFile({ status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;
   const { admittingFiles, aclFile, hasAclSaveFailed } = data?.guard ?? {};
   const reason = Reason.ResyncGuardBypassed;
@@ -56,12 +56,12 @@ function bypassingFile({ spec, status }: GroupFacts, node: NodeFacts): Finding |
       ? carriedOver(status, name, reason, `A file on ${name} bypasses the resync guard.`)
       : undefined;
   }
-  const aclLoadAdvice =
-    file === aclFile ? say` Then run on ${name}: ${redisCommand(spec, node, ['ACL', 'LOAD'])}` : '';
+  // ACL LOAD would disconnect clients, and undo every change of users that the file lacks.
+  const end = file === aclFile ? ' This report ends when that Redis next starts.' : '';
   return {
     reason,
     subject: name,
-    ...say`${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${aclLoadAdvice}`,
+    message: `${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${end}`,
   };
 }
 

@@ -1,4 +1,4 @@
-import { runOn, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -26,11 +26,7 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
     if (lastRun?.state !== 'failed') continue;
     const log =
       lastRun.log === undefined || lastRun.log.trim() === '' ? '' : ` Its last words: ${lastRun.log}`;
-    const howToRerun =
-      node.spec?.local === undefined
-        ? say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'start', check ?? '')}`
-        : say`run: ${understudy(group, 'rehearse')}`;
-    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, ${howToRerun}`;
+    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, run: ${understudy(group, 'rehearse')}`;
     return { reason: Reason.CheckFailed, ...advice };
   }
   return undefined;

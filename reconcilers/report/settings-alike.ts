@@ -1,14 +1,15 @@
 import { forCount } from '../../crd/plural.ts';
-import { joined, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { userGaps } from '../facts/clients/locked-out.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isSame } from '../facts/is-same.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { groupUser, keepInAcl, lastingRedisCommand, redisCommand } from '../facts/redis-command.ts';
+import { groupUser, keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { missingModules, releaseOf } from '../facts/replication/server-abilities.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
-import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
+import { type Finding, Reason } from '../reasons.ts';
 import { fileDifferences } from './rehearsal-findings.ts';
 
 type Difference = Omit<Finding, 'reason'>;
@@ -20,6 +21,7 @@ const asFinding = (difference: Difference): Finding => ({ ...difference, reason:
  * `other`).
  */
 interface NodePair {
+  readonly group: GroupFacts;
   readonly spec: GroupFacts['spec'];
   readonly primary: string;
   readonly node: string;
@@ -41,7 +43,7 @@ export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefin
   const differences = othersThan(nodes, from).flatMap((other) => {
     const { name: node, data: shown } = other;
     if (shown === undefined) return [];
-    const pair = { spec, primary, node, wanted, shown, from, other };
+    const pair = { group, spec, primary, node, wanted, shown, from, other };
     return [
       ...versionDifference(pair).map((message) => ({ subject: `${node}/version`, message })),
       ...moduleDifferences(pair),
@@ -125,24 +127,22 @@ function configDifferences(pair: NodePair): Difference[] {
     const remedy = howToAlign(pair, name, saferValue(name, one, other));
     return {
       subject: `${node}/${name}`,
-      ...say`${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}. ${remedy}`,
+      message: `${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}. ${remedy}`,
     };
   });
 }
 
-function howToAlign({ spec, from, other }: NodePair, name: string, value: string | undefined): Advice {
-  const choose = `set spec.redis.config.${name}.`;
-  if (value === undefined) return say`Either may be the one that your programs need. To choose, ${choose}`;
-  const lacking = [from, other].filter(({ data }) => data?.config[name] !== value);
+function howToAlign({ group, from, other }: NodePair, name: string, value: string | undefined): string {
+  const choose = `To choose, set spec.redis.config.${name}.`;
+  if (value === undefined) return `Either may be the one that your programs need. ${choose}`;
+  const lacking = from.data?.config[name] === value ? other : from;
   if (name === 'databases')
-    return say`Set it to ${value} in the redis.conf of ${lacking[0]?.name ?? ''}, and restart Redis while that node is a standby.`;
+    return `Set it to ${value} in the redis.conf of ${lacking.name}, and restart Redis while that node is a standby.`;
+  const cost = presentCost(group, name, value);
+  if (cost !== undefined) return `${cost} Fix that first.`;
   const proviso =
-    name === 'maxmemory' ? 'If its machine has the memory' : 'To use the value that takes nothing away';
-  const commands = lacking.map(
-    (at) =>
-      say`${proviso}, run on ${at.name}: ${lastingRedisCommand(spec, at, ['CONFIG', 'SET', name, value])}`,
-  );
-  return say`${joined(commands, '\n')}\nFor another value, ${choose}`;
+    name === 'maxmemory' ? 'If each machine has the memory' : 'To use the value that takes nothing away';
+  return `${proviso}, ${specEdit(name, value)}.`;
 }
 
 /** Splits a value of `notify-keyspace-events` into flags, and expands the alias `A`. */
@@ -183,7 +183,7 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: No
     if (ones[name] === undefined)
       return {
         subject,
-        ...say`The ACL user ${name} is missing on ${primary}. Set it there with ACL SETUSER. To see its rules, run on ${node}: ${redisCommand(spec, other, ['ACL', 'LIST'])}\nIf no client needs it, give it up instead: ${redisCommand(spec, other, ['ACL', 'DELUSER', name])}\n${keepInAcl}`,
+        ...say`The ACL user ${name} is missing on ${primary}. Set it there with ACL SETUSER. To see its rules, run on ${node}: ${redisCommand(spec, other, ['ACL', 'LIST'])}\n${keepInAcl}`,
       };
     const what =
       theirs[name] === undefined

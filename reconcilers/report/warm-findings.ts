@@ -3,7 +3,7 @@
  * primary.
  */
 import { firstAmong } from '../checklist.ts';
-import { runOn, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { lastingError } from '../facts/causes/failed-commands.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnitDown, type UnitView, unitsOn } from '../facts/observation.ts';
@@ -61,13 +61,9 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   const why = outdated.kept === undefined ? group.whyIdle : whyNotRestarted[outdated.kept];
   if (why === undefined)
     return { reason, message: `${fact} The controller restarts it once the files stop changing.` };
-  const stop =
-    node.spec?.local === undefined
-      ? say`run on ${node.name}: ${runOn(node.name, 'systemctl', 'stop', name)}`
-      : `send SIGTERM to the copy on ${node.name}.`;
   const restart = programsOf(group.spec).every(({ standby }) => standby === 'Warm')
     ? say`run: ${understudy(group, 'rollout')}`
-    : stop;
+    : `stop the waiting copy on ${node.name}.`;
   return {
     reason,
     ...say`${fact} It is not restarted: ${why}. To load the files once they are right, ${restart}`,

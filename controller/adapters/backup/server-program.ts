@@ -27,7 +27,7 @@ export function serverProgram(): string {
   const path = findProgram(folders, ['redis-server', 'valkey-server']);
   if (path !== undefined) return path;
   throw backupFailure(
-    'This machine has no redis-server to load it with. Install one, and disable its service. On Debian or Ubuntu, run here: apt-get install redis-server && systemctl disable --now redis-server',
+    'This machine has no redis-server to load it with. Install one. It need not run as a service.',
   );
 }
 

@@ -2,6 +2,7 @@ import type { SurveyedServer } from '../../../reconcilers/adopt/server-obstacles
 import { errorOf, textOf } from './answers.ts';
 import type { RedisNodeOptions } from './options.ts';
 import { configFileOf, parseInfo } from './probe/info.ts';
+import { loadedModules } from './probe/loaded-config.ts';
 import { surveyInfo } from './survey-info.ts';
 import { type NoAnswer, viewOfErrorReply } from './transport/classify-fault.ts';
 import { Connection } from './transport/connection.ts';
@@ -41,6 +42,7 @@ export async function surveyServer(
     replicationId: fields.get('master_replid'),
     primaryPort: Number(fields.get('master_port')),
     hasConfigFile: configFileOf(fields) !== undefined,
+    modules: loadedModules(text),
     hasSentinel: / name=sentinel-\S+-cmd /.test(clients),
     isBehindProxy: connection.isBehindProxy,
   };

@@ -5,12 +5,10 @@
 
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import { say } from '../../../reconcilers/facts/advice.ts';
 import { fenceSetting } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { derive } from '../../../reconcilers/facts/derive.ts';
 import type { GroupFacts } from '../../../reconcilers/facts/group-facts.ts';
 import { emptyMemory, type Memory } from '../../../reconcilers/facts/memory.ts';
-import { redisCommands } from '../../../reconcilers/facts/redis-command.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { releaseGuard } from '../../../reconcilers/plan/admission.ts';
 import { restoredSettings } from '../../../reconcilers/plan/settings/apply-imposed.ts';
@@ -58,15 +56,15 @@ export async function restoreSettings(
       Object.keys(settings).length > 0 || (state === 'released' && configNotSaved.includes(node.name));
     if (!needsRestore) return [];
     const outcome = facts.data && (await applyConfig(node, { settings, replicationLogin: false }, epoch));
-    // Never print the command that lifts the write fence: the node could be a second primary by the time it
-    // is run.
-    const commands = Object.entries(settings).flatMap(([name, value]) =>
-      name === fenceSetting ? [] : `CONFIG SET ${name} "${value}"`,
+    // Never advise lifting the write fence: the node could be a second primary by then.
+    const earlier = Object.entries(settings).flatMap(([name, value]) =>
+      name === fenceSetting ? [] : `${name} "${value}"`,
     );
-    if (outcome?.kind === 'done' || commands.length === 0) return [];
+    if (outcome?.kind === 'done' || earlier.length === 0) return [];
     const why = outcome === undefined ? 'is unreachable' : 'did not confirm the change';
-    const advice = say`Redis on ${node.name} ${why}, so it may keep the controller's settings. Check them in redis.conf. To restore the earlier ones${redisCommands(group.spec, facts, commands)}`;
-    return [advice.message];
+    return [
+      `Redis on ${node.name} ${why}, so it may keep the controller's settings. Check them in redis.conf. The earlier ones are: ${earlier.join(', ')}.`,
+    ];
   });
   return (await Promise.all(warnings)).flat();
 }

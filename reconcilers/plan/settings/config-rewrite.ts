@@ -58,6 +58,12 @@ export const placeName = ({ place }: Declaration): string =>
 
 export const mustBeUnique = ({ kind }: Declaration): boolean => kind === 'user' || kind === 'loadmodule';
 
+/**
+ * The command line cannot be read through Redis, and a Compose file does not show what an image adds to it.
+ */
+export const modulesInFileOnly =
+  "An image's entry point, such as that of redis:8, adds modules to the command line. Bypass it, and give each module a loadmodule line in the config file.";
+
 /** Returns why CONFIG REWRITE is unsafe and how to fix that, or undefined if it is safe. */
 export function rewriteHazard(config: StartupConfig): string | undefined {
   const { file, rejectsDuplicates, isVouchedFor } = config.loaded;
@@ -86,5 +92,10 @@ function unverifiedHazard({ loaded, declared }: StartupConfig): string | undefin
           'Give the node ssh access and a current script (understudy node install --node NODE)',
         ]
       : [`cannot read ${placeName(unread)}`, `Declare them in ${loaded.file} only`];
-  return `Redis has ${suspects.join(', ')}, and the controller ${why}. If an included file or the command line declares a user or module, Redis does not start after CONFIG REWRITE. ${remedy}, or check that neither declares one and set spec.redis.configRewrite: Always.`;
+  // A wrong `Always` keeps Redis from starting, and nobody can rule out modules at a glance.
+  const otherwise =
+    modules.length === 0
+      ? ', or check that neither declares one and set spec.redis.configRewrite: Always.'
+      : `, or see docs/reference/config-rewrite.md#modules. ${modulesInFileOnly}`;
+  return `Redis has ${suspects.join(', ')}, and the controller ${why}. If an included file or the command line declares a user or module, Redis does not start after CONFIG REWRITE. ${remedy}${otherwise}`;
 }

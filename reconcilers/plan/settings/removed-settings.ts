@@ -4,15 +4,14 @@
  */
 
 import type { Status } from '../../../crd/status.ts';
-import { say } from '../../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
-import { lastingRedisCommand } from '../../facts/redis-command.ts';
 import { instantOf, stampSecond } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { editOnRecord } from './costly-settings.ts';
 import { implicitSettings } from './imposed-settings.ts';
 import { canonical } from './redis-config.ts';
+import { presentCost, specEdit } from './setting-advice.ts';
 
 type Setting = NonNullable<Status['settings']>[number];
 
@@ -74,12 +73,13 @@ export function leftOverSettings(group: GroupFacts): Finding[] {
       if (report === undefined) return [];
       const remedy =
         previous === undefined
-          ? 'No earlier value is known. For another one, use CONFIG SET and edit redis.conf.'
-          : say`To restore the earlier value${/^(maxmemory|appendonly|save)/.test(name) ? ', which may give up keys or their persistence' : ''}, run on ${node.name}: ${lastingRedisCommand(group.spec, node, ['CONFIG', 'SET', name, previous])}`;
+          ? 'No earlier value is known.'
+          : (presentCost(group, name, previous) ??
+            `To restore the earlier value, ${specEdit(name, previous)}.`);
       return {
         reason: Reason.SettingLeftOver,
         subject: `${node.name}/${name}`,
-        ...say`${name} has left spec.redis.config, but is still "${report.value}" on ${node.name}. To keep it, check that redis.conf has it; this report ends at ${report.until}. ${remedy}`,
+        message: `${name} has left spec.redis.config, but is still "${report.value}" on ${node.name}. To keep it, check that redis.conf has it; this report ends at ${report.until}. ${remedy}`,
       };
     }),
   );

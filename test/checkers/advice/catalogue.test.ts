@@ -19,7 +19,7 @@ const isFollowed = (reason: string): boolean =>
 
 test('every reason that advises a command says in the catalogue whether that needs judgement', () => {
   const advising = advisingReasons();
-  assert.ok(advising.includes('WritesPaused') && advising.includes('open-secret'));
+  assert.ok(advising.includes('WritesPaused') && advising.includes('redis-at-boot'));
   assert.deepEqual(
     advising.filter((reason) => traitsOf(reason).advice === undefined),
     [],

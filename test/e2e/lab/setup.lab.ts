@@ -133,8 +133,11 @@ test('Sentinels beside Redis are no second Redis, no program and no client of a 
   );
   const listed = await exits(0, 'understudy setup alpha beta --paused --dry-run');
   assert.match(listed, /watcher\.service runs on beta\.\s+Leave\s+it\s+running/);
-  assert.doesNotMatch(listed, /disable --now watcher|name: watcher|other\s+machines\s+use/);
-  assert.match(await exits(3, 'understudy setup alpha beta --dry-run'), /disable --now watcher\.service/);
+  assert.doesNotMatch(listed, /If\s+it\s+moves|name: watcher|other\s+machines\s+use/);
+  assert.match(
+    await exits(3, 'understudy setup alpha beta --dry-run'),
+    /watcher\.service runs on beta\.\s+If\s+it\s+moves/,
+  );
   assert.match(
     await exits(
       3,

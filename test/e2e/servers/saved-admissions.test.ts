@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
-import { followAdviceOf } from '../../checkers/advice/shell.ts';
 import { redisBinary } from '../../support/redis/redis-binary.ts';
 import { type GroupOptions, RealGroup } from './real-group.ts';
 
@@ -89,11 +88,10 @@ describe('admissions on disk', { concurrency: 3 }, () => {
     await writeFile(file, exported);
     group.startController();
     const { message } = await group.untilCondition('ResyncGuarded', 'ResyncGuardBypassed');
-    assert.match(message, /users\.acl on a enables.*ACL LOAD/);
+    assert.match(message, /users\.acl on a enables.*when that Redis next starts/);
     assert.equal(await readFile(file, 'utf8'), exported);
-    const reported = await group.status();
     await writeFile(file, ownUsers);
-    await followAdviceOf('ResyncGuardBypassed', reported);
+    await group.a.restart();
     await group.untilCondition('ResyncGuarded', 'ResyncGuardAvailable');
   });
 

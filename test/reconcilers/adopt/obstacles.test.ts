@@ -65,12 +65,10 @@ const onA = (changes: Partial<SurveyedRedis>): readonly SurveyedHost[] => [
 ];
 const onB = (changes: Partial<SurveyedHost>): readonly SurveyedHost[] => [a, { ...b, ...changes }];
 
-test('the advice to bind uses the right client, and does not rewrite the config file', () => {
-  const [found] = obstaclesOf(
-    onA({ listens: ['127.0.0.1'], info: { ...info, version: 'Valkey 8.1.1' } }),
-    again,
-  );
-  assert.equal(found?.command, 'valkey-cli -p 6379 --askpass CONFIG SET bind "127.0.0.1 10.0.0.1"');
+test('the advice to bind adds an address, and has no command that would replace the others', () => {
+  const [found] = obstaclesOf(onA({ listens: ['127.0.0.2', '::1'] }), again);
+  assert.match(found?.message ?? '', /Add 10\.0\.0\.1 to the bind line/);
+  assert.equal(found?.command, undefined);
 });
 
 test('the advice to bind says that it opens a Redis with neither a password nor client certificates', () => {
@@ -79,10 +77,6 @@ test('the advice to bind says that it opens a Redis with neither a password nor 
   const tlsOptions = ['--tls', '--insecure', '--cert', '/r.crt', '--key', '/r.key'];
   const found = obstaclesOf(onA({ ...local, tlsOptions }), again);
   assert.doesNotMatch(JSON.stringify(found), /may open it|no-password/);
-  assert.match(
-    found[0]?.command ?? '',
-    /^redis-cli -p 6379 --tls --insecure --cert \/r\.crt --key \/r\.key CONFIG/,
-  );
 });
 
 test('a failed TLS login on the host is not taken for a missing password', () => {
@@ -248,13 +242,14 @@ test("a Sentinel's unit is never offered as a program", () => {
   }
 });
 
-test('a group that stays paused is not told to stop its Sentinels, but other agents', () => {
-  const hosts = onB({ sentinels: ['redis-sentinel.service'], agents: ['keepalived.service'] });
-  const commands = (staysPaused: boolean) =>
-    obstaclesOf(hosts, again, { staysPaused }).map(({ command }) => command);
-  const disable = 'systemctl disable --now';
-  assert.deepEqual(commands(true), [undefined, `${disable} keepalived.service`]);
-  assert.deepEqual(commands(false), [`${disable} redis-sentinel.service`, `${disable} keepalived.service`]);
+test('no command stops another agent, which would stop what it manages, and a paused group keeps its Sentinels', () => {
+  const hosts = onB({ sentinels: ['redis-sentinel.service'], agents: ['pacemaker.service'] });
+  for (const staysPaused of [true, false]) {
+    const [sentinel, agent] = obstaclesOf(hosts, again, { staysPaused });
+    assert.deepEqual([sentinel?.command, agent?.command], [undefined, undefined]);
+    assert.match(sentinel?.message ?? '', staysPaused ? /Leave it running/ : /stop it as docs/);
+    assert.match(agent?.message ?? '', /Stopping it also stops what it manages/);
+  }
 });
 
 test("a Sentinel's connection is known on every host, and over loopback only on its own", () => {
@@ -264,12 +259,4 @@ test("a Sentinel's connection is known on every host, and over loopback only on 
     hosts.map((host) => [...links, `${at.b}:5001`].filter((own) => isSentinelLink(own, host, hosts))),
     [links, [`${at.b}:5000`]],
   );
-});
-
-test('a host with dnf is not told to run apt-get', () => {
-  const old = redis(at.b, { info: { ...info, version: 'Redis 5.0.3' } });
-  for (const changes of [{ redis: undefined, ports: [] }, { redis: old }]) {
-    const found = obstaclesOf(onB({ ...changes, usesDnf: true }), again);
-    assert.ok(found.some(({ command }) => command?.startsWith('dnf ')));
-  }
 });

@@ -66,7 +66,7 @@ const unreachable: readonly (readonly [string, NodeOptions, string | undefined, 
 ];
 
 for (const [what, ct101, bind, message, setsBind] of unreachable)
-  test(`CONFIG SET bind is ${setsBind ? '' : 'not '}advised for ${what}`, () => {
+  test(`another bind is ${setsBind ? '' : 'not '}advised for ${what}`, () => {
     const group = groupOf({ nodes: { ct101 } });
     const nodes = group.nodes.map((facts) => ({
       facts,
@@ -82,5 +82,5 @@ for (const [what, ct101, bind, message, setsBind] of unreachable)
     };
     const found = machineFindings(examined).find(({ reason }) => reason === 'reach');
     assert.match(found?.message ?? '', message);
-    assert.equal(/CONFIG SET bind/.test(String(found?.remedies?.map(printed))), setsBind);
+    assert.equal(/Add that address to bind/.test(found?.message ?? ''), setsBind);
   });

@@ -10,7 +10,7 @@ import { simSpec } from '../../support/world/sim-group.ts';
 import { type GroupOptions, groupOf, machine, type NodeOptions, now, replicaOf } from '../group-of.ts';
 
 const rewrites = {
-  'Permission denied': /chown redis: \/etc\/redis \/etc\/redis\/redis\.conf$/,
+  'Permission denied': /in a folder of its own, and must be able to write both\.$/,
   'No space left on device': /df -h/,
   'Read-only file system': /ReadWritePaths/,
   'Device or resource busy': /mount its directory/,
@@ -26,7 +26,7 @@ for (const [error, remedy] of Object.entries(rewrites))
     const group = groupOf({ nodes: { ct101: { redis, memory: { unwritable } } } });
     const said = whyNotWritten(nodeOf(group, 'ct101'), group.status)?.message ?? '';
     assert.match(said, remedy);
-    assert.equal(said.includes('chown'), error === 'Permission denied');
+    assert.doesNotMatch(said, /chown/);
   });
 
 function aboutStandby(ct101: NodeOptions, options: GroupOptions = {}): string {

@@ -43,7 +43,7 @@ test('an action that is always undone is repeated ever more rarely and reported,
   assert.ok(longestGap(times) <= 30_100);
   assert.deepEqual(ineffective(group), ['b/setGuard']);
   const finding = group.status.findings?.find(({ reason }) => reason === 'ActionIneffective');
-  assert.match(finding?.message ?? '', /turn the resync guard on.*script.*redis-cli CLIENT LIST$/);
+  assert.match(finding?.message ?? '', /turn the resync guard on.*script.*redis-cli -h b CLIENT LIST$/);
 
   await timesOf(group, 'setGuard', 40);
   assert.equal(group.world.get('b').guard?.isOn, true);

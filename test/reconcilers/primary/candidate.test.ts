@@ -532,7 +532,7 @@ test('a switchover to a node whose memory is above its own, lower limit is refus
   assert.equal(planned(small), false);
   const ready = readiness(small);
   assert.deepEqual([ready?.status, ready?.reason], ['False', 'CandidateTooSmall']);
-  assert.match(ready?.message ?? '', /run on b: redis-cli CONFIG SET maxmemory 100 /);
+  assert.match(ready?.message ?? '', /set spec.redis.config.maxmemory to 100\./);
 });
 
 test('a primary without a limit is not moved to a node that has one below its data', async () => {

@@ -81,7 +81,7 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
     'ct101',
     redis({ deniedCommands: ['replicaof', 'config|set'] }),
     'CommandDenied',
-    /on ct101.*redis-cli ACL SETUSER default \+replicaof '\+config\|set'/,
+    /on ct101.*redis-cli -h ct101 ACL SETUSER default \+replicaof '\+config\|set'/,
   ],
   [
     'a command is renamed there',

@@ -17,7 +17,7 @@ const found = ({ conditions = [] }: Status, type = 'SettingsAlike') =>
 
 const config = { maxmemory: '100', appendonly: 'yes', save: '3600 1 300 100', databases: '16' };
 
-test('each difference between the nodes is named with the command that helps, and Ready stays True', async () => {
+test('each difference between the nodes is named with the step that helps, and Ready stays True', async () => {
   const other = { maxmemory: '50', appendonly: 'yes', save: '', databases: '4' };
   const users = usersIn(['user default on #1', 'user bot on #2', 'user web on #3']);
   const seen = withRedis(await converged(), {
@@ -28,12 +28,12 @@ test('each difference between the nodes is named with the command that helps, an
   assert.equal(found(status)?.status, 'False');
   const message = found(status)?.message ?? '';
   for (const text of [
-    'maxmemory is 50 on b and 100 on a. If its machine has the memory, run on b: redis-cli CONFIG SET maxmemory 100 && redis-cli CONFIG REWRITE\n',
-    "run on b: redis-cli CONFIG SET save '3600 1 300 100' &&",
+    'maxmemory is 50 on b and 100 on a. If each machine has the memory, set spec.redis.config.maxmemory to 100.\n',
+    'set spec.redis.config.save to "3600 1 300 100".',
     'databases is 4 on b and 16 on a. Set it to 16 in the redis.conf of b',
     'The ACL user bot has other rules or passwords on b',
     'The ACL user web is missing on b',
-    'run ACL SAVE if Redis has an aclfile',
+    'make it in redis.conf or the aclfile too',
   ])
     assert.ok(message.includes(text), `${text}\n${message}`);
   assert.doesNotMatch(message, /appendonly|default/);
@@ -95,9 +95,18 @@ for (const [name, one, other, advised] of [
       const { status } = reconcile(
         withRedis(seen, { a: { config: { [name]: a } }, b: { config: { [name]: b } } }),
       );
-      const { remedies = [] } =
-        status.findings?.find(({ reason }) => reason === 'SettingsDiffer') ?? assert.fail();
-      return remedies.map(({ args }) => args.at(-1));
+      const { message } = status.findings?.find(({ reason }) => reason === 'SettingsDiffer') ?? assert.fail();
+      return [...message.matchAll(/spec\.redis\.config\.\S+ to "?([^".]*)/g)].map(([, value]) => value);
     };
     assert.deepEqual([valuesFor(one, other), valuesFor(other, one)], [advised, advised]);
   });
+
+test('snapshots are not advised for a node that cannot save, where they would stop all writes', async () => {
+  const seen = withRedis(await converged(), {
+    a: { config },
+    b: { config: { ...config, appendonly: 'yes', save: '' }, diskFailing: true },
+  });
+  const message = found(reconcile(seen).status)?.message ?? '';
+  assert.match(message, /Redis on b would refuse writes/);
+  assert.doesNotMatch(message, /spec\.redis\.config/);
+});

@@ -18,7 +18,10 @@ const commands: Readonly<Record<string, (server: Server, now: number) => boolean
   },
 };
 
-export const isNodeCommand = ({ args }: Remedy): boolean => Object.hasOwn(commands, args.join(' '));
+const keyOf = ({ args }: Remedy): string => args.join(' ').replace(/ -h \S+/, '');
 
-export const runOnNode = (stage: Stage, { on, args }: Remedy): boolean =>
-  startsUnits(stage.machine(on)) && commands[args.join(' ')]?.(stage.server(on), stage.now) === true;
+export const isNodeCommand = (remedy: Remedy): boolean => Object.hasOwn(commands, keyOf(remedy));
+
+export const runOnNode = (stage: Stage, remedy: Remedy): boolean =>
+  startsUnits(stage.machine(remedy.on)) &&
+  commands[keyOf(remedy)]?.(stage.server(remedy.on), stage.now) === true;

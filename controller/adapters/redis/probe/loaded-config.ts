@@ -8,6 +8,11 @@ import { configFileOf, parseInfo } from './info.ts';
 /** Part of Redis 8 and Valkey 9: CONFIG REWRITE writes no loadmodule line for them. */
 const builtInModules: readonly string[] = ['vectorset', 'lua'];
 
+export const loadedModules = (info: string): string[] =>
+  [...info.matchAll(/^module:name=([^,]+)/gm)]
+    .map(([, name = '']) => name)
+    .filter((name) => !builtInModules.includes(name));
+
 /** The rules of the default user when no line declares it. */
 const defaultRules = /^user default on (sanitize-payload )?~\* &\* (alldbs )?\+@all$/;
 
@@ -35,13 +40,12 @@ export async function loadedConfig(
   const listed = operatorUsers(list(acl), Boolean(list(requirepass)[1]));
   // Where ACL LIST is denied, only the controller's own user is known.
   const users = list(acl).length > 0 ? listed : [username ?? 'default'].filter((name) => name !== 'default');
-  const modules = [...info.matchAll(/^module:name=([^,]+)/gm)].map(([, name = '']) => name);
   const [, calls, failed] = /^cmdstat_config\|rewrite:calls=(\d+).*failed_calls=(\d+)/m.exec(info) ?? [];
   const value: LoadedConfig = {
     file: configFileOf(parseInfo(info)),
     rejectsDuplicates: !/^redis_version:6\./m.test(info),
     users: list(aclFile)[1] ? [] : users,
-    modules: modules.filter((name) => !builtInModules.includes(name)),
+    modules: loadedModules(info),
     wasRewritten: Number(calls) > Number(failed),
     isVouchedFor,
   };

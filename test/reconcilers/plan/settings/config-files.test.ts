@@ -122,7 +122,7 @@ test('a file that cannot be written stays on record and keeps FailoverReady at F
   assert.deepEqual([found?.status, found?.reason], ['False', 'ConfigFileNotWritten']);
   assert.match(
     found?.message ?? '',
-    /\/etc\/redis\/redis\.conf .*Permission denied.*Let Redis write that file and its folder/,
+    /\/etc\/redis\/redis\.conf .*Permission denied.*must be able to write both/,
   );
   // The controller that comes after it has not tried yet.
   const later = reconcile({ ...next, status: decision.status, memory: emptyMemory });

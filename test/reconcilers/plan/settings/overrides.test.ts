@@ -65,11 +65,11 @@ test('a group of a release that kept no earlier values loses only its write fenc
   );
 });
 
-test('an unreachable node is named with the commands that restore it, which never open it', async () => {
+test('an unreachable node is named with its earlier settings, but for those that would open it', async () => {
   const group = await adopted();
   endProcess(group.world.get('b'), 'crashed', group.world.now);
   const [message = '', ...others] = await deleted(group);
-  assert.match(message, /^Redis on b is unreachable.*CONFIG SET repl-ping-replica-period "10"/s);
+  assert.match(message, /^Redis on b is unreachable.*repl-ping-replica-period "10"/s);
   assert.doesNotMatch(message, /min-replicas-to-write/);
   assert.deepEqual([others, shown(group, ping)[0]], [[], '10']);
 });

@@ -36,9 +36,9 @@ const removed: readonly Pass[] = [
 ];
 const nothing = { report: '', settings: undefined };
 
-test('a setting that leaves the spec is reported with the command that restores its first value', async () => {
+test('a setting that leaves the spec is reported with the edit that restores its first value', async () => {
   const { report } = await after([...removed, [undefined, '60', 23]]);
-  assert.match(report, /^hz has left .* still "60" on b.* CONFIG SET hz 10/);
+  assert.match(report, /^hz has left .* still "60" on b.* set spec.redis.config.hz to 10/);
 });
 
 test('a setting that was applied before status recorded it is reported too', async () => {
