@@ -16,8 +16,10 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
  */
 export async function writableFile(source: SecretSource, folder: string): Promise<WritableSecret> {
   if (source.file === undefined) {
-    const message = `The password comes from $${source.env}. Change it there, and start the controller again: it sets the new one on the nodes.`;
-    throw new UnderstudyError('NotSupported', message);
+    throw new UnderstudyError(
+      'NotSupported',
+      `The secret comes from $${source.env}, which cannot be written.`,
+    );
   }
   const pathInSpec = resolve(folder, source.file);
   // A credential is a copy that systemd makes when the service starts. `loadedFrom` is its LoadCredential=

@@ -135,7 +135,9 @@ async function locationText(target: GroupAccess): Promise<string> {
     user === 'default'
       ? 'Put it into the settings of your programs on every node, the standby included.'
       : `It belongs to the controller's Redis user ${user}. Programs that authenticate as another user need no change.`;
-  return `The new one is in ${secret?.location ?? "the controller's secret"}. ${advice}`;
+  const variable = target.group.spec.redis.auth?.passwordFrom.env;
+  const location = variable === undefined ? (secret?.location ?? "the controller's secret") : `$${variable}`;
+  return `The new one is in ${location}. ${advice}`;
 }
 
 async function revokePrevious(
@@ -189,9 +191,20 @@ async function reportRefused(target: GroupAccess, requestedAt: number): Promise<
 const requestSeconds = 65;
 
 async function passwordSecret(access: GroupAccess): Promise<WritableSecret> {
-  const source = access.group.spec.redis.auth?.passwordFrom;
-  if (source !== undefined) return access.writableSecret(source);
-  throw new UnderstudyError('NotSupported', 'Redis has no password in this group (spec.redis.auth).');
+  const { passwordFrom: source, formerPasswordFrom } = access.group.spec.redis.auth ?? {};
+  if (source === undefined)
+    throw new UnderstudyError('NotSupported', 'Redis has no password in this group (spec.redis.auth).');
+  if (source.env === undefined) return access.writableSecret(source);
+  // A restarted controller knows only its variables, and cannot log in without the current password.
+  const former = formerPasswordFrom?.env ?? `FORMER_${source.env}`;
+  const steps = [
+    `Nothing was changed: the password comes from $${source.env}, which this command cannot write. To change it:`,
+    `1. Set spec.redis.auth.formerPasswordFrom to {env: ${former}}.`,
+    `2. Start the controller again, with the current password in $${former} and the new one in $${source.env}. The nodes then accept both.`,
+    `3. Give your programs the new one, and run: ${operatorCommand(access, 'rotate-password', '--finish')}`,
+    'Keep formerPasswordFrom and its variable as long as a Redis could restart with the previous password.',
+  ];
+  throw new UnderstudyError('NotSupported', steps.join('\n'));
 }
 
 /**
