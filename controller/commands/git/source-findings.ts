@@ -118,7 +118,7 @@ function verdictFindings(verdict: Verdict, stored: StoredGroup, { place }: GitSo
 export const missingGroup = (name: string, path = 'the top level'): Finding => ({
   reason: Reason.SourceMissing,
   subject: 'git',
-  message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown or, without a service, delete its stored copy.`,
+  message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown.`,
 });
 
 function driftFindings(stored: StoredGroup, origin: Origin): Finding[] {

@@ -153,7 +153,7 @@ export const imposedSettings: readonly ImposedSetting[] = [
     when: 'one for each node, enabled while that node is admitted',
     why: 'They keep a primary that restarts empty from wiping its replicas',
     kept: 'nowhere',
-    undo: 'A teardown deletes them. A deletion disables them, except for unreachable nodes',
+    undo: 'A teardown deletes them on nodes with SSH. Otherwise they are disabled, except for unreachable nodes',
   },
   {
     name: 'requirepass',

@@ -52,6 +52,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
   // A manifest takes the password from a Secret.
   const saved = namespace === undefined ? await adoption.savePassword(outputFile) : undefined;
   const notes = configNotes(hosts);
+  const wayOut = namespace === undefined ? 'Use teardown first.' : 'Delete the group first.';
   const text = [
     ...hosts.map(hostSummary),
     `Written to ${outputFile}. Nothing was changed on the machines.`,
@@ -60,6 +61,7 @@ export async function adoptCommand(terminal: Terminal, options: AdoptOptions): P
     ...(obstacles.length === 0 ? [] : ['', 'In the way:', ...doctorLines(obstacles, terminal)]),
     ...(notes.length === 0 ? [] : ['', 'Notes:', ...doctorLines(notes, terminal)]),
     '',
+    `If the controller is later merely removed, the primary refuses writes whenever its standby is down. ${wayOut}`,
     namespace === undefined ? adoption.nextStep(outputFile) : nextStepInCluster(options, outputFile),
   ].join('\n');
   return done(text, { group: name, file: outputFile, obstacles, notes });

@@ -37,11 +37,9 @@ export const serviceDatabase = ({ databaseFrom }: ChangeFlags): string | undefin
 /** Teardown appends this to the name of the group's file, so that no controller picks it up. */
 export const removingSuffix = '.removing';
 
-export function unfinishedTeardown(): string | undefined {
-  const name = (existsSync(serviceFolder) ? readdirSync(serviceFolder) : []).find((one) =>
-    one.endsWith(removingSuffix),
-  );
-  return name === undefined ? undefined : join(serviceFolder, name);
+export function unfinishedTeardown(folder: string = serviceFolder): string | undefined {
+  const name = (existsSync(folder) ? readdirSync(folder) : []).find((one) => one.endsWith(removingSuffix));
+  return name === undefined ? undefined : join(folder, name);
 }
 
 /** Lists the service's groups. Throws if one is invalid, since it may use the same hosts or secrets. */
@@ -131,10 +129,10 @@ export async function destinationAt(place: string, ssh: NonNullable<NodeSpec['ss
 /** Logs in to every node as the operator. Returns the logins in the order of `spec.nodes`. */
 export async function logInToNodes(
   session: Session,
-  { group }: ServiceGroup,
+  { file, group }: ServiceGroup,
   given: readonly Destination[],
 ): Promise<AdminLogin[]> {
-  const record = await readRecord(group.metadata.name);
+  const record = dirname(file) === serviceFolder ? await readRecord(group.metadata.name) : undefined;
   const destinations = group.spec.nodes.map(async (node) => {
     if (node.ssh === undefined)
       throw new UnderstudyError(
@@ -144,16 +142,20 @@ export async function logInToNodes(
     const named = given.find(({ config }) => leadsTo(config, node));
     return named ?? destinationAt(record?.logins[node.name] ?? node.name, node.ssh);
   });
-  return logIn(session, await Promise.all(destinations), await secretFile(group.spec.ssh?.knownHostsFrom));
+  const knownHosts = await secretFile(group.spec.ssh?.knownHostsFrom, dirname(file));
+  return logIn(session, await Promise.all(destinations), knownHosts);
 }
 
 /**
  * Returns a secret's path, with a systemd credential traced to its source file. Undefined if the secret is
  * not a file.
  */
-export async function secretFile(source: SecretSource | undefined): Promise<string | undefined> {
+export async function secretFile(
+  source: SecretSource | undefined,
+  folder: string = serviceFolder,
+): Promise<string | undefined> {
   if (source?.file === undefined) return undefined;
-  const file = resolve(serviceFolder, source.file);
+  const file = resolve(folder, source.file);
   if (serviceOf(file) === undefined) return file;
   return (await originOf(file, unitText)) ?? join(secretsFolder, basename(file));
 }

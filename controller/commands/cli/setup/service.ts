@@ -16,10 +16,12 @@ const units = ['understudy-secrets.service', service];
 const unitPath = (unit: string): string => `/etc/systemd/system/${unit}`;
 const isPackaged = (): boolean => existsSync(`/lib/systemd/system/${service}`);
 
+export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
+
 export function checkRootAndSystemd(): void {
   if (process.getuid?.() !== 0)
     throw new UnderstudyError('BadUsage', 'This command manages a system service. Run it as root.');
-  if (!existsSync('/run/systemd/system'))
+  if (!hasSystemd())
     throw new UnderstudyError(
       'NotSupported',
       'This machine does not run systemd. Use the commands adopt, node install and run instead.',

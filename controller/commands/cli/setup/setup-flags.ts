@@ -20,7 +20,7 @@ const withChangeFlags = (command: Command, yesHelp: string): Command =>
     .option('--json', 'print one JSON document as the last line; progress goes to stderr');
 
 export function addSetupCommands(program: Command, { terminal, report, choice }: Frame): void {
-  // These commands are about the service, so ./failovergroup.yaml is no default for them.
+  // These commands are about the service first, so they choose their default themselves.
   const chosen = (): ChangeFlags => ({ ...choice(), file: program.opts<ChangeFlags>().file });
   const setup = withChangeFlags(
     program.command('setup'),
@@ -43,7 +43,7 @@ export function addSetupCommands(program: Command, { terminal, report, choice }:
       report(flags, await setupCommand(terminal, places, { ...chosen(), ...flags }));
     });
   withChangeFlags(program.command('teardown'), 'do not ask, and trust host keys that are not known yet')
-    .description('undo setup on the nodes and this machine; Redis and the programs keep running')
+    .description('undo setup or adopt, and leave ordinary replication; Redis and the programs keep running')
     .action(async (flags: ChangeFlags) => {
       const { teardownCommand } = await import('./teardown-command.ts');
       report(flags, await teardownCommand(terminal, { ...chosen(), ...flags }));

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
-import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { implicitSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { usesDatabase } from '../../access/database/choose-database.ts';
 import { deleteState } from '../../access/file/file-access.ts';
+import { usingGroup } from '../../access/open-group.ts';
 import { type CommandOutcome, done } from '../outcome.ts';
 import type { Terminal } from '../terminal.ts';
-import { asRoot, usingSession } from './admin-logins.ts';
+import { usingSession } from './admin-logins.ts';
 import {
   type Change,
   type ChangeFlags,
@@ -22,14 +22,9 @@ import { forgetDatabaseHere, moveOut } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
-import {
-  inspectNodes,
-  installedParts,
-  type NodeState,
-  resetArguments,
-  restartDropInRemoval,
-  runInstaller,
-} from './node-changes.ts';
+import { inspectNodes } from './node-changes.ts';
+import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
+import { checkReleasable, releaseRedis } from './release-redis.ts';
 import { nodeRemovals } from './removed-nodes.ts';
 import { restoreRedis } from './restore-redis.ts';
 import { checkRootAndSystemd, service, serviceRemoval, stopService, systemctl } from './service.ts';
@@ -53,6 +48,7 @@ import {
   type SetupRecord,
   writeRecord,
 } from './setup-record.ts';
+import { isStandalone, standaloneTeardown } from './standalone-teardown.ts';
 
 interface Teardown extends ServiceGroup {
   readonly stateDir: string | undefined;
@@ -63,16 +59,18 @@ interface Teardown extends ServiceGroup {
 
 /** Undoes setup, or an installation made by hand. Every node must be reachable. */
 export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): Promise<CommandOutcome> {
+  if (isStandalone(flags)) return standaloneTeardown(terminal, flags);
   checkRootAndSystemd();
   const found = await findTeardown(flags);
   if (found === undefined) return done('The service has no group: nothing to undo.', { changes: [] });
   const { group, primary, others } = found;
   return usingSession(terminal, flags, async (session) => {
-    const logins = await logInToNodes(session, found, []);
+    const sshGroup = withSshOnly(group);
+    const logins = await logInToNodes(session, { ...found, group: sshGroup }, []);
     // If a node has another group on this Redis unit, and the service does not run it, it is this group's old
     // name.
     const isPreviousName = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
-    const nodes = (await inspectNodes(group, logins)).map((node) => ({
+    const nodes = (await inspectNodes(sshGroup, logins)).map((node) => ({
       ...node,
       otherGroups: node.otherGroups.filter(isPreviousName),
     }));
@@ -81,8 +79,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...found,
       record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
     };
-    // Uninstall the primary first, or its watchdog would stop the programs when the lease expires.
-    nodes.sort((one, other) => Number(other.name === primary) - Number(one.name === primary));
+    const resets = async () => ((await readRecord(group.metadata.name)) ?? removal.record).settings;
     // Clean up nodes that have left the spec, unless an interrupted teardown has done so (its file ends in
     // .removing).
     const removed = await nodeRemovals(
@@ -100,13 +97,13 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
     const advice = removed.pending.map(
       ({ name }) => `${name} has left the spec and is unreachable, so it keeps its installation.`,
     );
-    const machines = await machinesOf(group, logins);
+    const machines = await machinesOf(sshGroup, logins);
     const changes = [
       ...removed.changes,
       ...(await leaveGit(removal, machines)),
       ...(await leaveDatabase(removal, machines)),
       releaseGroup(removal),
-      ...nodes.flatMap((node) => nodeRemoval(removal, node)),
+      ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval({ ...removal, resets }, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal, names),
     ];
@@ -174,6 +171,12 @@ function releaseGroup({ file, group, stateDir, record, primary, others }: Teardo
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
         const { resets, left } = await restoreRedis({ file, stateDir }, record.settings);
         for (const message of left) report(message);
+        // Where there is SSH, the uninstaller turns the resync guard off.
+        if (group.spec.nodes.some(({ ssh }) => ssh === undefined))
+          await usingGroup({ file, stateDir }, async (access) => {
+            const status = await checkReleasable(access, (await access.record()).status);
+            await releaseRedis(access, status, { hasController: false, warn: report });
+          });
         await writeRecord(group.metadata.name, { ...record, settings: resets, lastPrimary: primary });
         await rename(file, file + removingSuffix);
       }
@@ -194,42 +197,6 @@ function releaseGroup({ file, group, stateDir, record, primary, others }: Teardo
   };
 }
 
-function nodeRemoval({ file, group, record, primary }: Teardown, node: NodeState): Change[] {
-  const { name: on, login } = node;
-  // A program that was added later was never enabled, because the controller started it.
-  const wasAdded = (unit: string): boolean =>
-    node.startedUnits.includes(unit) && !record.disabled.includes(unit);
-  const enabled = group.spec.units
-    .map(({ name }) => name)
-    .filter((unit) => (record.enabled.includes(unit) || wasAdded(unit)) && !node.missingUnits.includes(unit));
-  const changes: Change[] = [
-    {
-      on,
-      summary: 'Remove the node script and guards, and restore ordinary replication',
-      details: [
-        ...installedParts(group, node),
-        ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
-        'the Redis users understudy-replica-NODE',
-        'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
-        'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
-      ],
-      apply: async (report) => {
-        const resets = resetArguments((await readRecord(group.metadata.name)) ?? record, on);
-        for (const line of await runInstaller({ file: file + removingSuffix }, node, resets)) report(line);
-      },
-    },
-    ...restartDropInRemoval(group, node),
-  ];
-  if (on === primary && enabled.length > 0)
-    changes.push({
-      on,
-      summary: 'Enable the programs at boot, here only, so that they cannot run twice',
-      details: enabled,
-      apply: () => asRoot(login, `systemctl enable -- ${enabled.map(shellWord).join(' ')}`),
-    });
-  return changes;
-}
-
 /**
  * Deletes the secrets that setup creates, unless the operator keeps them elsewhere or another group uses
  * them.
@@ -240,7 +207,7 @@ async function fileRemoval(
 ): Promise<Change> {
   const sources = [spec.ssh?.privateKeyFrom, spec.ssh?.knownHostsFrom, spec.redis.auth?.passwordFrom];
   const inUse = JSON.stringify(others);
-  const secrets = (await Promise.all(sources.map(secretFile)))
+  const secrets = (await Promise.all(sources.map((source) => secretFile(source))))
     .flatMap((secret) => secret ?? [])
     .filter((secret) => dirname(secret) === secretsFolder && !inUse.includes(`/${basename(secret)}"`))
     .flatMap((secret) => [secret, `${secret}.pub`])

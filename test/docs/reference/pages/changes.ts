@@ -61,7 +61,7 @@ export async function changesPage(): Promise<string> {
       '- Your `min-replicas-to-write` comes back only if the primary has that many replicas. Otherwise it is 0.',
       '- A replica whose disk fails keeps `replica-ignore-disk-write-errors yes`.',
       '- A deletion does not lift the write fence of a second primary.',
-      '- For an unreachable node, `teardown` prints the commands to run there. A deletion logs them.',
+      '- An unreachable node keeps our values. `teardown` says so, and a deletion logs it.',
       '- Releases up to 0.3.0 kept no earlier values in status. `teardown` then uses those that `setup` found. Without them, the write fence is lifted and the other lasting values stay.',
     ].join('\n'),
     '## On each node',

@@ -177,7 +177,12 @@ export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): 
  * Saves spec, status and requests to files. The next controller finishes a change of primary that has begun
  * meanwhile.
  */
-async function copyToFile({ file, group, database, stateDir }: LeavingGroup): Promise<void> {
+export async function copyToFile({
+  file,
+  group,
+  database,
+  stateDir,
+}: Omit<LeavingGroup, 'hasOthers'>): Promise<void> {
   const view = await DatabaseView.open(database);
   view.close();
   if (view.fault !== undefined) throw view.fault;

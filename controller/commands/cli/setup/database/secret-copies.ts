@@ -11,7 +11,7 @@ import { recordFile } from '../setup-record.ts';
 import { type Machine, type Machines, readFiles, writeFiles } from './machines.ts';
 
 async function inSecretsFolder(sources: readonly Parameters<typeof secretFile>[0][]): Promise<string[]> {
-  const files = await Promise.all(sources.map(secretFile));
+  const files = await Promise.all(sources.map((source) => secretFile(source)));
   return files.flatMap((file) => (file?.startsWith(`${secretsFolder}/`) ? file : []));
 }
 

@@ -1,0 +1,67 @@
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import { asRoot } from './admin-logins.ts';
+import type { Change } from './changes.ts';
+import {
+  installedParts,
+  type NodeState,
+  resetArguments,
+  restartDropInRemoval,
+  runInstaller,
+} from './node-changes.ts';
+import { removingSuffix, type ServiceGroup } from './service-group.ts';
+import type { SetupRecord } from './setup-record.ts';
+
+interface Removal extends ServiceGroup {
+  readonly record: SetupRecord;
+  readonly primary: string;
+  /** The settings that each Redis is left with. An earlier step of the teardown finds them out. */
+  readonly resets: () => Promise<SetupRecord['settings']>;
+}
+
+/** The group without the nodes that have no SSH, where nothing can be installed. */
+export const withSshOnly = (group: FailoverGroup): FailoverGroup => ({
+  ...group,
+  spec: { ...group.spec, nodes: group.spec.nodes.filter(({ ssh }) => ssh !== undefined) },
+});
+
+/** Sorts the primary first, or its watchdog would stop the programs when the lease expires. */
+export const primaryFirst = (nodes: readonly NodeState[], primary: string): NodeState[] =>
+  nodes.toSorted((one, other) => Number(other.name === primary) - Number(one.name === primary));
+
+/** Plans what a teardown does on a node with SSH. */
+export function nodeRemoval({ file, group, record, primary, resets }: Removal, node: NodeState): Change[] {
+  const { name: on, login } = node;
+  // A program that was added later was never enabled, because the controller started it.
+  const wasAdded = (unit: string): boolean =>
+    node.startedUnits.includes(unit) && !record.disabled.includes(unit);
+  const enabled = group.spec.units
+    .map(({ name }) => name)
+    .filter((unit) => (record.enabled.includes(unit) || wasAdded(unit)) && !node.missingUnits.includes(unit));
+  const changes: Change[] = [
+    {
+      on,
+      summary: 'Remove the node script and guards, and restore ordinary replication',
+      details: [
+        ...installedParts(group, node),
+        ...node.otherGroups.map((name) => `the same for the group ${name}, which has the same Redis unit`),
+        'the Redis users understudy-replica-NODE',
+        'edit redis.conf if Redis would start from it with another role, password, replication login or appendonly',
+        'other settings of spec.redis.config last until Redis restarts, unless redis.conf has them',
+      ],
+      apply: async (report) => {
+        const more = resetArguments({ ...record, settings: await resets() }, on);
+        for (const line of await runInstaller({ file: file + removingSuffix }, node, more)) report(line);
+      },
+    },
+    ...restartDropInRemoval(group, node),
+  ];
+  if (on === primary && enabled.length > 0)
+    changes.push({
+      on,
+      summary: 'Enable the programs at boot, here only, so that they cannot run twice',
+      details: enabled,
+      apply: () => asRoot(login, `systemctl enable -- ${enabled.map(shellWord).join(' ')}`),
+    });
+  return changes;
+}
