@@ -20,17 +20,14 @@ export interface ServerUrls {
 export const isUrl = (place: string): boolean => place.includes('://');
 
 /**
- * Parses redis:// and rediss:// URLs. One of them may give the login for all. No error quotes a URL, for its
+ * Parses the URLs of Redis and Valkey. One of them may give the login for all. No error quotes a URL, for its
  * password.
  */
 export function parseServerUrls(places: readonly string[], hasOtherPassword: boolean): ServerUrls {
   const urls = places.map((place, at) => {
-    const url = attempt(() => parseUrl(place, hasOtherPassword));
-    if (url !== undefined) return url;
-    throw new UnderstudyError(
-      'BadUsage',
-      `Server ${at + 1} is not of the form redis://HOST:PORT or rediss://HOST:PORT. A password in it must be percent-encoded. Or pass --password-from.`,
-    );
+    const url = attempt(() => parseUrl(place, hasOtherPassword)) ?? malformed(place);
+    if (typeof url === 'string') throw new UnderstudyError('BadUsage', `Server ${at + 1} ${url}`);
+    return url;
   });
   const common = (key: 'protocol' | 'username' | 'password'): string | undefined => {
     const [value, other] = new Set(urls.map((url) => url[key]).filter(Boolean));
@@ -54,9 +51,26 @@ export function parseServerUrls(places: readonly string[], hasOtherPassword: boo
   };
 }
 
+const notOfForm = 'is not of the form redis://HOST:PORT or rediss://HOST:PORT.';
+
+const malformed = (place: string): string =>
+  place.includes('@')
+    ? `${notOfForm} A password in it must be percent-encoded. Or pass --password-from.`
+    : notOfForm;
+
+/** Returns the parts, or what is wrong. It ignores the database, and options that concern only a client. */
 function parseUrl(place: string, hasOtherPassword: boolean) {
-  const { protocol, username, password, host, hostname, port, pathname, search, hash } = new URL(place);
-  if (!/^rediss?:$/.test(protocol) || !/^(\/\d*)?$/.test(pathname + search + hash)) return undefined;
+  const url = new URL(place);
+  const { username, password, host, hostname, port, pathname, search, hash } = url;
+  const protocol = url.protocol.replace(/^valkey/, 'redis');
+  if (!/^rediss?:$/.test(protocol)) return 'must begin with redis://, rediss://, valkey:// or valkeys://.';
+  const hasOption = (pattern: RegExp): boolean =>
+    [...url.searchParams.keys()].some((key) => pattern.test(key));
+  if (hasOption(/pass|user|auth/i))
+    return 'has a login after the "?". Write it as redis://USER:PASSWORD@HOST.';
+  if (!/^(\/\d*)?$/.test(pathname + hash) || search.includes('@')) return malformed(place);
+  if (protocol === 'redis:' && hasOption(/ssl|tls/i))
+    return 'has an option for TLS after the "?". Remove it, and begin with rediss:// if the server uses TLS.';
   // Like redis-cli, take a single word before the @ for the password, unless that is known.
   const [user, secret] = password === '' && !hasOtherPassword ? ['', username] : [username, password];
   return {

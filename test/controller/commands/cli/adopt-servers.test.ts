@@ -146,10 +146,30 @@ test('a bad URL is refused by its position, without its text', () => {
     'http://:9f3k2m@b',
     'b',
     'redis://:9f3k2m%@b',
+    'redis://9f3k2m?x@b',
+    'redis://b?password=9f3k2m',
   ])
     assert.throws(
       () => parseServerUrls(['redis://a', bad], false),
       ({ message }: Error) => message.startsWith('Server 2 ') && !message.includes('9f3k2m'),
     );
   assert.throws(() => parseServerUrls(['redis://a', 'rediss://b'], false), /differ in their protocol/);
+});
+
+test("Valkey's schemes, a database and a client's options are accepted", () => {
+  const plain = parseServerUrls(['valkey://a:7000?db=0', 'redis://b/2?family=6&timeout=5'], false);
+  assert.deepEqual(plain, parseServerUrls(['redis://a:7000', 'redis://b'], false));
+  assert.ok(parseServerUrls(['valkeys://a', 'rediss://b?ssl_cert_reqs=required'], false).usesTls);
+});
+
+test('a bad URL is refused for its own fault, and not for its password', () => {
+  for (const [bad, fault] of [
+    ['http://:secret@b', /must begin with redis:\/\/, /],
+    ['redis://:secret@b?ssl=true', /option for TLS/],
+    ['redis://b:port', /HOST:PORT\.$/],
+  ] as const)
+    assert.throws(
+      () => parseServerUrls([bad], false),
+      ({ message }: Error) => fault.test(message) && !message.includes('password'),
+    );
 });
