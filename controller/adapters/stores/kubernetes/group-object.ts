@@ -9,6 +9,7 @@ import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import { agreedWall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { recordedFindings } from '../../../../reconcilers/findings/current.ts';
 import { headlineOf } from '../../../../reconcilers/notices/headline.ts';
+import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
 import { hasMoved, Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import type { KubeObject } from './kube-access.ts';
@@ -116,6 +117,8 @@ function failedRequest(status: Status): Condition | undefined {
   const requested = conditionOf(status, 'PrimaryAsRequested');
   if (requested?.status !== 'False' || status.transition !== undefined) return undefined;
   if (isTrue(status, 'Paused') || !isTrue(status, 'PrimaryAvailable')) return undefined;
+  // The target may still be starting or syncing. `switchoverWaits` may outlast that deadline.
+  if (status.settling?.state === 'Waiting' || switchoverWaits.includes(requested.reason)) return undefined;
   return hasMoved(requested.reason) || requested.reason.endsWith('InProgress') ? undefined : requested;
 }
 

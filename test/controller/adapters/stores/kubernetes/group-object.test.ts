@@ -60,3 +60,19 @@ test('a check keeps the stored headline while no finding can expire', () => {
   const checked = withCheckTime({ ...created, status: { headline: 'Paused' } }, {}, 0);
   assert.partialDeepStrictEqual(checked.status, { headline: 'Paused' });
 });
+
+test('a switchover that only waits is not stalled, and one that is refused or overdue is', () => {
+  const stalledBy = (reason: Reason, state?: 'Waiting' | 'Stuck') => {
+    const rest = { reason, message: '', observedGeneration: 2, lastTransitionTime: '' };
+    const conditions: Status['conditions'] = [
+      { ...rest, type: 'PrimaryAvailable', status: 'True' },
+      { ...rest, type: 'PrimaryAsRequested', status: 'False' },
+    ];
+    return stalledIn({ conditions, settling: state && { state, awaited: [] } })?.reason;
+  };
+  for (const reason of [Reason.WaitingForPrograms, Reason.WaitingForSnapshot, Reason.WaitingForCatchUp])
+    assert.equal(stalledBy(reason, 'Stuck'), undefined);
+  for (const reason of [Reason.CandidateSyncing, Reason.CandidateLinkDown, Reason.CandidateUnreachable])
+    assert.deepEqual([stalledBy(reason, 'Waiting'), stalledBy(reason, 'Stuck')], [undefined, reason]);
+  for (const reason of [Reason.FilesDiffer, Reason.SwitchoverFailed]) assert.equal(stalledBy(reason), reason);
+});
