@@ -66,9 +66,18 @@ run_checks() { # UNIT...
     echo "$started" >"$run/checked/$unit"
   done
 }
+# git gc moves a ref into packed-refs. This prints what its own file would contain.
+packed_ref() { # PATH
+  local commit name
+  [ -f "$root${1%%.git/refs/*}.git/packed-refs" ] || return 1
+  while read -r commit name; do
+    [ "$name" != "refs/${1#*.git/refs/}" ] || { printf '%s\n' "$commit" && return; }
+  done <"$root${1%%.git/refs/*}.git/packed-refs"
+  return 1
+}
 # Only a hash leaves the machine. Of a folder, it is that of every file in it with its name.
 tell_file() { # PATH
-  local digest files
+  local digest files commit
   digest=-
   if [ -d "$root$1" ]; then
     # Half a list has no hash.
@@ -76,6 +85,8 @@ tell_file() { # PATH
       digest=$(printf '%s\n' "$files" | sort -k 2 | sha256sum)
   elif [ -f "$root$1" ]; then
     digest=$(timeout 15 sha256sum <"$root$1") || digest=-
+  elif commit=$(packed_ref "$1"); then
+    digest=$(printf '%s\n' "$commit" | sha256sum)
   fi
   printf 'file %s %s\n' "$1" "${digest%% *}"
 }

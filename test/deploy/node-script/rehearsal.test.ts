@@ -43,6 +43,18 @@ onShells('rehearsal', (stage) => {
     assert.notEqual((await hashes())[folder], first[folder]);
   });
 
+  it('gives a Git ref the same hash after Git has packed it', async () => {
+    const [git, commit] = ['/opt/bot/.git', 'c0ffee'];
+    const hashOf = async (ref: string) => (await ask('--', `${git}/refs/${ref}`)).files[`${git}/refs/${ref}`];
+    const packed = `# pack-refs\nbad refs/heads/main2\n${commit} refs/heads/main\n`;
+    await stage().put(`root${git}/packed-refs`, packed);
+    const [whenPacked, unknown] = [await hashOf('heads/main'), await hashOf('heads/mai')];
+    await stage().put(`root${git}/refs/heads/main`, `${commit}\n`);
+    assert.deepEqual([whenPacked, unknown], [await hashOf('heads/main'), null]);
+    await stage().put(`root${git}/refs/heads/main`, 'pulled\n');
+    assert.notEqual(await hashOf('heads/main'), whenPacked);
+  });
+
   it('begins a check and does not wait for it', async () => {
     const oneshot = { Type: 'oneshot', ExecMainExitTimestampMonotonic: '0' };
     await stage().unit(check, 'inactive', { ...oneshot, 'on-start': 'echo 17 >Job' });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, readFileSync, statSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { stripVTControlCharacters } from 'node:util';
@@ -37,7 +37,7 @@ function logTail(log: string): string {
  */
 export async function digestOf(path: string): Promise<string | null> {
   const stat = statSync(path, { throwIfNoEntry: false });
-  if (stat === undefined) return null;
+  if (stat === undefined) return packedRefDigest(path);
   if (!stat.isDirectory()) return stat.isFile() ? hashOf(path) : null;
   const entries = await readdir(path, { recursive: true, withFileTypes: true });
   const files = entries
@@ -47,6 +47,19 @@ export async function digestOf(path: string): Promise<string | null> {
   const folderHash = createHash('sha256');
   for (const file of files) folderHash.update(`${await hashOf(file)} ${file.slice(path.length)}\n`);
   return folderHash.digest('hex');
+}
+
+/** `git gc` moves a ref into `packed-refs`. Returns the hash that its own file would have, or null. */
+async function packedRefDigest(path: string): Promise<string | null> {
+  const [, folder, ref] = /^(.*?\.git)\/(refs\/.+)$/.exec(path) ?? [];
+  const packed =
+    folder === undefined ? '' : await readFile(join(folder, 'packed-refs'), 'utf8').catch(() => '');
+  const [commit] =
+    packed
+      .split('\n')
+      .find((line) => line.endsWith(` ${ref}`))
+      ?.split(' ') ?? [];
+  return commit === undefined ? null : createHash('sha256').update(`${commit}\n`).digest('hex');
 }
 
 async function hashOf(file: string): Promise<string> {
