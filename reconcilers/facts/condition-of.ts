@@ -19,10 +19,17 @@ type Policy = Pick<FailoverGroupSpec, 'units' | 'failover'>;
 export const needsStopProof = ({ units, failover }: Policy): boolean =>
   units.length > 0 && failover.fencing === 'Required';
 
+/**
+ * Whether only these reasons keep `FailoverReady` False. An unwritten config file prevents no failover, so it
+ * does not count once it is acknowledged.
+ */
 export function isBlockedOnlyBy(status: Report, reasons: readonly string[]): boolean {
   const obstacles = (status.findings ?? []).filter(({ condition }) => condition === 'FailoverReady');
+  const unwritten = obstacles.filter(({ reason }) => reason === Reason.ConfigFileNotWritten);
+  const isAccepted = unwritten.length > 0 && unwritten.every(({ acknowledged }) => acknowledged === true);
+  const excused = isAccepted ? [...reasons, Reason.ConfigFileNotWritten] : reasons;
   return [conditionOf(status, 'FailoverReady'), ...obstacles].every((one) =>
-    reasons.includes(one?.reason ?? ''),
+    excused.includes(one?.reason ?? ''),
   );
 }
 
@@ -43,4 +50,4 @@ const machineLossReasons = (spec: Policy): readonly string[] => [
  */
 export const isStandbyReady = (spec: Policy, status: Report): boolean =>
   isTrue(status, 'FailoverReady') ||
-  (!needsStopProof(spec) && isBlockedOnlyBy(status, machineLossReasons(spec)));
+  isBlockedOnlyBy(status, needsStopProof(spec) ? [] : machineLossReasons(spec));
