@@ -9,6 +9,7 @@ import { unitsToRun } from '../facts/programs/held-units.ts';
 import { resultOfExit } from '../facts/programs/unit-exit.ts';
 import { retriedWithinMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { isCrashLoop, isResting, provedAt, type UnitRun } from '../facts/programs/unit-run.ts';
+import { isRepairOn } from '../facts/repairs.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { Reason } from '../reasons.ts';
@@ -59,7 +60,7 @@ function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   };
 }
 
-/** Returns why to switch back: the programs do not run on the new primary, and the old one can take over. */
+/** Returns why to switch back: writes or programs fail on the new primary, and the old one can take over. */
 function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Cause | undefined {
   if (from === undefined || !isPlanned({ kind }) || cause === Reason.PutBack) return undefined;
   const primary = nodeOf(group, to);
@@ -68,7 +69,27 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
   // The old primary is shutting down or drained, so the programs would not even start there.
   if (old.isLeaving || isVacated(group, old)) return undefined;
   const refusal = isRefusalExpected(primary, group) ? undefined : group.progress?.unitsRefusal;
-  return refusal ?? failedTrial(primary, group);
+  return refusedWrites(group, primary, old) ?? refusal ?? failedTrial(primary, group);
+}
+
+/** A refusal of writes fails the trial once it has lasted this long (ms), and so counts as downtime. */
+const maxRefusalMs = 2_000;
+
+/** For how long (ms) a primary has refused writes because of its disk or maxmemory. undefined: it does not. */
+const refusingMs = ({ writeBlock: block }: NodeFacts['memory'], now: number): number | undefined =>
+  block?.cause === 'disk' || block?.cause === 'memory' ? now - block.since : undefined;
+
+/** Returns the cause for a revert if the new primary refuses writes that the old one would accept. */
+function refusedWrites({ spec, now }: GroupFacts, primary: NodeFacts, old: NodeFacts): Cause | undefined {
+  if ((refusingMs(primary.memory, now) ?? 0) < maxRefusalMs || !isRepairOn(spec, 'refusedWrites'))
+    return undefined;
+  if (old.data?.diskFailing !== false || old.isNeverPromoted) return undefined;
+  const reason = Reason.PrimaryRefusesWrites;
+  if (primary.memory.writeBlock?.cause === 'disk')
+    return { reason, message: `${primary.name} refused all writes, because it could not save its data.` };
+  const limitOf = ({ data }: NodeFacts): number => data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
+  if (limitOf(old) <= Math.max(limitOf(primary), old.data.usedMemoryBytes)) return undefined;
+  return { reason, message: `${primary.name} refused writes, because it had reached its maxmemory.` };
 }
 
 type TrialFacts = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
@@ -114,6 +135,9 @@ export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: TrialFa
   // A shutdown stops the programs and refuses their start, which says nothing about them.
   if (isLeaving) return false;
   if (group.spec.units.every(({ name }) => isAddressUnit(name)) || host.state === 'none') return false;
+  // A lasting refusal that caused no revert ends the trial, so that another standby may take over.
+  const refusedMs = refusingMs(memory, group.now);
+  if (refusedMs !== undefined) return refusedMs < maxRefusalMs;
   // Nothing is known about the programs while the host is unreachable.
   if (host.state !== 'answers') return true;
   const { trialSeconds } = group.spec.switchover;
@@ -125,6 +149,13 @@ export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: TrialFa
     return !isUp || run === undefined || group.now < provedAt(run, unit, trialSeconds);
   });
 }
+
+/** When (ms) the trial ends, if the programs on the new primary stay up. 0 if none has to. */
+export const trialEnd = ({ host, memory }: NodeFacts, group: TrialFacts): number =>
+  unitsOnTrial(group, unitsOn(host)).reduce((end, unit) => {
+    const run = isAddressUnit(unit.name) ? undefined : memory.unitRuns?.[unit.name];
+    return run === undefined ? end : Math.max(end, provedAt(run, unit, group.spec.switchover.trialSeconds));
+  }, 0);
 
 /** Whether a refused start concerns only programs that were failing already, because all the others run. */
 function isRefusalExpected({ host }: NodeFacts, group: TrialFacts): boolean {

@@ -4,12 +4,14 @@ import type { Transition } from '../../../crd/status.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import { runAfter, runAfterStart, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
+import { describeChange } from '../../../reconcilers/report/change-lines.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
 import { plainUnit } from '../../support/node/plain-unit.ts';
-import { units } from '../../support/world/sim-group.ts';
-import { settledGroup } from '../../support/world/sim-steps.ts';
+import { takesWrites } from '../../support/node/server.ts';
+import { type SimGroup, units } from '../../support/world/sim-group.ts';
+import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
 import {
   ago,
   type GroupOptions,
@@ -181,4 +183,43 @@ test('a switchover does not wait until a unit runs that only runs once', async (
 test('a switchover does not wait until the clients’ address has proved itself, only for programs', async () => {
   assert.equal(await waitsWith(plainUnit('new.service', 'running')), true);
   assert.equal(await waitsWith(plainUnit(simAddressUnit, 'running')), false);
+});
+
+/** b is in the trial of a switchover, and the disks of these nodes have just failed. */
+async function refusingInTrial(names: readonly string[], failing: readonly string[]): Promise<SimGroup> {
+  const group = await settledGroup(names);
+  for (const unit of group.world.host('b').units.values()) unit.hasTrial = true;
+  group.edit({ primary: 'b', switchover: { ...group.spec.switchover, trialSeconds: 60 } });
+  await runLoop(group, 3);
+  assert.deepEqual([group.status.currentPrimary, group.status.transition?.to], ['b', 'b']);
+  for (const name of failing) group.world.get(name).isDiskBlocking = true;
+  return group;
+}
+
+test('a new primary that refuses writes is left during its trial, and the downtime is reported', async () => {
+  const group = await refusingInTrial(['a', 'b'], ['b']);
+  await runLoop(group, 5);
+  assert.ok(takesWrites(group.world.get('a'), group.world.now));
+  await runLoop(group, 30);
+  const { currentPrimary, failedAttempt, lastTransition } = group.status;
+  assert.deepEqual([currentPrimary, failedAttempt?.reason], ['a', 'PrimaryRefusesWrites']);
+  assert.match(
+    String(lastTransition && describeChange(lastTransition).downtime),
+    /no writes for [2-4](\.\d+)? s/,
+  );
+  assert.deepEqual(group.world.violations, []);
+});
+
+test('a third node takes over during the trial if the old primary would refuse writes too', async () => {
+  const group = await refusingInTrial(['a', 'b', 'c'], ['a', 'b']);
+  await runLoop(group, 9);
+  assert.ok(takesWrites(group.world.get('c'), group.world.now));
+});
+
+test('a refusal of a moment does not end the trial', async () => {
+  const group = await refusingInTrial(['a', 'b'], ['b']);
+  await runLoop(group, 1);
+  group.world.get('b').isDiskBlocking = false;
+  await runLoop(group, 10);
+  assert.deepEqual([group.status.failedAttempt, group.status.transition?.to], [undefined, 'b']);
 });

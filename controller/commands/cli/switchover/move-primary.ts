@@ -172,7 +172,8 @@ function failureLines(document: GroupDocument, verdict: Failure, { from, to }: E
     case 'rolledBack': {
       const fact = `Rolled back${from === undefined ? '' : `, ${from} is primary again`} (${reason}): ${message}`;
       const byHand = `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(document, 'switchover', to)}`;
-      if (verdict.retryTime === undefined) return [fact, byHand];
+      const downtime = verdict.record === undefined ? [] : describeChange(verdict.record).downtime;
+      if (verdict.retryTime === undefined) return [fact, ...downtime, byHand];
       const retry = `spec.primary still names ${to}, so the controller tries again at ${formatTime(verdict.retryTime)}.`;
       return [fact, retry, ...cancel];
     }
@@ -182,6 +183,8 @@ function failureLines(document: GroupDocument, verdict: Failure, { from, to }: E
         `The request stands: spec.primary names ${to}, so the controller switches over as soon as it can.`,
         ...cancel,
       ];
+    case 'failed':
+      return [`${to} is primary now, but refuses writes (${reason}): ${message}`];
     case 'superseded':
       return [`${message} (${reason})`];
   }

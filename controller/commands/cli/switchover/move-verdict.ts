@@ -3,6 +3,7 @@ import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { switchoverWaits } from '../../../../reconcilers/primary/guards.ts';
 import { hasMoved, Reason } from '../../../../reconcilers/reasons.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
+import { lacksWrites } from '../../../../reconcilers/report/downtime/faults.ts';
 import { waitsForPerson } from '../../../../reconcilers/transition/failed-attempt.ts';
 
 export type MoveVerdict =
@@ -17,7 +18,11 @@ export type MoveVerdict =
       readonly message: string;
       /** When the controller tries again. Undefined if an operator must repeat the request. */
       readonly retryTime: string | undefined;
+      /** The move back, if the roles had been swapped. */
+      readonly record?: TransitionRecord;
     }
+  /** The target is primary, but refuses writes. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly message: string }
   /** The controller has read the request and does not carry it out now. */
   | { readonly kind: 'refused'; readonly reason: string; readonly message: string }
   /** Another change moved the primary in the meantime. */
@@ -39,10 +44,12 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
     const { reason, message } = failedAttempt;
     const retryTime = waitsForPerson(failedAttempt) ? undefined : failedAttempt.retryTime;
     const isRolledBack = failedAttempt.back === undefined && areUnitsStarted(status);
-    return isRolledBack ? { kind: 'rolledBack', reason, message, retryTime } : undefined;
+    return isRolledBack
+      ? { kind: 'rolledBack', reason, message, retryTime, ...(record && { record }) }
+      : undefined;
   }
   if (currentPrimary === to && lastRequestedPrimary === to)
-    return record === undefined ? { kind: 'done' } : { kind: 'done', record };
+    return refusedWrites(status) ?? { kind: 'done', ...(record && { record }) };
   const hadReachedTarget = history.some((change) => change.to === to && change.epoch >= firstEpoch);
   if (record !== undefined && record.to !== to && (lastRequestedPrimary === to || hadReachedTarget))
     return {
@@ -51,6 +58,14 @@ export function moveVerdict(before: Status, status: Status, to: string): MoveVer
       message: `Another change came first. ${describeChange(record).title}.`,
     };
   return refusalOf(before, status);
+}
+
+const writeRefusals: readonly string[] = [Reason.PrimaryDiskFailing, Reason.OutOfMemory];
+
+function refusedWrites({ outage, findings = [] }: Status): MoveVerdict | undefined {
+  const cause = findings.find(({ reason }) => writeRefusals.includes(reason));
+  if (cause === undefined || !lacksWrites(outage)) return undefined;
+  return { kind: 'failed', reason: cause.reason, message: cause.message };
 }
 
 /**

@@ -108,3 +108,11 @@ test('a move that was under way when it was asked for again is superseded, too',
   const status = { ...before, epoch: 9, lastTransition: back, history: [back, there] };
   assert.equal(moveVerdict({ ...before, epoch: 8, transition }, status, 'b')?.kind, 'superseded');
 });
+
+test('a move to a node that refuses writes has failed', () => {
+  const finding = { reason: 'PrimaryDiskFailing', severity: 'critical', subject: 'b', message: '' } as const;
+  const moved = { ...before, currentPrimary: 'b', lastRequestedPrimary: 'b', findings: [finding] };
+  const outage = { cause: 'Requested', startTime: time, writesStopTime: time };
+  assert.equal(moveVerdict(before, { ...moved, outage }, 'b')?.kind, 'failed');
+  assert.equal(moveVerdict(before, moved, 'b')?.kind, 'done');
+});
