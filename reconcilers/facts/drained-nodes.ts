@@ -54,6 +54,6 @@ export function howToUndrain(group: GroupFacts, node: string): Advice {
   const isNode = ({ name }: { readonly name: string }): boolean => name === node;
   if (isRemoved(group.spec.nodes.find(isNode))) return say`To keep ${node}, put it back into spec.nodes.`;
   return group.drained.find(isNode)?.bySpec === true
-    ? say`To end that, remove "drain: true" from it in spec.nodes.`
-    : say`To end that, run: ${understudy(group, 'undrain', node)}`;
+    ? say`To end the drain, remove "drain: true" from it in spec.nodes.`
+    : say`To end the drain, run: ${understudy(group, 'undrain', node)}`;
 }

@@ -56,9 +56,12 @@ export async function drainCommand(
   if (isDrained) await delay(settleMs);
   const end = until.until === undefined ? '' : ` The drain ends by itself at ${until.until}.`;
   const undrain = operatorCommand(access, 'undrain', node);
+  const { status } = await access.record();
+  // After a rollback, the obstacle ends with its own command.
+  const next = hasFailed(status, node) ? '' : ` ${nextStep(access, options, undrain)}`;
   const text = isDrained
     ? `${node} can be shut down now.${end} Once it is back, run: ${undrain}`
-    : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? whyNotDrained((await access.record()).status, node)} ${nextStep(access, options, undrain)}`;
+    : `Do not shut ${node} down yet. ${idleReason ?? (await absenceNote(access)) ?? whyNotDrained(status, node)}${next}`;
   const outcome = isDrained || options.wait === true ? result : 'requested';
   const code = outcome === 'requested' ? ExitCode.done : ExitCode[outcome];
   return { code, text, document: { outcome, node, canBeShutDown: isDrained, ...until } };
@@ -75,18 +78,25 @@ async function followDrain(
   terminal: Terminal,
   access: GroupAccess,
   { node, before, seconds }: { readonly node: string; readonly before: Status; readonly seconds: number },
-): Promise<'done' | 'refused' | 'timeout'> {
+): Promise<'done' | 'refused' | 'failed' | 'timeout'> {
   const differs = (status: Status): boolean =>
     status.currentPrimary === node && differences.includes(conditionOf(status, 'PrimaryAsRequested')?.reason);
   const progress = new LiveProgress(terminal);
   return firstResult(access, seconds, (status) => {
     if (differs(status) && !differs(before)) return 'refused';
+    if (hasFailed(status, node) && !hasFailed(before, node)) return 'failed';
     const { transition, currentPrimary } = status;
     const step = (transition?.from ?? currentPrimary) === node && moveStep(status, transition?.to ?? '');
     if (step) progress.step(step);
     return canBeShutDown(status, node) ? 'done' : undefined;
   }).finally(() => progress.end());
 }
+
+/** True if the move off the node was rolled back, and the controller does not try again. */
+const hasFailed = (status: Status, node: string): boolean =>
+  status.currentPrimary === node &&
+  status.transition === undefined &&
+  conditionOf(status, 'PrimaryAsRequested')?.reason === Reason.SwitchoverFailed;
 
 const nextStep = (access: GroupAccess, { node, wait }: DrainOptions, undrain: string): string =>
   wait === true
@@ -115,7 +125,9 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
       : 'spec.primary has asked for it meanwhile, so a switchover follows.';
   const failbackHint = isElsewhere ? ` ${next}` : '';
   const why = idleReason ?? (isUndrained ? undefined : await absenceNote(access));
-  const text = `${node} is no longer drained: it may take over again.${why === undefined ? failbackHint : ` ${why}`}`;
+  const text = isUndrained
+    ? `${node} is no longer drained: it may take over again.${failbackHint}`
+    : `The drain of ${node} is withdrawn. ${why ?? 'The controller has not taken that up yet.'}`;
   const code = idleReason !== undefined || isUndrained ? ExitCode.done : ExitCode.timeout;
   return { code, text, document: { outcome: isUndrained ? 'done' : 'requested', node } };
 }

@@ -23,10 +23,10 @@ export async function rolloutCommand(
     seconds: flags.timeout,
     follow: ({ rollouts: { open, last } = {}, currentPrimary, failedAttempt }, step) => {
       if (open?.request === request) step(stepText(open));
-      // If a program crashed after the switchover, the primary is still moving to `failedAttempt.back`.
-      return last?.request === request
-        ? outcomeOf(access, last, failedAttempt?.back ?? currentPrimary)
-        : undefined;
+      if (last?.request !== request) return undefined;
+      if (failedAttempt?.back === undefined) return outcomeOf(access, last, currentPrimary);
+      step(`the rollout has failed; moving the primary back to ${failedAttempt.back}`);
+      return undefined;
     },
   });
 }

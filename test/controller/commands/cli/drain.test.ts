@@ -83,3 +83,9 @@ test('drain --wait waits for loading programs, and for a difference that may hav
   assert.equal((await drainBlockedBy(undefined, 'WaitingForPrograms')).code, 4);
   assert.equal((await drainBlockedBy('FilesDiffer', 'FilesDiffer')).code, 4);
 });
+
+test('a drain that was rolled back has failed, and is not said to go on', async () => {
+  const { code, text } = await drainBlockedBy(undefined, 'SwitchoverFailed');
+  assert.equal(code, 1);
+  assert.doesNotMatch(text, /as soon as it can/);
+});
