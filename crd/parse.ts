@@ -7,6 +7,7 @@ import { mapStrings, maskText } from './mask.ts';
 import { type Fault, isRecord, listAt, valueAt } from './partial-check.ts';
 import { formatPath, formatProblem, type Path, type Problem, sortProblems } from './problem.ts';
 import { addressUnit } from './spec/address-spec.ts';
+import { impossibleDrills } from './spec/drill-spec.ts';
 import { misleadingTimes } from './spec/schedule-spec.ts';
 import { truncateStrings } from './spec/schema-fields.ts';
 import { namesOf } from './spec/spec-checks.ts';
@@ -150,11 +151,14 @@ function parseValue(
 ): ParsedGroup {
   const checked = checkOf(document);
   if (checked.ok) {
-    const warnings = [...misleadingTimes(checked.group.spec), ...cautions].map(({ path, message }) => ({
-      ...placeOf(path),
-      path: formatPath(path),
-      message,
-    }));
+    const { spec } = checked.group;
+    const warnings = [...misleadingTimes(spec), ...impossibleDrills(spec), ...cautions].map(
+      ({ path, message }) => ({
+        ...placeOf(path),
+        path: formatPath(path),
+        message,
+      }),
+    );
     return warnings.length === 0 ? checked : { ...checked, warnings };
   }
   const copy = mapStrings(document, (text) => maskInput(text));

@@ -1,7 +1,11 @@
 import { z } from 'zod';
 import { listOf, utcTime as time, wholeSeconds } from '../field-formats.ts';
+import type { Fault } from '../partial-check.ts';
 import { refusalStatus } from '../requests/timed-request.ts';
+import { canPowerOn } from './fence-spec.ts';
+import type { NodeSpec } from './node-spec.ts';
 import { scheduleFields } from './schedule-spec.ts';
+import { isTimer } from './unit-spec.ts';
 
 export const drillKinds = ['switchover', 'kill-redis', 'kill-programs', 'power-off'] as const;
 export type DrillKind = (typeof drillKinds)[number];
@@ -19,6 +23,31 @@ export const drillSpec = z.strictObject({
     .default(120)
     .describe('Time limit. A drill that exceeds it fails, and stops at a safe point.'),
 });
+
+interface Drilled {
+  readonly nodes: readonly NodeSpec[];
+  readonly units: readonly { readonly name: string }[];
+  readonly drill?: { readonly kind: DrillKind } | undefined;
+}
+
+/** What the spec lacks for a drill of this kind with this node as the primary, or undefined. */
+export function lackForDrill({ units }: Drilled, kind: DrillKind, node: NodeSpec): string | undefined {
+  if (kind === 'kill-redis' && node.ssh === undefined && node.local === undefined)
+    return `${node.name} has no ssh in spec.nodes, so nothing could kill its Redis`;
+  if (kind === 'power-off' && !(node.fence && canPowerOn(node.fence)))
+    return `${node.name} has no fence with powerOn in spec.nodes, so nothing could switch it off and on`;
+  if (kind === 'kill-programs' && units.every(({ name }) => isTimer(name)))
+    return 'spec.units has no service, and a drill does not kill the jobs of timers';
+  return undefined;
+}
+
+/** Finds a scheduled drill that can run on no node. Earlier releases accepted it, so the spec still loads. */
+export function impossibleDrills(spec: Drilled): Fault[] {
+  const kind = spec.drill?.kind ?? 'switchover';
+  const lacks = spec.nodes.map((node) => lackForDrill(spec, kind, node));
+  if (lacks.includes(undefined)) return [];
+  return [{ path: ['spec', 'drill', 'kind'], message: `cannot be ${kind}: ${lacks[0]}` }];
+}
 
 export const drillSteps = ['Watch', 'Strike', 'TakeOver', 'Restore', 'Return'] as const;
 export type DrillStep = (typeof drillSteps)[number];

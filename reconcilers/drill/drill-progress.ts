@@ -3,6 +3,7 @@ import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
+import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { loadSeconds } from '../facts/programs/loading.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
@@ -16,6 +17,8 @@ import { withDueDrill } from './due-drill.ts';
 const baselineMs = 1_000;
 /** Minimum wait (ms) after killing the programs, because the next probe may not show their exit yet. */
 const minKillWaitMs = 3_000;
+/** A kill that shows no effect within this time (ms) has failed. */
+const maxKillWaitMs = 15_000;
 
 /**
  * Updates `status.drills`: advances the drill (a failover test) that is in progress (`open`), or starts one
@@ -71,7 +74,9 @@ const isStepDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) =
   Strike: () => true,
   TakeOver: ({ status }, { from }) =>
     status.currentPrimary !== from && isSettled(status, ['PrimaryAvailable', 'UnitsPlaced']),
-  Restore: (group, { kind, from, stepTime }) => {
+  Restore: (group, drill) => {
+    const { kind, from, stepTime } = drill;
+    if (lacksEffect(group, drill)) return false;
     const { status, now, wall } = group;
     if (kind === 'kill-programs')
       return now - instantOf(wall, stepTime) >= minKillWaitMs && isSettled(status, ['Ready', 'UnitsPlaced']);
@@ -79,6 +84,22 @@ const isStepDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) =
   },
   Return: ({ status }, { from }) => status.currentPrimary === from && isSettled(status, ['Ready']),
 };
+
+/** True if the fault was just injected, but nothing shows that it took effect. */
+function lacksEffect(group: GroupFacts, { kind, from, steps, startTime }: Drill): boolean {
+  if (steps.at(-1)?.step !== 'Strike') return false;
+  const { status, now, wall } = group;
+  const { primary, host, memory } = nodeOf(group, from);
+  const begunAt = instantOf(wall, startTime);
+  const wasDown =
+    status.outage !== undefined && instantOf(wall, status.outage.endTime ?? startTime) >= begunAt;
+  if (wasDown || primary === undefined || status.currentPrimary !== from) return false;
+  // A supervisor may restart a program between two probes, which leaves no outage.
+  const hasExited = ({ name, startedSeconds }: UnitView): boolean =>
+    (memory.unitRuns?.[name]?.failedAt ?? 0) >= begunAt ||
+    (startedSeconds !== undefined && now - startedSeconds * 1000 >= begunAt);
+  return kind !== 'kill-programs' || !unitsOn(host).some(hasExited);
+}
 
 const isSettled = (status: Status, wanted: readonly ConditionType[]): boolean =>
   status.transition === undefined && wanted.every((type) => isTrue(status, type));
@@ -109,6 +130,11 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
     return `The fence of ${drill.from} did not power it off. ${fence.failure}`;
   if (fence?.powerOnFailure !== undefined)
     return `The fence of ${drill.from} did not power it on again. ${fence.powerOnFailure}`;
+  const isKillOverdue = observedMs(group, instantOf(wall, drill.stepTime)) > maxKillWaitMs;
+  if (drill.kind !== 'power-off' && isKillOverdue && lacksEffect(group, drill)) {
+    const error = nodeOf(group, drill.from).memory.failedCommands?.kill?.message;
+    return `The kill had no visible effect on ${drill.from}, so nothing was tested.${error ? ` ${error}` : ''}`;
+  }
   // The way back waits until the warm programs have loaded. They work on the other node meanwhile.
   const limitSeconds = drill.maxSeconds + (drill.step === 'Return' ? loadSeconds(group.spec) : 0);
   if (observedMs(group, begunAt) <= limitSeconds * 1000) return undefined;
@@ -120,13 +146,14 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
  * Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure.
  */
 function endDrill(
-  { now, wall }: GroupFacts,
+  group: GroupFacts,
   { open, ...drills }: Drills & { readonly open: Drill },
   outcome: 'Passed' | 'Failed' | 'Stopped',
   message: string,
 ): Drills {
-  const { kind, request, from, startTime, steps } = open;
-  const completionTime = stamp(wall, now);
+  const { kind, request, from, startTime } = open;
+  const steps = lacksEffect(group, open) ? open.steps.slice(0, -1) : open.steps;
+  const completionTime = stamp(group.wall, group.now);
   const requestField = request === undefined ? {} : { request };
   return {
     ...drills,

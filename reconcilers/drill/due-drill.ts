@@ -1,12 +1,14 @@
-import type { Drill, DrillKind, Drills } from '../../crd/spec/drill-spec.ts';
-import { canPowerOn } from '../../crd/spec/fence-spec.ts';
-import { isTimer } from '../../crd/spec/unit-spec.ts';
+import { type Drill, type DrillKind, type Drills, lackForDrill } from '../../crd/spec/drill-spec.ts';
+import type { UnitSpec } from '../../crd/spec/unit-spec.ts';
+import type { Status } from '../../crd/status.ts';
 import { conditionOf, isBlockedOnlyBy, isStandbyReady, isTrue } from '../facts/condition-of.ts';
 import { nodeOf } from '../facts/derive.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { fenceFaults } from '../facts/power-fence.ts';
+import { programsOf } from '../facts/programs/rolling-out.ts';
 import { latestRun } from '../facts/schedule-in-force.ts';
 import { onWall, stamp } from '../facts/time/wall-clock.ts';
+import { hostProblem } from '../facts/why-unusable.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
@@ -45,13 +47,16 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
  */
 function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
-  if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined) return undefined;
+  if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined)
+    return whyImpossible(group, wanted.kind);
   if (isPrimaryRequested(group)) return undefined;
   const to = preferredStandby(group, nodeOf(group, from));
   const [step] = stepsOf[wanted.kind];
   if (to === undefined || step === undefined) return undefined;
   const move = { group, from: nodeOf(group, from), to, cause: Reason.Drill };
-  const obstacle = wanted.kind === 'kill-programs' ? undefined : whyNotReady(move);
+  const obstacle =
+    (wanted.kind === 'kill-redis' ? cannotKillRedis(group, move.from) : undefined) ??
+    (wanted.kind === 'kill-programs' ? undefined : whyNotReady(move));
   if (obstacle !== undefined) return obstacle;
   const startTime = stamp(group.wall, group.now);
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
@@ -79,8 +84,8 @@ function dueBySchedule(group: GroupFacts): DrillOptions | undefined {
 /** Why no drill may begin now, as far as status shows. */
 export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: DrillKind): Finding | undefined {
   const { spec, status } = group;
-  const running = blocker(group, 'drill');
-  if (running !== undefined) return running;
+  const refusal = blocker(group, 'drill') ?? whyImpossible(group, kind);
+  if (refusal !== undefined) return refusal;
   // Allow a power-off drill despite `FenceMisdirected`, because only a drill can show that the fence has been
   // corrected.
   const isTolerated =
@@ -93,25 +98,45 @@ export function whyNoDrill(group: Recorded & Pick<GroupFacts, 'spec'>, kind: Dri
   }
   if (spec.primary !== (status.lastRequestedPrimary ?? spec.primary))
     return { reason: Reason.SwitchoverInProgress, message: `${spec.primary} was requested as the primary.` };
-  if (kind === 'kill-programs' && spec.units.length === 0)
-    return { reason: Reason.NoUnits, message: 'The group has no programs (spec.units).' };
-  if (kind === 'kill-programs' && spec.units.every(({ name }) => isTimer(name)))
-    return {
-      reason: Reason.NoUnits,
-      message: 'The group has only timers, whose jobs a drill does not kill.',
-    };
-  return kind === 'power-off' ? whyNoPowerOff(group) : undefined;
+  return kind === 'power-off' ? faultyFence(status) : undefined;
 }
 
-function whyNoPowerOff({ spec, status }: Pick<GroupFacts, 'spec' | 'status'>): Finding | undefined {
+/** Why the drill cannot run on this primary, however healthy the group is. */
+function whyImpossible(
+  { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
+  kind: DrillKind,
+): Finding | undefined {
   const primary = spec.nodes.find(({ name }) => name === status.currentPrimary);
-  if (primary?.fence === undefined || !canPowerOn(primary.fence))
+  const lack = primary && lackForDrill(spec, kind, primary);
+  if (lack !== undefined) return { reason: lackReasons[kind] ?? Reason.NoUnits, message: `${lack}.` };
+  const isKillable = ({ name, hold }: UnitSpec): boolean =>
+    hold !== true && !status.heldUnits?.some((one) => one.name === name);
+  if (kind !== 'kill-programs' || primary === undefined || programsOf(spec).some(isKillable))
+    return undefined;
+  return { reason: Reason.UnitHeld, message: 'No program runs that is not held, so there is none to kill.' };
+}
+
+const lackReasons: Partial<Record<DrillKind, Reason>> = {
+  'kill-redis': Reason.HostUnusable,
+  'power-off': Reason.FencingMissing,
+};
+
+/** A group without programs may be healthy although its host cannot kill Redis. */
+function cannotKillRedis({ spec }: GroupFacts, { name, host }: NodeFacts): Finding | undefined {
+  if (host.state !== 'answers')
     return {
-      reason: Reason.FencingMissing,
-      message: `Nothing could switch ${primary?.name ?? 'the primary'} on again. Give it a fence with powerOn in spec.nodes.`,
+      reason: Reason.HostUnusable,
+      message: `${hostProblem(name, host)}, so nothing could kill its Redis.`,
     };
-  const { state = 'Unchecked' } = status.powerFences?.find(({ node }) => node === primary.name) ?? {};
+  if (host.redisUnit?.state === 'running') return undefined;
+  const message = `Redis on ${name} does not run as ${spec.redis.unit} (spec.redis.unit), so nothing could kill it.`;
+  return { reason: Reason.RedisOutsideUnit, message };
+}
+
+function faultyFence(status: Status): Finding | undefined {
+  const primary = status.currentPrimary;
+  const { state = 'Unchecked' } = status.powerFences?.find(({ node }) => node === primary) ?? {};
   const reason = state === 'Misdirected' ? undefined : fenceFaults[state];
-  const finding = status.findings?.find((one) => one.reason === reason && one.subject === primary.name);
-  return reason && { reason, message: finding?.message ?? `The fence of ${primary.name} does not work.` };
+  const finding = status.findings?.find((one) => one.reason === reason && one.subject === primary);
+  return reason && { reason, message: finding?.message ?? `The fence of ${primary} does not work.` };
 }

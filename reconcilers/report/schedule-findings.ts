@@ -1,3 +1,4 @@
+import { impossibleDrills } from '../../crd/spec/drill-spec.ts';
 import { misleadingTimes } from '../../crd/spec/schedule-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
@@ -51,7 +52,7 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
 }
 
 export const scheduleWarnings = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>
-  misleadingTimes(spec).map(({ path, message }) => ({
+  [...misleadingTimes(spec), ...impossibleDrills(spec)].map(({ path, message }) => ({
     reason: Reason.SettingIgnored,
     subject: path.join('.'),
     message: `${path.join('.')} ${message}.`,

@@ -2,7 +2,7 @@
 import type { NodeFacts } from '../group-facts.ts';
 import { type Memory, nodeMemory, withNodeMemory } from '../memory.ts';
 
-const kinds = ['startUnits', 'stopUnits', 'warmUp', 'startRedis'] as const;
+const kinds = ['startUnits', 'stopUnits', 'warmUp', 'startRedis', 'kill'] as const;
 /** Twice the longest backoff (ms). An older failure belongs to another occasion. */
 const recentMs = 120_000;
 

@@ -4,6 +4,7 @@ import { drillAnnotation } from '../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../crd/requests/drill-request.ts';
 import type { DrillKind } from '../../../crd/spec/drill-spec.ts';
 import { whyNoDrill } from '../../../reconcilers/drill/due-drill.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { reconcile } from '../../../reconcilers/reconcile.ts';
 import { stepsOf } from '../../../reconcilers/transition/drill.ts';
 import { startProcess } from '../../support/node/server.ts';
@@ -145,3 +146,61 @@ test('a group without programs is drilled though its machines cannot be fenced',
   const { status } = reconcile({ ...unfenced, spec: { ...group.spec, units: [] }, overrides: { drill } });
   assert.equal(status.drills?.open?.request, 'now');
 });
+
+test('a drill runs without a config file once that finding is acknowledged, but not past another', async () => {
+  const situation = await (await settledGroup(['a', 'b'])).situation();
+  const obstacle = (reason: Reason, acknowledged: boolean) => {
+    const conditions = (situation.status.conditions ?? []).map((one) =>
+      one.type === 'FailoverReady' ? { ...one, status: 'False' as const, reason } : one,
+    );
+    const finding = {
+      reason,
+      severity: 'warning',
+      subject: 'a',
+      message: '',
+      condition: 'FailoverReady',
+    } as const;
+    const findings = [{ ...finding, ...(acknowledged && { acknowledged }) }];
+    const status = { ...situation.status, conditions, findings };
+    return whyNoDrill({ ...situation, status }, 'switchover')?.reason;
+  };
+  assert.equal(obstacle(Reason.ConfigFileNotWritten, true), undefined);
+  assert.equal(obstacle(Reason.ConfigFileNotWritten, false), Reason.ConfigFileNotWritten);
+  assert.equal(obstacle(Reason.CommandDenied, true), Reason.CommandDenied);
+});
+
+test('a drill that has nothing to kill is refused at once', async () => {
+  const group = await settledGroup(['a', 'b']);
+  const situation = await group.situation();
+  const refusal = (kind: DrillKind, edit: Partial<typeof group.spec>) => {
+    const drill = { kind, at: situation.now, request: 'now' };
+    const { drills } = reconcile({
+      ...situation,
+      spec: { ...group.spec, ...edit },
+      overrides: { drill },
+    }).status;
+    return drills?.refused?.reason;
+  };
+  const nodes = group.spec.nodes.map(({ name, redis }) => ({ name, redis }));
+  assert.equal(refusal('kill-redis', { nodes, units: [] }), Reason.HostUnusable);
+  const units = group.spec.units.map((unit) => ({ ...unit, hold: true }));
+  assert.equal(refusal('kill-programs', { units }), Reason.UnitHeld);
+  assert.equal(refusal('power-off', {}), Reason.FencingMissing);
+});
+
+for (const kind of ['kill-redis', 'kill-programs'] as const)
+  test(`a kill that had no effect fails the drill, and is not listed as done: ${kind}`, async () => {
+    const group = await groupWithFences();
+    await seconds(group, 10);
+    const connect = group.nodes.bind(group);
+    group.nodes = () => {
+      const nodes = connect();
+      Object.assign(nodes.get('a')?.host ?? {}, { kill: async () => ({ kind: 'done' }) });
+      return nodes;
+    };
+    ask(group, kind);
+    await seconds(group, 20);
+    const { outcome, message = '', steps = [] } = group.status.drills?.last ?? {};
+    assert.deepEqual([outcome, steps.map(({ step }) => step)], ['Failed', ['Watch']]);
+    assert.match(message, /^The kill had no visible effect on a/);
+  });

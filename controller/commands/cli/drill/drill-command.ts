@@ -139,12 +139,12 @@ function reportOf(drill: DrillRecord, targetSeconds: number, programs: DrillDown
 }
 
 const stepNames: Readonly<Record<DrillStep, (drill: DrillRecord) => string>> = {
-  Watch: () => 'a test client began to write',
+  Watch: ({ clientProblem }) => `a test client ${clientProblem === undefined ? 'began' : 'tried'} to write`,
   Strike: ({ kind, from }) => {
     if (kind === 'power-off') return `${from} was powered off`;
     return `${kind === 'kill-programs' ? 'the programs were' : 'Redis was'} killed on ${from}`;
   },
-  TakeOver: () => 'another node was primary, with the programs',
+  TakeOver: () => 'another node had taken over',
   Restore: ({ kind, from }) =>
     kind === 'kill-programs' ? 'the programs ran again' : `${from} was a standby again`,
   Return: ({ from }) => `${from} was primary again`,

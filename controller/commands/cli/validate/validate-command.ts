@@ -1,4 +1,4 @@
-import { formatProblem, type ParsedGroup, problemsOf, warningsOf } from '../../../../crd/parse.ts';
+import { formatProblem, type ParsedGroup, problemsOf } from '../../../../crd/parse.ts';
 import { nodesSharingFence } from '../../../../reconcilers/facts/power-fence.ts';
 import type { GroupChoice } from '../../../ports/group-access.ts';
 import { checkFolder } from '../../access/check-folder.ts';
@@ -12,11 +12,16 @@ export async function validateCommand(options: GroupChoice): Promise<CommandOutc
   const { location, documents, whenEmpty } = await listDocuments(options);
   const groups = documents.flatMap(({ parsed }) => (parsed.ok ? [parsed.group.metadata.name] : []));
   const isFolder = isInFiles(options) && documents[0]?.location !== location;
-  const { problems, warnings: folderWarnings } = isFolder
+  const { problems: invalid, warnings: folderWarnings } = isFolder
     ? await checkFolder(location, documents)
     : { problems: documents.flatMap(({ parsed }) => problemsOf(parsed)), warnings: [] };
+  const cautions = documents.flatMap(({ parsed }) => (parsed.ok ? (parsed.warnings ?? []) : []));
+  // A controller loads a group whose drill can never run, since it must still protect it.
+  const drills = cautions.filter(({ path }) => path === 'spec.drill.kind');
+  const problems = [...invalid, ...drills];
   const warnings = [
-    ...documents.flatMap(({ parsed }) => [...warningsOf(parsed), ...fenceWarnings(parsed)]),
+    ...cautions.filter((one) => !drills.includes(one)).map(formatProblem),
+    ...documents.flatMap(({ parsed }) => fenceWarnings(parsed)),
     ...folderWarnings,
   ];
   const end = (code: ExitCode, text: string): CommandOutcome => ({

@@ -12,6 +12,8 @@ import type { GroupView } from '../../../../controller/serve/render/group-view.t
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
 import { recordText, statusText } from '../../../../controller/serve/render/status-text.ts';
 import type { NodeSpec } from '../../../../crd/failover-group.ts';
+import { validateFailoverGroup } from '../../../../crd/parse.ts';
+import { drillKinds } from '../../../../crd/spec/drill-spec.ts';
 import { agentFence, fencedNodes, fencedView, sshFence } from './fenced-view.ts';
 import { ago, groupView, now, verdictOf } from './view-fixture.ts';
 
@@ -99,4 +101,23 @@ test('validate accepts a fence that was copied to both nodes, with a warning', a
     await validated(fencedNodes(() => agentFence('100'))),
     /^Warning: .*ct100 and ct101 are identical/,
   );
+});
+
+test('validate refuses a drill that no node can run, though a controller loads the group', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'drill-'));
+  t.after(() => rm(folder, { recursive: true }));
+  const file = join(folder, 'group.yaml');
+  const { group } = groupView().document;
+  const nodes = group.spec.nodes.map(({ name, redis }) => ({ name, redis }));
+  for (const kind of drillKinds) {
+    const document = {
+      ...group,
+      spec: { primary: 'ct100', nodes, drill: { schedule: '0 6 * * SAT', kind } },
+    };
+    assert.ok(validateFailoverGroup(document).ok);
+    await writeFile(file, JSON.stringify(document));
+    const { code, text } = await validateCommand({ file });
+    assert.equal(code, kind === 'switchover' ? 0 : 2, text);
+    if (code !== 0) assert.match(text, new RegExp(`group.yaml:1:.*spec.drill.kind.*cannot be ${kind}: `));
+  }
 });
