@@ -11,11 +11,14 @@ export function unreadyStandbys(
   if (from?.primary === undefined) return [];
   const isKnown = ({ reason, subject }: Found): boolean =>
     reason === Reason.FilesDiffer && earlier.some((one) => one.subject === subject);
+  // A move that has begun does not wait for programs, and those of its old primary always load anew.
+  const isMoot = ({ reason }: Found): boolean =>
+    reason === Reason.WaitingForPrograms && group.status.transition !== undefined;
   return (
     othersThan(group.nodes, from)
       .filter(({ isDrained, data }) => !isDrained && data !== undefined)
       .flatMap((to) => everyUnreadiness({ group, from, to }))
-      .filter((one) => !isKnown(one))
+      .filter((one) => !isKnown(one) && !isMoot(one))
       // Files differ during every deployment, so they raise no alert until SettingsDiffer takes over.
       .map((one) => (one.reason === Reason.FilesDiffer ? { ...one, severity: 'info' } : one))
   );
