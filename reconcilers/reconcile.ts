@@ -18,6 +18,7 @@ import { withNewPassword } from './plan/settings/password-rotation.ts';
 import { isRiskyLift } from './plan/settings/write-fence.ts';
 import { withSnapshotQuestion } from './plan/snapshot-question.ts';
 import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
+import { withLeftFaults } from './primary/left-faults.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { Reason } from './reasons.ts';
 import { withOutage } from './report/downtime/outage.ts';
@@ -114,7 +115,8 @@ const advanceRecordedWork = (facts: GroupFacts): GroupFacts =>
   recordedWork.reduce((group, step) => withStatus(group, step(group)), facts);
 
 function report(situation: Situation, { group, verdict, plan, outcome }: Planned): Status {
-  const after = withStatus(group, outcome);
+  const changed = withStatus(group, outcome);
+  const after = withStatus(changed, withLeftFaults(changed));
   const reported = reportStatus(after, { verdict, plan, asked: situation.overrides });
   const { status: before } = situation;
   const settling = withSettling({ group: { ...after, status: reported }, verdict, before });

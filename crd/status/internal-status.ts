@@ -26,6 +26,13 @@ const faultSchema = recordOf('A fault of a node', {
     .describe("The operator was offered this replica's data in place of its primary's"),
 });
 
+const leftFaultSchema = recordOf('A fault that a node had when the primary left it', {
+  node: z.string().describe('Name of the node'),
+  unit: z.string().optional().describe('The program that did not work. Absent: Redis refused writes'),
+  time: utcTime,
+  isShown: flag('A probe shows the fault too, and so will show when it is fixed'),
+});
+
 const remindersSchema = recordOf('The schedule of reminders, while a problem stands', {
   sinks: listOf('One sink', { name: z.string().describe('Name of the sink'), time: utcTime }).describe(
     'When each sink was last reminded. Before its first reminder: when its first problem was recorded',
@@ -124,6 +131,7 @@ export const internalSchema = z
       .optional()
       .describe('The drained nodes that the primary has left, so that their maintenance may have begun'),
     faults: z.array(faultSchema).optional().describe('The faults of nodes that a single probe cannot show'),
+    leftFaults: z.array(leftFaultSchema).optional().describe('The faults that are not known to be fixed'),
     resyncGuard: z
       .enum(['Verified', 'Unverified'])
       .optional()
@@ -163,5 +171,6 @@ export type ReplicationAddresses = z.infer<typeof replicationAddressesSchema>;
 export type CleanStop = z.infer<typeof cleanStopSchema>;
 export type DamagedAof = z.infer<typeof damagedAofSchema>;
 export type Fault = z.infer<typeof faultSchema>;
+export type LeftFault = z.infer<typeof leftFaultSchema>;
 export type SnapshotQuestion = z.infer<typeof snapshotQuestionSchema>;
 export type Reminders = z.infer<typeof remindersSchema>;

@@ -5,7 +5,7 @@
 # Terms and shared globals: deploy/node/README.md.
 # Reads: $root, $run, $limiter, $gates (the folder of the warm programs' gates), and $mode, which is "forced"
 #   for the installed node script and "piped" for one that is sent over SSH.
-# Sets: $free, $full_run, $statfs and $measured_free, as described below.
+# Sets: $free, $low_disk, $full_run, $statfs and $measured_free, as described below.
 # Borrows: `allowed unit UNIT` (group.sh) returns 0 for one of the group's units. From units/gates.sh,
 #   may_read_gate returns 0 for a unit that may have a gate, and make_gates creates their folders.
 
@@ -21,17 +21,19 @@ free_bytes() { # PATH
 measured_free=''
 
 # Sets $free to the free bytes on the disk for preserved snapshots, or to - if that is unknown. Sets
-# $full_run, which is empty unless /run is out of blocks or inodes.
+# $low_disk, which is empty unless that disk is over 95% full or out of inodes, and $full_run, which is empty
+# unless /run is out of blocks or inodes.
 find_free_space() {
   local place="$root/var/lib" counts="$measured_free"
   [ ! -d "$place/understudy" ] || place=$place/understudy
   # Nothing is printed for a path that fails, so /run alone would pass for the disk.
   [ -n "$counts" ] || [ ! -d "$place" ] || counts=$(stat -f -c '%S %a %b %d %c' "$place" "$root/run" 2>/dev/null)
   set -- $counts
-  free=- full_run=''
-  # $1 and $2 are the disk's block size and free blocks. $7 and $8 are the blocks of /run, $9 and $10 its
-  # inodes.
+  free=- low_disk='' full_run=''
+  # $1 is the disk's block size, $2 and $3 are its blocks, $4 and $5 its inodes. $7 and $8 are the blocks of
+  # /run, $9 and $10 its inodes.
   [ $# -lt 5 ] || free=$(($1 * $2))
+  [ $# -lt 5 ] || { [ $(($2 * 20)) -ge "$3" ] && ! is_used_up "$4" "$5"; } || low_disk=yes
   [ $# != 10 ] || { ! is_used_up "$7" "$8" && ! is_used_up "$9" "${10}"; } || full_run=yes
 }
 

@@ -1,4 +1,4 @@
-import type { Fault, Internal } from '../../crd/status/internal-status.ts';
+import type { Fault, Internal, LeftFault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { withFields } from '../fields.ts';
 
@@ -10,3 +10,7 @@ export function withInternal(status: Status, fields: Internal): Status {
 
 export const faultOn = ({ internal }: Status, node: string, reason: Fault['reason']): Fault | undefined =>
   internal?.faults?.find((one) => one.node === node && one.reason === reason);
+
+/** The faults for which the primary has left the node, and that are not known to be fixed. */
+export const leftFaultsOn = ({ status }: { readonly status: Status }, node: string): LeftFault[] =>
+  (status.internal?.leftFaults ?? []).filter((fault) => fault.node === node);

@@ -376,6 +376,8 @@ export type HostView =
       /** The highest epoch this host has accepted. */
       readonly epoch: number;
       readonly freeDiskBytes?: number;
+      /** That disk is over 95% full, or out of inodes. Older node scripts do not report it. */
+      readonly isDiskNearlyFull?: true;
       /** Its /run has no block or no inode left. */
       readonly isRunFull?: true;
       /**

@@ -4,7 +4,7 @@
 import type { RepairPlan } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { NodeMemory } from '../facts/memory.ts';
-import type { WriteBlock } from '../facts/observation.ts';
+import type { ServerView, WriteBlock } from '../facts/observation.ts';
 import { isRepairOn, mayRepair, type Repair } from '../facts/repairs.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { pastInstantOf } from '../facts/time/wall-clock.ts';
@@ -70,6 +70,9 @@ const moveWindowMs = 3_600_000;
 /** A standby must stay below this part of its maxmemory, or it would soon refuse writes too. */
 const maxMemoryShare = 0.9;
 
+export const isNearMaxMemory = ({ usedMemoryBytes, maxMemoryBytes }: ServerView): boolean =>
+  maxMemoryBytes !== undefined && usedMemoryBytes >= maxMemoryBytes * maxMemoryShare;
+
 /**
  * Requests a switchover if the primary refuses writes because of its disk or maxmemory, and a standby would
  * accept them.
@@ -116,5 +119,5 @@ function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFact
   if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;
   const limit = data.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
   const primaryLimit = from.data?.maxMemoryBytes ?? Number.POSITIVE_INFINITY;
-  return limit > primaryLimit && data.usedMemoryBytes < limit * maxMemoryShare;
+  return limit > primaryLimit && !isNearMaxMemory(data);
 }

@@ -93,7 +93,7 @@ reasons:
   PrimaryRefusesWrites:
     title: The primary refuses writes
     meaning: "As the cause of a switchover: the primary refused all writes, and the standby would accept them. As a finding: `min-replicas-to-write` is not met."
-    remedy: After a switchover, fix the disk or `maxmemory` of the old primary and run `understudy failback`.
+    remedy: After a switchover, fix the disk or `maxmemory` of the old primary.
     repaired:
       partly: switches over, at most twice an hour (`repair.refusedWrites`), or resets `min-replicas-to-write`
       ground: reach

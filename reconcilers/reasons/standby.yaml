@@ -107,6 +107,11 @@ reasons:
     repaired:
       ground: choice
       detail: the host may not have more memory
+  CandidateUnproven:
+    meaning: The primary left this node because of a fault, and [nothing shows it fixed](../repairs.md#after-a-move). It still takes over in a failover.
+    remedy: Fix the fault in the message.
+    advice: judgement
+    repaired: { ground: reach }
   CandidatePriorityZero:
     meaning: The standby has `replica-priority 0`, so it is never promoted.
     remedy: To allow promotion, set `replica-priority 100` there.

@@ -20,6 +20,7 @@ import { hostProblem } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutRedundant } from '../findings/causes.ts';
+import { unprovenStandby } from '../findings/left-faults.ts';
 import { isSameFinding } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
 import { poweredOffFinding } from '../plan/switched-off.ts';
@@ -303,7 +304,7 @@ const checks: readonly Checks<Failover>[] = [
   anyStandby(cannotRunUnits),
   anyStandby(eachUnit(whyNotRehearsed)),
   anyStandby(eachUnit(whyNotWarm)),
-  anyStandby(programsFail),
+  anyStandby((place) => programsFail(place) ?? unprovenStandby(place.group, place.node)),
   anyNode(enabledAtBoot),
   anyNode(lacksDiskSpace),
   anyNode(fullRun),

@@ -4,6 +4,7 @@ import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { areOthersDrained, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
+import { leftFaultsOn } from '../facts/internal.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
@@ -92,10 +93,10 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     obstacle === undefined
       ? say`To make ${wanted} primary again, ${command}`
       : say`${wanted} cannot be primary again yet: ${obstacle}\nOnce it can, ${command}`;
-  const how =
-    spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted)
-      ? automaticFailbackText(group)
-      : manualAdvice;
+  const isAutomatic = spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted);
+  const failbackAdvice = isAutomatic ? automaticFailbackText(group) : manualAdvice;
+  const isFaulty = leftFaultsOn(group, wanted).length > 0;
+  const how = isFaulty ? `The fault of ${wanted} has to be fixed first.` : failbackAdvice;
   if (status.lastTransition?.cause === Reason.Restored)
     return { reason: Reason.Restored, ...say`${current ?? 'No node'} is primary after a restore. ${how}` };
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;

@@ -5405,6 +5405,28 @@ spec:
                                 type: integer
                                 format: int64
                                 minimum: 0
+                    leftFaults:
+                      description: The faults that are not known to be fixed
+                      type: array
+                      items:
+                        description: A fault that a node had when the primary left it
+                        type: object
+                        required:
+                          - node
+                          - time
+                        properties:
+                          node:
+                            description: Name of the node
+                            type: string
+                          unit:
+                            description: "The program that did not work. Absent: Redis refused writes"
+                            type: string
+                          time:
+                            description: Timestamp (RFC 3339, UTC)
+                            type: string
+                          isShown:
+                            description: A probe shows the fault too, and so will show when it is fixed
+                            type: boolean
                     resyncGuard:
                       description: The resync guard was in use when a node last answered, and whether it was known to work
                       type: string

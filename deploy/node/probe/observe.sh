@@ -18,7 +18,7 @@
 #   read_epoch (epochs.sh)                        $epoch_here
 #   renew, read_lease (lease.sh)                  $until
 #   find_address (address.sh)                     $address
-#   find_free_space (disk.sh)                     $free, $full_run
+#   find_free_space (disk.sh)                     $free, $low_disk, $full_run
 #   list_copies, look_at_copying (snapshots.sh)   $copies, $copy_line
 #   look_at_gates (units/gates.sh)                $gate_lines
 #   look_at_record (start/record.sh)              $start_line
@@ -88,7 +88,7 @@ find_lasting_facts() { # REDISUNIT UNIT...
 # find_lasting_facts or keep_lasting_facts, and gets the words. With --lease, it renews the lease if the
 # watchdog runs, the node has not rebooted, and the epoch is not stale.
 observe() { # FINDER WORD... [--lease UNTIL BOOT EPOCH [FENCE_HELD_UNTIL]]
-  local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline units taken ended free full_run copy_line gate_lines word
+  local finder='' data cpu lease terms watched refusing_pid timely_pid started_pid answered by pids deadline units taken ended free low_disk full_run copy_line gate_lines word
   while [ $# -gt 0 ] && [ "$1" != --lease ]; do
     case $1 in '' | *[$IFS]*) bad 'a unit is not valid' ;; esac
     finder="$finder $1"
@@ -166,6 +166,6 @@ disk $free
 cpu $cpu
 lease $lease
 script $script_version
-${full_run:+run-full$newline}${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
+${low_disk:+disk-low$newline}${full_run:+run-full$newline}${strange:+not-set-up$strange$newline}${address:+address $address$newline}${taken:+address-taken $taken$newline}"
   unsent=${unsent}keeps-mark$newline$data$start_line$ended$gate_lines$copies$copy_line$unguarded$blocks$job_blocks
 }

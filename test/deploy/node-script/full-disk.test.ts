@@ -83,7 +83,7 @@ function testsWithout(lack: 'blocks' | 'inodes'): void {
     });
 
     onSmallDisks('a standby reports its /run, and still starts warm and cold programs', async () => {
-      assert.doesNotMatch(await probe(), /^run-full$/m);
+      assert.doesNotMatch(await probe(), /^(run-full|disk-low)$/m);
       assert.equal(await run('warm', '1', warm), 'done');
       const program = spawn('cat', [path('run/understudy-gates', group, warm)], { timeout: 15_000 });
       const passed = once(program, 'exit');
@@ -93,7 +93,7 @@ function testsWithout(lack: 'blocks' | 'inodes'): void {
       const held = await stage().serve();
       const answer = await held.ask(`1 observe ${group} ${redis} ${warm} ${cold}`);
       await held.close();
-      assert.match(answer, /^run-full$/m);
+      assert.match(answer, /^disk-low\nrun-full$/m);
       fill(...places);
       assert.equal(await run('start', `2/2000/${bootId}`, warm, cold), 'done');
       assert.deepEqual(await passed, [0, null]);

@@ -97,7 +97,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         [redisUnit, ...units].map((name) => this.#unitView(folder, name)),
       );
       const hooked = this.#hookedUnit();
-      const { bavail, bsize } = statfsSync(folder.directory);
+      const { bavail, blocks, bsize } = statfsSync(folder.directory);
       return {
         state: 'answers',
         bootId: bootId(),
@@ -106,6 +106,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         units: views,
         epoch: readEpoch(folder.epochFile),
         freeDiskBytes: bavail * bsize,
+        ...(bavail < blocks / 20 && { isDiskNearlyFull: true }),
         ...this.#copies.view(folder.preserved),
       };
     } catch (cause) {

@@ -76,6 +76,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
     uptime,
     epoch,
     ...(disk === undefined ? {} : { freeDiskBytes: disk }),
+    ...(byKey.has('disk-low') && { isDiskNearlyFull: true }),
     ...(byKey.has('run-full') && { isRunFull: true }),
     ...parseCopies(lines, byKey),
     ...(redis.state === 'unknownUnit' ? {} : { redisUnit: withCpu(redis, cpu) }),

@@ -82,6 +82,8 @@ function fileFindings(
     .map((found) => toReportedFinding(group.spec, found));
 }
 
+const endedByCheck: readonly string[] = [Reason.CheckFailed, Reason.CandidateUnproven];
+
 /**
  * Lists what keeps a failover from succeeding. Ignores `CheckNotRun`, because the checks have just been run.
  */
@@ -94,7 +96,7 @@ function obstaclesIn(health: Partial<GroupHealth> | Status, skipsFailedChecks: b
       type === 'FailoverReady' && status !== 'True' && own.every((one) => one.reason !== reason),
   );
   return [...unmet, ...own].filter(
-    ({ reason }) => reason !== Reason.CheckNotRun && !(skipsFailedChecks && reason === Reason.CheckFailed),
+    ({ reason }) => reason !== Reason.CheckNotRun && !(skipsFailedChecks && endedByCheck.includes(reason)),
   );
 }
 

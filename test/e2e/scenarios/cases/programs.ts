@@ -24,6 +24,7 @@ export const unitCrashLoops: Scenario = {
     await stage.written();
     const { lastTransition } = await stage.settled('ct100', 120_000);
     assert.equal(lastTransition?.cause, Reason.ProgramFailed);
+    await stage.said('FailoverReady', Reason.CandidateUnproven);
     return { primary: 'ct100', mayLose: true };
   },
 };
