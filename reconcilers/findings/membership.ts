@@ -1,3 +1,4 @@
+import { sharedName } from '../facts/causes/shared-name.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { addressText, isSameAddress } from '../facts/replication/replication-addresses.ts';
@@ -25,6 +26,7 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
           ? `${name} carries a mark that was made for another address, so the controller leaves it alone for now.`
           : `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
       });
+  findings.push(...nodes.flatMap((node) => sharedName(node) ?? []));
   for (const { replica, primary, inSpec } of status.internal?.replicationAddresses ?? []) {
     const view = nodes.find(({ name, follows }) => name === replica && follows === primary)?.replica;
     if (view?.link === 'up' && !isSameAddress(view.of, inSpec))

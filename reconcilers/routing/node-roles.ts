@@ -23,8 +23,8 @@ export interface NodeRole {
   readonly role: NodeStatus['role'];
   readonly isPortClosed: boolean;
   /**
-   * True if a Redis from outside the group answers at the node's address, and no replica still hears from the
-   * node.
+   * True if a Redis that may be from outside the group answers at the node's address, and no replica still
+   * hears from the node.
    */
   readonly isForeign: boolean;
   /** True if the node is a primary that refuses writes because of `min-replicas-to-write`. */
@@ -85,5 +85,6 @@ function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): bo
     redis.role === 'replica' &&
     nodeAt(redis, spec) === node &&
     hears(redis, spec.failover);
-  return probe.some(({ name, redis }) => name === node && 'isForeign' in redis) && !probe.some(isLiveReplica);
+  const redis = probe.find(({ name }) => name === node)?.redis ?? {};
+  return ('isForeign' in redis || 'isUnproved' in redis) && !probe.some(isLiveReplica);
 }

@@ -17,6 +17,7 @@ import { type Pipeline, ResyncGuard } from './guard/resync-guard.ts';
 import { livenessInKey } from './key-liveness.ts';
 import { runWithPadding, widenTcpWindow } from './late-commands.ts';
 import { LinkAddress } from './membership/link-address.ts';
+import { TwinSurvey } from './membership/twins.ts';
 import { NodePassword } from './node-password.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from './options.ts';
 import { positionCommands, positionIn } from './position.ts';
@@ -62,6 +63,8 @@ export class RedisNode implements Required<RedisNodePort> {
   readonly access: UserAccess;
   readonly #options: RedisNodeOptions;
   readonly #link: LinkAddress;
+  readonly #twins: TwinSurvey | undefined;
+  #hasOtherAddresses = false;
   #address: Pick<RedisData, 'ip' | 'isBehindProxy' | 'ownAddress'> | undefined;
   /** From the last probe that got an answer. */
   #view: ServerView | undefined;
@@ -70,6 +73,8 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#options = options;
     this.#link = new LinkAddress(options, (commands) => this.query(commands));
     this.#connection = new PersistentConnection(options);
+    const named = options.membership?.namedServerAt(options);
+    this.#twins = named && new TwinSurvey(options, named);
     this.access = new UserAccess({
       username: options.username,
       query: (commands) => {
@@ -98,9 +103,11 @@ export class RedisNode implements Required<RedisNodePort> {
    */
   async observe(mayRecall = false): Promise<RedisView> {
     const probed = await this.#link.annotate(await this.#observe(mayRecall));
-    const view =
+    let view =
       probed.state === 'answers' && this.#address !== undefined ? { ...probed, ...this.#address } : probed;
     if (view.state === 'answers') {
+      if (this.#twins !== undefined)
+        view = { ...view, ...(await this.#twins.noted(view, this.#hasOtherAddresses)) };
       this.#view = view;
       this.#demotion.note(view);
     }
@@ -139,7 +146,8 @@ export class RedisNode implements Required<RedisNodePort> {
     return { state: 'unusable', detail: 'it closes its connections' };
   }
 
-  #noteReached({ resolvedIp: ip, isBehindProxy, ownAddress }: Connection): void {
+  #noteReached({ resolvedIp: ip, isBehindProxy, ownAddress, hasOtherAddresses }: Connection): void {
+    this.#hasOtherAddresses = hasOtherAddresses;
     this.#address = ip === undefined ? undefined : { ip, ...(isBehindProxy && { isBehindProxy }) };
     if (ownAddress !== undefined) this.#address = { ...this.#address, ownAddress };
     if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);

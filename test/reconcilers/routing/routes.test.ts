@@ -302,6 +302,11 @@ test('no client is sent to an address at which another group has its server', ()
   assert.deepEqual(routesOf(pass(seeing(primaryView(), foreign)).known).readers, []);
 });
 
+test('no client is sent to a remembered address whose server has not identified itself', () => {
+  const { known } = pass(seeing({ state: 'silent', isUnproved: true }, replicaOf('ct100', { link: 'down' })));
+  assert.equal(routesOf(known).primary, undefined);
+});
+
 test("a primary that still has its replica stays named, wherever the controller's DNS leads", () => {
   const { known } = pass(seeing({ state: 'silent', isForeign: true }, replicaOf('ct100')));
   assert.equal(routesOf(known).primary, 'ct100');

@@ -7,9 +7,11 @@ import {
   addressesBetween,
   isSameAddress,
 } from '../../../../reconcilers/facts/replication/replication-addresses.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { Endpoint } from '../../../ports/redis-node.ts';
 import { HostNames } from '../transport/host-names.ts';
 import { addressTagOf, formatMark, markIn } from './group-mark.ts';
+import { NamedServer } from './named-server.ts';
 
 /**
  * The Redis settings that identify a server. `masterauth` may begin with a mark: the group's ID and an
@@ -38,13 +40,47 @@ export class Membership {
   readonly #nodes: readonly (Member & { readonly addressTag: string })[];
   /** By node: the last IP address at which its host name led to a server that is not foreign. */
   readonly #lastIps = new Map<string, string>();
+  /** By node, for those with a host name. */
+  readonly #named = new Map<string, NamedServer>();
   #status: Status = {};
 
   constructor(nodes: readonly Member[], status: Status, names: HostNames = new HostNames()) {
     this.names = names;
     this.#nodes = nodes.map(({ name, redis }) => ({ name, redis, addressTag: addressTagOf(redis) }));
     this.noteRecord(status);
-    for (const node of nodes) names.assume(node.redis.host, this.#ipsOf(node)[0]);
+    for (const node of nodes) {
+      const { name, redis } = node;
+      names.assume(redis.host, this.#ipsOf(node)[0]);
+      const record = () => ({ lastIp: this.#ipsOf(node)[0], isPrimary: this.#mayBePrimary(name) });
+      const hasTwins = status.findings?.some(
+        (one) => one.reason === Reason.NameShared && one.subject === name,
+      );
+      if (isIP(redis.host) === 0)
+        this.#named.set(name, new NamedServer(redis.host, names, record, hasTwins === true));
+    }
+  }
+
+  namedServerAt(endpoint: Endpoint): NamedServer | undefined {
+    return this.#named.get(this.#nodeAt(endpoint)?.name ?? '');
+  }
+
+  /**
+   * Whether INFO shows the group's data, in the role of this node. That identifies a server without a mark.
+   * Nodes that have swapped addresses have the same data, but another role, mark or run ID.
+   */
+  hasDataOf(
+    endpoint: Endpoint,
+    info: ReadonlyMap<string, string>,
+    { masterauth }: IdentitySettings,
+  ): boolean {
+    const { primaryReplicationId = '', currentPrimary } = this.#status;
+    const isKnownProcess = [...this.#named.values()].some(({ runId }) => runId === info.get('run_id'));
+    return (
+      markIn(masterauth) === undefined &&
+      !isKnownProcess &&
+      [info.get('master_replid'), info.get('master_replid2')].includes(primaryReplicationId) &&
+      (info.get('role') === 'master') === (this.#nodeAt(endpoint)?.name === currentPrimary)
+    );
   }
 
   noteRecord(status: Status): void {
@@ -130,6 +166,11 @@ export class Membership {
       replica: this.reachedAt(replica) ?? replica.host,
     });
     return { ...primary, host: ip ?? primary.host };
+  }
+
+  #mayBePrimary(node: string): boolean {
+    const { currentPrimary, transition } = this.#status;
+    return node === currentPrimary || node === transition?.to;
   }
 
   #nodeAt({ host, port }: Endpoint): (Member & { readonly addressTag: string }) | undefined {

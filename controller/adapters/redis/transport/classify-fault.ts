@@ -123,11 +123,14 @@ export function explainErrorReply(message: string): string {
   const missing = /^ERR unknown command ['`]([^'`]*)['`]/.exec(message)?.[1];
   if (missing !== undefined)
     return `it has no command '${missing}', which Understudy needs: look for rename-command in its redis.conf`;
-  if (message.startsWith('ERR max number of clients reached'))
+  if (isAtClientLimit(message))
     return 'all its connections are in use: end some clients there, and then raise maxclients';
   if (firstWord(message) !== 'NOPERM') return message;
   return `its user lacks a right that docs/redis-acl.md lists: ${message}`;
 }
+
+export const isAtClientLimit = (reply: string): boolean =>
+  reply.startsWith('ERR max number of clients reached');
 
 /** Why a server refused a command that it has understood. */
 export function reasonOfErrorReply(message: string): RedisReason {

@@ -6,8 +6,11 @@ import { chainOf } from '../../tls/certificate-chain.ts';
 import { type Answer, type Answers, type Command, list, textOf } from '../answers.ts';
 import { markIn } from '../membership/group-mark.ts';
 import type { IdentitySettings, Standing } from '../membership/membership.ts';
+import type { Credentials } from '../membership/named-server.ts';
 import { commandTrips, connectTrips, defaultTimeoutMs, type RedisNodeOptions } from '../options.ts';
+import { parseInfo } from '../probe/info.ts';
 import {
+  isAtClientLimit,
   isClosedByPeer,
   type NoAnswer,
   tlsPortAdvice,
@@ -106,13 +109,13 @@ export class Connection implements Wire {
 
   /**
    * Runs the commands over a new connection. Its login skips CLIENT SETNAME, which Redis refuses while a
-   * script runs.
+   * script runs. So the server cannot identify itself, and gets nothing at an address that is in doubt.
    */
   static async once(options: DialOptions, commands: readonly Command[]): Promise<Answers> {
     const connection = new Connection(options);
     try {
       const outcome = await connection.#connect(loginDeadline(options));
-      if (outcome !== 'connected') return { kind: 'notSent' };
+      if (outcome !== 'connected' || (await connection.#refusal({}))) return { kind: 'notSent' };
       const login = authentication(options);
       const reply = await connection.run(
         [...login, ...commands],
@@ -128,6 +131,11 @@ export class Connection implements Wire {
   get resolvedIp(): string | undefined {
     const { remoteAddress } = this.#tcp;
     return remoteAddress === this.#options.host ? undefined : remoteAddress;
+  }
+
+  /** Whether the host name had several addresses. */
+  get hasOtherAddresses(): boolean {
+    return (this.#tcp.resolution?.addresses.length ?? 0) > 1;
   }
 
   /** The certificates that the server has sent; none without TLS. */
@@ -248,8 +256,12 @@ export class Connection implements Wire {
         this.isFormer = true;
         return this.#logIn(predecessor, deadline, { ...options, password: former, formerPasswords: earlier });
       }
+      const view = viewOfErrorReply(fault.error);
+      // A stranger that rejects us must not hold up a failover. A server that is merely overloaded may be
+      // ours.
+      const refusal = view.state === 'busy' || isAtClientLimit(fault.error) ? undefined : this.#refusal({});
       this.close();
-      return { kind: 'none', view: viewOfErrorReply(fault.error) };
+      return { kind: 'none', view: (await refusal) ?? view };
     }
     this.close();
     // With TLS 1.3 a server refuses the client's certificate, or its absence, only after the handshake.
@@ -261,13 +273,22 @@ export class Connection implements Wire {
    * Records our client ID, or disconnects if the server is not this group's. Once is enough: a restart
    * disconnects.
    */
-  #finishLogin(answers: readonly Answer[]): Opened {
+  async #finishLogin(answers: readonly Answer[]): Promise<Opened> {
     const { membership, port } = this.#options;
     const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
     this.standing = membership?.standingOf(this.#options, { masterauth, announced });
-    if (this.standing === 'foreign') {
+    const info = parseInfo(answers.slice(-5, -3).map(textOf).join('\r\n'));
+    const refusal =
+      this.standing === 'foreign'
+        ? foreignView({ masterauth })
+        : await this.#refusal({
+            runId: info.get('run_id'),
+            isMember: this.standing === 'member',
+            hasOurData: membership?.hasDataOf(this.#options, info, { masterauth }) === true,
+          });
+    if (refusal !== undefined) {
       this.close();
-      return { kind: 'none', view: foreignView({ masterauth }) };
+      return { kind: 'none', view: refusal };
     }
     this.identity = identityOf(answers.at(-1));
     const serverAddress = /\bladdr=(\S+)/.exec(textOf(answers.at(-1)))?.[1]?.replace(/[[\]]/g, '');
@@ -276,6 +297,12 @@ export class Connection implements Wire {
     if (this.isBehindProxy && ownHost !== undefined)
       this.ownAddress = { host: ownHost, port: Number(ownPort) };
     return { kind: 'open', connection: this };
+  }
+
+  async #refusal(shown: Credentials): Promise<NoAnswer | undefined> {
+    const { resolution, remoteAddress = '' } = this.#tcp;
+    const server = this.#options.membership?.namedServerAt(this.#options);
+    return resolution && server?.refusal(resolution, remoteAddress, shown);
   }
 
   #answersOf(results: readonly Result[]): Answers {
@@ -343,6 +370,8 @@ function logInCommands(options: RedisNodeOptions, predecessor: ClientIdentity | 
   commands.push(['client', 'SETNAME', options.connectionName]);
   if (predecessor !== undefined)
     commands.push(['client', 'KILL', 'ID', predecessor.id, 'ADDR', predecessor.address]);
+  if (options.membership?.namedServerAt(options) !== undefined)
+    commands.push(['info', 'server'], ['info', 'replication']);
   if (options.membership !== undefined)
     commands.push(['config', 'GET', 'masterauth'], ['config', 'GET', 'replica-announce-ip']);
   commands.push(['client', 'INFO']);

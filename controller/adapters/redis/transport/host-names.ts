@@ -17,6 +17,12 @@ interface CacheEntry {
   unansweredSince?: number | undefined;
 }
 
+export interface Resolution {
+  readonly addresses: LookupAddress[];
+  /** Only if the addresses are the last known ones: the query that has failed, or is still open. */
+  readonly lateAnswer?: Promise<LookupAddress[]>;
+}
+
 /** Adapts `resolve` to the `lookup` option of `net.connect`. */
 export const lookupWith =
   (resolve: Resolve): LookupFunction =>
@@ -49,14 +55,20 @@ export class HostNames {
     if (address !== undefined) this.#entryOf(host).last ??= [{ address, family: isIP(address) }];
   }
 
-  /** Resolves the host. Rejects if the name does not exist, or if DNS fails and no address is cached. */
   async addressesOf(host: string): Promise<LookupAddress[]> {
+    return (await this.resolve(host)).addresses;
+  }
+
+  /** Resolves the host. Rejects if the name does not exist, or if DNS fails and no address is cached. */
+  async resolve(host: string): Promise<Resolution> {
     const entry = this.#entryOf(host);
     const [wasAnswering, { last }] = [entry.unansweredSince === undefined, entry];
     const answer = this.#query(host, entry);
-    if (last === undefined) return answer;
-    const answerOrCached = answer.catch((error) => (isTemporary(error) ? last : Promise.reject(error)));
-    return new Deadline(wasAnswering ? dnsWaitMs : 0).ignoreStalls().race(answerOrCached, last);
+    const fresh = answer.then((addresses) => ({ addresses }));
+    if (last === undefined) return fresh;
+    const cached = { addresses: last, lateAnswer: answer };
+    const freshOrCached = fresh.catch((error) => (isTemporary(error) ? cached : Promise.reject(error)));
+    return new Deadline(wasAnswering ? dnsWaitMs : 0).ignoreStalls().race(freshOrCached, cached);
   }
 
   isWaitingFor(host: string): boolean {

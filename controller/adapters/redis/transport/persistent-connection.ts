@@ -48,9 +48,13 @@ export class PersistentConnection {
     }
   }
 
-  /** Runs the commands over a separate connection, which is closed after them. */
+  /** Runs the commands over a separate connection to the same server, which is closed after them. */
   once(commands: readonly Command[], commandTimeoutMs?: number): Promise<Answers> {
-    return Connection.once({ ...this.#options, ...(commandTimeoutMs && { commandTimeoutMs }) }, commands);
+    const host = (this.#current?.isOpen && this.#current.resolvedIp) || this.#options.host;
+    return Connection.once(
+      { ...this.#options, host, ...(commandTimeoutMs && { commandTimeoutMs }) },
+      commands,
+    );
   }
 
   /** Tests a login over a separate connection. Returns why it failed, or undefined if it works. */

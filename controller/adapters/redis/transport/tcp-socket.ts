@@ -3,6 +3,7 @@ import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { AbstractConnector } from 'ioredis';
 import { presentedOn } from '../../tls/certificate-chain.ts';
 import type { RedisNodeOptions } from '../options.ts';
+import { lookupWith, type Resolution } from './host-names.ts';
 
 interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> {
   readonly secure: ConnectionOptions | undefined;
@@ -12,6 +13,8 @@ interface Target extends Pick<RedisNodeOptions, 'host' | 'port' | 'membership'> 
 export class TcpSocket extends Socket {
   /** The certificates that the server has sent in the TLS handshake, even if they were refused. */
   presented: readonly Buffer[] = [];
+  /** Where the address came from, if a node's host name was dialled. */
+  resolution: Resolution | undefined;
 
   /**
    * Ends the connection now. A reset makes the kernel drop unsent data. After an ordinary close the kernel
@@ -46,7 +49,14 @@ export function connectorOver(tcp: TcpSocket, { host, port, secure, membership }
       // ioredis listens only for the first error. After a refused certificate there is a second one: a failed
       // write.
       this.stream.on('error', () => undefined);
-      tcp.connect({ host, port, lookup: membership?.names.lookup });
+      const server = membership?.namedServerAt({ host, port });
+      const lookup =
+        server &&
+        lookupWith(async () => {
+          tcp.resolution = await server.resolve();
+          return tcp.resolution.addresses;
+        });
+      tcp.connect({ host, port, lookup });
       return Promise.resolve(this.stream);
     }
 

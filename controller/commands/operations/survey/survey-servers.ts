@@ -1,4 +1,5 @@
 import type { SurveyedServer } from '../../../../reconcilers/adopt/server-obstacles.ts';
+import { sharersOf } from '../../../adapters/redis/membership/twins.ts';
 import type { RedisNodeOptions } from '../../../adapters/redis/options.ts';
 import { surveyServer } from '../../../adapters/redis/survey-server.ts';
 
@@ -7,4 +8,10 @@ export const surveyServers = (
   servers: readonly Omit<SurveyedServer, 'view'>[],
   login: Pick<RedisNodeOptions, 'username' | 'password' | 'tls'>,
 ): Promise<SurveyedServer[]> =>
-  Promise.all(servers.map(async (one) => ({ ...one, view: await surveyServer({ ...one, ...login }) })));
+  Promise.all(
+    servers.map(async (one) => {
+      const options = { ...one, ...login, connectionName: 'understudy-adopt', managedSettings: [] };
+      const [view, sharers] = await Promise.all([surveyServer(options), sharersOf(options)]);
+      return { ...one, view, sharers };
+    }),
+  );
