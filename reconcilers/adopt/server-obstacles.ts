@@ -25,6 +25,8 @@ export interface SurveyedServer {
   readonly name: string;
   readonly host: string;
   readonly port: number;
+  /** An address of each server that `host` leads to, if there are several. */
+  readonly sharers?: readonly string[];
   readonly view: ServerView | Exclude<RedisView, { state: 'answers' }>;
 }
 
@@ -72,6 +74,14 @@ const noAnswer: ServerCheck = ({ name, host, port, view }) => {
   return { reason: 'no-redis', message };
 };
 
+const sharedName: ServerCheck = ({ host, sharers = [] }) => {
+  if (sharers.length === 0) return undefined;
+  const message =
+    `${host} leads to ${sharers.length} Redis servers (${sharers.join(', ')}), but a node is one server. ` +
+    "Give each its own URL, for example with its container's name.";
+  return { reason: 'several-redis', message };
+};
+
 const publishedOnLoopback: ServerCheck = (server) => {
   const { name, host } = server;
   if (!answerOf(server)?.isBehindProxy || !(isLocal(host) || host === 'localhost')) return undefined;
@@ -102,7 +112,7 @@ export function serverObstacles(
 ): { readonly blocking: readonly DoctorFinding[]; readonly others: readonly DoctorFinding[] } {
   const run = (...checks: readonly ServerCheck[]): DoctorFinding[] =>
     servers.flatMap((server) => checks.flatMap((check) => check(server) ?? [])).map(asObstacle);
-  const [unanswered, { blocking, others }] = [run(noAnswer), redisObstacles(hosts, rerun)];
+  const [unanswered, { blocking, others }] = [run(noAnswer, sharedName), redisObstacles(hosts, rerun)];
   return {
     blocking: unanswered.length > 0 ? unanswered : blocking,
     others: [...others, ...run(publishedOnLoopback, watchedBySentinel, noConfigFile)].sort(byUrgency),

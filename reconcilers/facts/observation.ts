@@ -46,6 +46,8 @@ type RoleFields = 'role' | 'link' | 'resyncFailed' | 'linkDownSeconds' | 'hasNoB
 export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   /** The address at which the probe reached it, if the spec has a host name. */
   readonly ip?: string;
+  /** The other servers that its host name leads to. */
+  readonly twins?: readonly { readonly ip: string; readonly isPrimary: boolean }[];
   /** The server itself has another address than `ip`. */
   readonly isBehindProxy?: boolean;
   /** The address at which the server itself accepted the probe, if that is not the one that was dialled. */
@@ -227,6 +229,8 @@ export type RedisView =
       readonly state: 'silent';
       readonly detail?: string;
       readonly isForeign?: true;
+      /** A server answers, but its address is in doubt, and nothing shows that it is this node. */
+      readonly isUnproved?: true;
       /** Its host name gave no address. */
       readonly isUnresolved?: true;
       readonly groupId?: string;

@@ -4,6 +4,7 @@ import { type Check, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
 import { whyNoResync } from '../facts/causes/resync-wait.ts';
+import { sharedName } from '../facts/causes/shared-name.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
@@ -44,6 +45,10 @@ const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
         ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${settingCommand(group.spec, node, 'replica-priority', '100')}`,
       }
     : undefined;
+
+/** Clients find the primary by its host name, so they would write to both. */
+const hasNoPrimaryTwin: Check<Candidacy> = ({ node, data }) =>
+  data.twins?.some(({ isPrimary }) => isPrimary) ? sharedName(node) : undefined;
 
 /**
  * Refuses a switchover to a node that cannot save. In a failover, such a node takes over if it has the most
@@ -176,6 +181,7 @@ const checks: readonly Check<Candidacy>[] = [
   aofWorks,
   hasEnoughMemory /* safeguard: has-room */,
   mayBePromoted,
+  hasNoPrimaryTwin,
 ];
 
 /**

@@ -8,8 +8,8 @@ reasons:
     repaired: { ground: reach }
   several-redis:
     severity: critical
-    meaning: A host has several Redis servers.
-    remedy: Choose one with `--port`.
+    meaning: A host or name has several Redis servers.
+    remedy: Choose one with `--port`, or give each its own name.
     repaired: { ground: reach }
   redis-hangs:
     severity: critical

@@ -145,6 +145,11 @@ reasons:
     repaired:
       partly: looks the name up again at every probe
       ground: reach
+  NameShared:
+    title: A node's name leads to several servers
+    meaning: A node's host name leads to several servers. It is not promoted while another of them is a primary.
+    remedy: Give each server its own name.
+    repaired: { ground: reach }
   DnsSilent:
     title: DNS does not answer
     meaning: No name server answers for a node's host name. Failover works with the last known addresses.
