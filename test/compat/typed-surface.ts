@@ -10,6 +10,7 @@ const printsFor: Readonly<Record<string, string | readonly string[]>> = {
   'outcome#printOutcome': 'any',
   'fence-drills': 'activation',
   'move-primary': 'switchover',
+  'standalone-teardown': 'teardown',
   'whole-restore': 'restore',
   'submit-request': ['drill', 'rollout'],
   'restore-keys': 'restore',

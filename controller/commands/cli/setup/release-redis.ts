@@ -39,16 +39,24 @@ const isUnreleased = (group: GroupFacts, node: NodeFacts): boolean =>
   node.data !== undefined &&
   (isGuarded(node) || Object.keys(restoredSettings(group, node, 'released')).length > 0);
 
-/**
- * Returns the status with which to release the servers. It names no primary if no controller has changed
- * them. Throws UnderstudyError if they still need a controller.
- */
-export function checkReleasable(source: NodeSource, status: Status): Promise<Status> {
+export interface Releasable {
+  readonly primary: string;
+  /** To release the servers with. It names no primary if they have nothing of a controller's. */
+  readonly status: Status;
+}
+
+/** Throws UnderstudyError if the servers still need a controller. */
+export function checkReleasable(source: NodeSource, status: Status): Promise<Releasable> {
   return usingServers(source, status, async (_, probe) => {
     const group = await probe();
-    // Status may have been lost with the controller's volume, so the servers are asked too.
-    if (status.currentPrimary === undefined && !group.nodes.some(isManaged)) return status;
     const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
+    const [primary, second] = primaries;
+    // Status may have been lost with the controller's volume, so the servers are asked too.
+    const isUntouched = group.nodes.every((node) => node.data !== undefined && !isManaged(node));
+    if (status.currentPrimary === undefined && isUntouched) {
+      const only = second === undefined ? primary : undefined;
+      return { status, primary: only?.name ?? source.group.spec.primary };
+    }
     const released = releaseGuard(group, 'deleted').map(({ node }) => node);
     const held = group.nodes.filter((node) => isGuarded(node) && !released.includes(node.name));
     const refusal = (why: string): UnderstudyError =>
@@ -56,13 +64,12 @@ export function checkReleasable(source: NodeSource, status: Status): Promise<Sta
         'EditFailed',
         `Nothing was changed, because ${why}. Let the controller settle that, and then run this again.`,
       );
-    const [primary, second] = primaries;
     if (primary === undefined) throw refusal('no node answers as the primary');
     if (second !== undefined) throw refusal(`${namesOf(primaries)} all answer as primaries`);
     if (held.length > 0) throw refusal(`a resync could cost the data on ${namesOf(held)}`);
     const isCertain =
       primary.name === status.currentPrimary || group.nodes.every(({ data }) => data !== undefined);
-    if (isCertain) return { ...status, currentPrimary: primary.name };
+    if (isCertain) return { primary: primary.name, status: { ...status, currentPrimary: primary.name } };
     throw refusal(`${primary.name} is not the recorded primary, and another node is unreachable`);
   });
 }

@@ -5,7 +5,6 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import type { Status } from '../../../../crd/status.ts';
 import { fenceSetting } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { implicitSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
 import { findStateDir } from '../../../adapters/stores/file/find-state.ts';
@@ -34,7 +33,7 @@ import { copyToFile } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, releaseRedis } from './release-redis.ts';
+import { checkReleasable, type Releasable, releaseRedis } from './release-redis.ts';
 import { hasSystemd } from './service.ts';
 import {
   checkSettled,
@@ -58,9 +57,8 @@ export function isStandalone({ file, databaseFrom, stateDir }: ChangeFlags): boo
   return databaseFrom !== undefined || existsSync(usual) || existsSync(usual + removingSuffix);
 }
 
-interface Leaving extends ServiceGroup {
+interface Leaving extends ServiceGroup, Releasable {
   readonly stateDir: string | undefined;
-  readonly status: Status;
   /** False if an interrupted teardown has taken the group from the controller already. */
   readonly isStored: boolean;
   readonly hasController: boolean;
@@ -71,15 +69,14 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
   if (!existsSync(choice.file) && existsSync(`${choice.file}.removed`))
     return done('The group was removed already: nothing to undo.', { changes: [] });
   const leaving = await findLeaving(choice);
-  const { file, group, status, stateDir } = leaving;
+  const { file, group, status, primary, stateDir } = leaving;
   const { name } = group.metadata;
-  const primary = status.currentPrimary ?? group.spec.primary;
   return usingSession(terminal, flags, async (session) => {
     const sshGroup = withSshOnly(group);
     const nodes = await inspectNodes(sshGroup, await logInToNodes(session, { file, group: sshGroup }, []));
     const advice: string[] = [];
     const settings: SetupRecord['settings'] = {};
-    const removal = { ...leaving, primary, record: emptyRecord, resets: async () => settings };
+    const removal = { ...leaving, record: emptyRecord, resets: async () => settings };
     const release = async (access: GroupAccess): Promise<void> => {
       const options = { hasController: leaving.hasController, warn: (one: string) => advice.push(one) };
       for (const { name, data } of await releaseRedis(access, status, options))
@@ -116,43 +113,34 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
   });
 }
 
+/** Returns the hidden file of the chosen group, if its teardown was interrupted. `path`: a file or folder. */
+async function interruptedAt(path: string, name: string | undefined): Promise<string | undefined> {
+  const isFolder = attempt(() => statSync(path).isDirectory());
+  const hidden = isFolder === true ? unfinishedTeardown(path) : path + removingSuffix;
+  if (isFolder === false || hidden === undefined || !existsSync(hidden)) return undefined;
+  const found = await usingGroup({ file: hidden }, async ({ group }) => group.metadata.name);
+  return found === (name ?? found) ? hidden : undefined;
+}
+
 async function findLeaving(choice: GroupChoice): Promise<Leaving> {
   const { stateDir, databaseFrom: database } = choice;
   const path = database === undefined ? choice.file : resolve(stateDir ?? '.');
-  const isFolder = attempt(() => statSync(path).isDirectory()) === true;
-  const hidden = isFolder
-    ? unfinishedTeardown(path)
-    : [path + removingSuffix].find((one) => !existsSync(path) && existsSync(one));
-  const isResumed =
-    hidden !== undefined &&
-    (await usingGroup(
-      { file: hidden },
-      async ({ group: { metadata } }) => metadata.name === (choice.group ?? metadata.name),
-    ));
-  if (isResumed) {
-    const file = hidden.slice(0, -removingSuffix.length);
+  const hidden = await interruptedAt(path, choice.group);
+  if (hidden !== undefined)
     return usingGroup({ file: hidden }, async (access) => {
-      const { group } = access;
-      const status = await checkReleasable(access, (await readRecordedStatus(file, stateDir, group)).status);
-      return {
-        file,
-        group,
-        stateDir,
-        database,
-        status,
-        isStored: database !== undefined,
-        hasController: false,
-      };
+      const [{ group }, file] = [access, hidden.slice(0, -removingSuffix.length)];
+      const found = await checkReleasable(access, (await readRecordedStatus(file, stateDir, group)).status);
+      const isStored = database !== undefined;
+      return { ...found, file, group, stateDir, database, isStored, hasController: false };
     });
-  }
   await checkSettled(choice);
   return usingGroup(choice, async (access) => {
     const { group, location } = access;
     const file = database === undefined ? location : join(path, `${group.metadata.name}.database.yaml`);
     const hasController = (await access.isControllerRunning()) || (await isClaimed(file, stateDir));
     if (hasController) await checkGoneFromGit(choice);
-    const status = await checkReleasable(access, (await access.record()).status);
-    return { file, group, stateDir, database, status, isStored: true, hasController };
+    const found = await checkReleasable(access, (await access.record()).status);
+    return { ...found, file, group, stateDir, database, isStored: true, hasController };
   });
 }
 

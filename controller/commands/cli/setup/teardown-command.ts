@@ -174,7 +174,7 @@ function releaseGroup({ file, group, stateDir, record, primary, others }: Teardo
         // Where there is SSH, the uninstaller turns the resync guard off.
         if (group.spec.nodes.some(({ ssh }) => ssh === undefined))
           await usingGroup({ file, stateDir }, async (access) => {
-            const status = await checkReleasable(access, (await access.record()).status);
+            const { status } = await checkReleasable(access, (await access.record()).status);
             await releaseRedis(access, status, { hasController: false, warn: report });
           });
         await writeRecord(group.metadata.name, { ...record, settings: resets, lastPrimary: primary });
