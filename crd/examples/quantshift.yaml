@@ -25,7 +25,7 @@ spec:
     auth:
       passwordFrom: { secret: { name: redis-auth, key: password } }
     unit: redis-server.service
-    config: { maxmemory: 512mb, maxmemory-policy: allkeys-lru, save: "900 1" }
+    config: { appendonly: "yes" } # optional: set on every node
   ssh:
     privateKeyFrom: { secret: { name: understudy-ssh, key: id_ed25519 } }
     knownHostsFrom: { secret: { name: understudy-ssh, key: known_hosts } }

@@ -22,7 +22,6 @@ spec:
       username: understudy
       passwordFrom: { env: REDIS_PASSWORD }
     config:
-      maxmemory: 2gb
       appendonly: "yes"
       hz: 20
   ssh:

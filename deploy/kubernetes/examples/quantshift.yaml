@@ -18,7 +18,6 @@ spec:
   redis:
     auth:
       passwordFrom: { secret: { name: redis-auth, key: password } }
-    config: { maxmemory: 512mb, maxmemory-policy: allkeys-lru, save: "900 1" }
   ssh:
     privateKeyFrom: { secret: { name: understudy-ssh, key: ssh-key } }
     knownHostsFrom: { secret: { name: understudy-ssh, key: known-hosts } }
