@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Status } from '../../../crd/status.ts';
 import { until } from '../../support/redis/until.ts';
-import { makeBare } from '../lab/bare-redis.ts';
+import { addOrders, checkOrders, makeBare } from '../lab/bare-redis.ts';
 import { atReadersPace, blocksOf, type PageBlock } from '../lab/page-blocks.ts';
 import { nodeNames } from '../scenarios/group-document.ts';
 import { AbsentParts } from './absent-parts.ts';
@@ -114,6 +114,7 @@ async function prepareHosts(): Promise<void> {
     await makeBare(lab, node);
     await cluster.on(node, thirdProgram);
     await cluster.on(node, 'systemctl start redis-server');
+    if (node === 'ct100') await addOrders(lab, node);
     for (const { script } of blocksOf(read('two-hosts.md'), 'Prepare the nodes'))
       await cluster.on(node, script);
   }
@@ -243,14 +244,23 @@ test('no secret is in the log or in what the cluster shows of the group', async 
 });
 
 test('away with it: Redis and the programs go on, and nothing of it is left on the hosts', async () => {
-  const [letGo, uninstall, remove] = blocks('Uninstall');
-  assert.ok(letGo && uninstall && remove);
+  const [letGo, uninstall, restarts, enable, remove] = blocks('Uninstall');
+  assert.ok(letGo && uninstall && restarts && enable && remove);
   const before = await processes();
   await follow(letGo);
   for (const node of nodeNames) assert.equal(await cluster.on(node, watchdogs), '');
   assert.match(await cluster.lab.redis('ct100', 'CONFIG', 'GET', 'min-replicas-to-write'), /\n0$/);
   assert.match(await follow(uninstall), /Removed from ct100[\s\S]*Removed from ct101/);
   for (const node of nodeNames) assert.equal(await cluster.on(node, leftOvers), '');
+  followed.push(restarts.script, enable.script);
+  for (const node of nodeNames) await cluster.on(node, restarts.script);
+  await cluster.on('ct100', enable.script);
+  for (const node of nodeNames) {
+    assert.equal(await cluster.on(node, 'systemctl show -P Restart redis-server'), 'always');
+    const atBoot = await cluster.on(node, 'systemctl show -P UnitFileState quantshift-equity');
+    assert.equal(atBoot, node === 'ct100' ? 'enabled' : 'disabled');
+    await checkOrders(cluster.lab, node);
+  }
   assert.deepEqual(await processes(), before);
   await botsOnlyOn('ct100');
   const gone = ['understudy-system', group].map((name) => parts.endNamespace(name));

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Lab } from './lab.ts';
 
@@ -10,4 +11,20 @@ export async function makeBare(lab: Lab, node: string): Promise<void> {
     cat >>/etc/redis/redis.conf`;
   const { code, stderr } = await lab.ssh(node, script, { input });
   if (code !== 0) throw new Error(`Redis of ${node} cannot be made bare: ${stderr.trim()}`);
+}
+
+const orders = 20_000;
+
+/** Gives a running Redis data from before Understudy, which is in a snapshot only. */
+export async function addOrders(lab: Lab, node: string): Promise<void> {
+  const script = `for at = 1, ${orders} do redis.call('SET', 'earlier-order:' .. at, at) end`;
+  await lab.redis(node, 'EVAL', script, '0');
+  await lab.redis(node, 'SAVE');
+}
+
+/** Fails unless the node has all that data, and no setting by which it would delete a key. */
+export async function checkOrders(lab: Lab, node: string): Promise<void> {
+  const count = await lab.redis(node, 'EVAL', "return #redis.call('KEYS', 'earlier-order:*')", '0');
+  assert.equal(Number(count), orders, `the orders on ${node}`);
+  assert.match(await lab.redis(node, 'CONFIG', 'GET', 'maxmemory-policy'), /noeviction/);
 }

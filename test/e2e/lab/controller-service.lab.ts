@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { until } from '../../support/redis/until.ts';
-import { makeBare } from './bare-redis.ts';
+import { addOrders, checkOrders, makeBare } from './bare-redis.ts';
 import { checkKeyIsConfined, checkSecretsAreHidden } from './exposure.ts';
 import { installManually } from './manual-installation.ts';
 import { atReadersPace, blocksOf, guide, type PageBlock, unattended, yamlOf } from './page-blocks.ts';
@@ -76,6 +76,7 @@ before(async () => {
     await makeBare(lab, node);
     await on(node, `${thirdProgram}; systemctl start redis-server`);
   }
+  await addOrders(lab, 'ct100');
   await on('ct100', 'systemctl start quantshift-equity quantshift-crypto quantshift-kraken');
   atWork = await workers();
   assert.ok(!/^0$/m.test(atWork), atWork);
@@ -346,4 +347,11 @@ test('teardown removes an installation that was made by hand', async () => {
       ),
       '',
     );
+});
+
+test('both servers have the data from before the installation, also after a restart', async () => {
+  for (const node of ['ct101', 'ct100']) {
+    await on(node, 'systemctl restart redis-server');
+    await checkOrders(lab, node);
+  }
 });

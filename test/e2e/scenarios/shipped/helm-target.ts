@@ -151,8 +151,11 @@ class HelmTarget implements Target {
 
   async remove(): Promise<void> {
     // The guide's last block is for kustomize.
-    for (const { script } of blocksOf(guide('kubernetes'), 'Uninstall').slice(0, -1))
-      await this.#run('bash', '-ec', `cd\n${script}`);
+    for (const { where, script } of blocksOf(guide('kubernetes'), 'Uninstall').slice(0, -1)) {
+      if (where === 'your machine') await this.#run('bash', '-ec', `cd\n${script}`);
+      for (const node of nodeNames.filter((name) => where.includes(name)))
+        await shell(this.#lab, node, script);
+    }
     await this.#pod.stop();
     await this.#uninstallChart();
     await this.#kubectl(['delete', 'crd', crd]);
