@@ -5303,6 +5303,9 @@ spec:
                                   description: Its port
                                   type: integer
                                   format: int64
+                          hasSpecFailed:
+                            description: The replica has tried the spec's address, and had to return to another one
+                            type: boolean
                     cleanStop:
                       description: The primary is about to stop cleanly, or has stopped
                       type: object

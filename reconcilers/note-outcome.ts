@@ -15,6 +15,7 @@ import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/prog
 import { asFailedCopy, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { isPowerOff, noteFenceOutcome, notePowerOffSent } from './fencing/fence-commands.ts';
 import { withPromotion } from './lineage/update-ledger.ts';
+import { hasReturned } from './plan/pinned-links.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { noteAcceptedConfig, noteRefusedConfig } from './plan/settings/redis-config.ts';
@@ -135,6 +136,11 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
       return isDone && known.integrity !== undefined
         ? note({ integrity: { ...known.integrity, resyncsTo: action.replicationId } })
         : memory;
+    case 'readdress': {
+      const { host, port } = action;
+      if (!isDone) return memory;
+      return note({ failedAddress: hasReturned(outcome) && port !== undefined ? { host, port } : undefined });
+    }
     case 'endScript':
       // If the Lua script was not killed, do not try again: whatever the reason, that would only make the
       // outage longer.
@@ -164,7 +170,6 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     case 'moveAddress':
     case 'persistRole':
     case 'promoteRestored':
-    case 'readdress':
     case 'reconnectReplica':
     case 'resumeWrites':
     case 'rewriteAof':

@@ -78,6 +78,7 @@ const replicationAddressesSchema = recordOf('One pair of nodes', {
   primary: z.string().describe('The node that it connects to'),
   inSpec: addressSchema,
   addresses: z.array(addressSchema).describe('The addresses to try in turn, the likeliest first'),
+  hasSpecFailed: flag("The replica has tried the spec's address, and had to return to another one"),
 });
 
 export const internalSchema = z

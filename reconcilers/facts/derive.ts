@@ -12,15 +12,14 @@ import {
   type NodeObservation,
   type Observation,
   type PrimaryView,
-  type ReplicaView,
   type UnitView,
 } from './observation.ts';
 import { isResponsive, knownFence } from './power-fence.ts';
 import { runsOutsideUnit } from './process-evidence.ts';
 import { heldUnits } from './programs/held-units.ts';
+import { followedNode } from './replication/followed-node.ts';
 import { integrityAfter, integrityFromRecord, type KnownIntegrity } from './replication/integrity.ts';
 import { withOrigin } from './replication/node-journal.ts';
-import { recordedSource } from './replication/replication-addresses.ts';
 import { hears, isIdle, isInSync } from './replication/replication-link.ts';
 import { serverOf } from './replication/server-abilities.ts';
 import { isCurrentOverride, type Situation } from './situation.ts';
@@ -127,7 +126,7 @@ function fromProbe(
   const { name, redis, host, startsAs } = probe;
   const data = redis.state === 'answers' ? redis : undefined;
   const replica = data?.role === 'replica' ? data : undefined;
-  const follows = replica && (nodeAt(replica, group) ?? recordedSource(status, group, name, replica));
+  const follows = replica && followedNode({ spec: group, status, probes }, name, replica);
   const followed = follows === undefined ? undefined : probes.find((one) => one.name === follows)?.redis;
   const hearsPrimary = replica !== undefined && hears(replica, group.failover);
   const isSynced =
@@ -212,11 +211,6 @@ function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: 
   });
   if (integrity === undefined) return node;
   return { ...node, integrity, inSyncWith: integrity.fault === undefined ? node.inSyncWith : undefined };
-}
-
-/** Returns the name of the node that a replica replicates from, matched by host and port. */
-export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroupSpec): string | undefined {
-  return nodes.find(({ redis }) => redis.host === of.host && redis.port === of.port)?.name;
 }
 
 /**

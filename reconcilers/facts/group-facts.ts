@@ -51,7 +51,7 @@ export interface NodeFacts {
   readonly data: ServerView | undefined;
   readonly primary: PrimaryView | undefined;
   readonly replica: ReplicaView | undefined;
-  /** The name of the node that it is configured to replicate from, matched by address. */
+  /** The name of the node that it replicates from, or tries to. See `followedNode`. */
   readonly follows: string | undefined;
   /**
    * Whether it heard its primary just now. The link's state is no proof: it stays up for a minute after a

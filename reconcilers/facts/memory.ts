@@ -386,6 +386,8 @@ export interface OutcomeMemory {
   readonly newerEpoch?: number | undefined;
   /** The server's answer when it refused to change its role. Cleared when it accepts such a command. */
   readonly roleRefusal?: string | undefined;
+  /** The address that its last `readdress` tried without success. Status then records it. */
+  readonly failedAddress?: { readonly host: string; readonly port: number } | undefined;
   /** The last `setPasswordHash` that it carried out or refused. */
   readonly newPassword?:
     | { readonly hash: string; readonly isAccepted: boolean; readonly refusal?: string }

@@ -27,9 +27,9 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
           : `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
       });
   findings.push(...nodes.flatMap((node) => sharedName(node) ?? []));
-  for (const { replica, primary, inSpec } of status.internal?.replicationAddresses ?? []) {
+  for (const { replica, primary, inSpec, hasSpecFailed } of status.internal?.replicationAddresses ?? []) {
     const view = nodes.find(({ name, follows }) => name === replica && follows === primary)?.replica;
-    if (view?.link === 'up' && !isSameAddress(view.of, inSpec))
+    if (hasSpecFailed && view?.link === 'up' && !isSameAddress(view.of, inSpec))
       findings.push({
         reason: Reason.ReplicationAddressDiffers,
         subject: replica,

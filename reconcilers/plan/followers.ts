@@ -7,7 +7,6 @@ import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
-import { hasUnknownLink } from '../facts/replication/replication-addresses.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { changesOf } from '../lineage/expiry.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
@@ -80,9 +79,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
       if (preservation !== undefined) preserveFirst(name, preservation);
       continue;
     }
-    // The spec's address may not work for this replica, so pinned-links.ts tries it in a way that can be
-    // undone.
-    if (hasUnknownLink(node, primary) || mayBeSyncingFrom(node, primary.primary)) continue;
+    if (mayBeSyncingFrom(node, primary.primary)) continue;
     if (follows === name && node.content?.state === 'running') {
       notFollowing[name] = comparingFinding(node, primary);
       continue;

@@ -17,9 +17,10 @@ const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', nod
 export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   const { primary } = source;
   const node = awaitingResync(group, source).find(
-    (one) => couldReconnect(one, source) && mayRepair(group, repairOf(one)),
+    (one) => couldReconnect(group, one, source) && mayRepair(group, repairOf(one)),
   );
-  if (primary === undefined || node === undefined) return emptyPlan;
+  // A full resync needs a snapshot.
+  if (primary === undefined || primary.diskFailing || node === undefined) return emptyPlan;
   // Do not overwrite the replica from a primary that is about to stop, or that may have lost data in a
   // restart.
   if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined)

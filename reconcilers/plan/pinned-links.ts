@@ -1,4 +1,6 @@
-import type { EffectOf } from '../action.ts';
+import type { EffectOf, Outcome } from '../action.ts';
+import { fenceSetting, fenceValues, isDormant, refusesAlone } from '../facts/closed-to-writes.ts';
+import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { couldReconnect } from '../facts/replication/could-reconnect.ts';
 import {
@@ -8,22 +10,49 @@ import {
   otherAddresses,
   sharedIp,
 } from '../facts/replication/node-addresses.ts';
-import { hasUnknownLink } from '../facts/replication/replication-addresses.ts';
+import { hasSpecFailed, otherWorkingAddress } from '../facts/replication/replication-addresses.ts';
+import { needsEveryReplica } from '../facts/replication/replication-link.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 
+/** Whether a `readdress` found no link at the new address, and went back to the one that had worked. */
+export const hasReturned = (outcome: Outcome): boolean =>
+  outcome.kind === 'done' && outcome.detail?.returnedTo !== undefined;
+
 /**
- * Chooses the address at which each replica reaches its primary. One with an unknown address tries the
- * spec's, and one with several on record tries them in turn. Others get an IP address (a "pin"), because
- * Redis blocks during a DNS lookup.
+ * Plans the moves that are due. That of a working link waits for the lift of the write fence: Redis answers
+ * NOREPLICAS while the replica reconnects, even to a write that a pause would hold.
  */
 export function pinLinks(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[] {
+  const view = primary.primary;
+  const mustWait = view !== undefined && refusesAlone(view) && needsEveryReplica(view);
+  return dueMoves(group, primary).filter((move) => !mustWait || !breaksLink(group, move));
+}
+
+/** Whether a move is about to disconnect the only replica that an awake write fence could count on. */
+export function losesReplicaToMove(group: GroupFacts, primary: NodeFacts): boolean {
+  const view = primary.primary;
+  if (view === undefined || isDormant(view) || group.status.transition !== undefined) return false;
+  const isOnlyReplica = needsEveryReplica({ ...view, config: { [fenceSetting]: fenceValues.fenced } });
+  return isOnlyReplica && dueMoves(group, primary).some((move) => breaksLink(group, move));
+}
+
+const breaksLink = (group: GroupFacts, { node }: EffectOf<'readdress'>): boolean =>
+  nodeOf(group, node).replica?.link === 'up';
+
+/**
+ * Chooses the address at which each replica reaches its primary. One that works at another address tries the
+ * spec's once, and one without a link tries those on record in turn. Others get an IP address (a "pin"),
+ * because Redis blocks during a DNS lookup.
+ */
+function dueMoves(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[] {
   return group.nodes.flatMap((node): EffectOf<'readdress'>[] => {
     const { name, replica, follows } = node;
-    if (replica === undefined || !couldReconnect(node, primary)) return [];
+    if (replica === undefined || follows !== primary.name || !couldReconnect(group, node, primary)) return [];
     const action = { kind: 'readdress', node: name, to: primary.name } as const;
-    if (hasUnknownLink(node, primary) && primary.spec)
-      return [{ ...action, ...primary.spec.redis, from: replica.of }];
-    if (follows !== primary.name) return [];
+    if (otherWorkingAddress(group, node, primary) !== undefined && primary.spec !== undefined)
+      return hasSpecFailed(group, node, primary)
+        ? []
+        : [{ ...action, ...primary.spec.redis, from: replica.of }];
     if (otherAddresses(group, node) !== undefined) {
       const next = nextRecordedAddress(group, node);
       return next === undefined ? [] : [{ ...action, ...next, from: replica.of }];

@@ -4,6 +4,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { peakWriteRate } from '../facts/last-seen.ts';
 import { couldReconnect } from '../facts/replication/could-reconnect.ts';
+import { hasSpecFailed, otherWorkingAddress } from '../facts/replication/replication-addresses.ts';
 import { isStalled, lagBytes } from '../facts/replication/replication-link.ts';
 import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 import type { Plan } from './plan.ts';
@@ -41,7 +42,9 @@ function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Re
   // answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
   if (!mayRunCommands(replica, 'client|kill') || !mayRunCommands(primary, 'client|kill')) return undefined;
-  if (!couldReconnect(node, source)) return undefined;
+  if (!couldReconnect(group, node, source)) return undefined;
+  // A try of the spec's address replaces the link anyway.
+  if (otherWorkingAddress(group, node, source) && !hasSpecFailed(group, node, source)) return undefined;
   // Wait until the controller has lifted `min-replicas-to-write`, or clients would see NOREPLICAS during the
   // reconnect.
   if (refusesAlone(primary)) return undefined;

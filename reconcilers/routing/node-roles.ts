@@ -1,9 +1,8 @@
 import type { NodeStatus } from '../../crd/status.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import { isFenced } from '../facts/closed-to-writes.ts';
-import { nodeAt } from '../facts/derive.ts';
 import type { NodeObservation, ServerView } from '../facts/observation.ts';
-import { recordedSource } from '../facts/replication/replication-addresses.ts';
+import { followedNode } from '../facts/replication/followed-node.ts';
 import { hears } from '../facts/replication/replication-link.ts';
 import type { Situation } from '../facts/situation.ts';
 import { Reason } from '../reasons.ts';
@@ -65,7 +64,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
   const linkedTo = nodes.flatMap(({ name, view, recorded }) => {
     if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
     return view.role === 'replica' && view.link === 'up'
-      ? [nodeAt(view, spec) ?? recordedSource(status, spec, name, view)]
+      ? [followedNode({ spec, status, probes: probe ?? [] }, name, view)]
       : [];
   });
   return nodes.map((node) =>
@@ -80,10 +79,10 @@ function hasForeignAddress({ spec, status, probe }: Knowledge, node: string): bo
       .map(({ reason }) => reason);
     return reasons.includes(Reason.ForeignServer) && !reasons.includes(Reason.PrimaryIsolatedFromController);
   }
-  const isLiveReplica = ({ redis }: RedisProbe[number]): boolean =>
+  const isLiveReplica = ({ name, redis }: RedisProbe[number]): boolean =>
     redis.state === 'answers' &&
     redis.role === 'replica' &&
-    nodeAt(redis, spec) === node &&
+    followedNode({ spec, status, probes: probe }, name, redis) === node &&
     hears(redis, spec.failover);
   const redis = probe.find(({ name }) => name === node)?.redis ?? {};
   return ('isForeign' in redis || 'isUnproved' in redis) && !probe.some(isLiveReplica);

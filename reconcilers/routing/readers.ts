@@ -1,7 +1,7 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { defaultReplicaPriority } from '../../crd/status.ts';
-import { nodeAt } from '../facts/derive.ts';
 import type { PrimaryView, ReplicaView } from '../facts/observation.ts';
+import { nodeAt } from '../facts/replication/followed-node.ts';
 import { lagBytes, unheardAfterSeconds } from '../facts/replication/replication-link.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
 import type { Knowledge, NodeRole } from './node-roles.ts';

@@ -1,6 +1,11 @@
 import { type EffectOf, type Outcome, refused } from '../../../reconcilers/action.ts';
 import type { RedisView, ReplicaView } from '../../../reconcilers/facts/observation.ts';
-import { isSameAddress, usedAddress } from '../../../reconcilers/facts/replication/replication-addresses.ts';
+import {
+  addressText,
+  isSameAddress,
+  usedAddress,
+} from '../../../reconcilers/facts/replication/replication-addresses.ts';
+import { hasReturned } from '../../../reconcilers/plan/pinned-links.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
@@ -40,7 +45,10 @@ export async function tryAddress(clock: Clock, node: GroupNode, trial: AddressTr
   const outcome = await node.redis.follow(address, 'verbatim');
   if (outcome.kind !== 'done' || (await connectsWithin(clock, node, ms)) || fallback === undefined)
     return outcome;
-  return tryAddress(clock, node, { address: fallback, ms });
+  const returned = await tryAddress(clock, node, { address: fallback, ms });
+  return returned.kind === 'done'
+    ? { kind: 'done', detail: { returnedTo: addressText(fallback) } }
+    : returned;
 }
 
 /** Points a replica at another address of its current primary. */
@@ -57,10 +65,7 @@ export async function readdress(
   if (replica === undefined || !isSameAddress(replica.of, from ?? to.endpoint))
     return refused(Reason.RoleChanged, `${node.name} is no longer a replica of ${to.name}.`);
   const follow = (): Promise<Outcome> => node.redis.follow({ host, port }, 'verbatim');
-  /**
-   * Repoints with writes paused: without its replica, the primary's fence would refuse them, or its backlog
-   * overflow.
-   */
+  /** Repoints with writes paused, so that the replica misses none and the backlog cannot overflow. */
   const followInPause = async (): Promise<Outcome> => {
     const ms = maxPauseMs + 2 * Math.max(...[node, to].map(({ redis }) => redis.allowanceMs?.() ?? 0));
     const paused = await to.redis.pauseWrites(from === undefined ? ms : 2 * ms);
@@ -71,5 +76,6 @@ export async function readdress(
     await to.redis.resumeWrites();
     return outcome;
   };
-  return inOrder([replica.link === 'up' ? followInPause : follow, () => persist(node, epoch)]);
+  const outcome = await (replica.link === 'up' ? followInPause() : follow());
+  return outcome.kind !== 'done' || hasReturned(outcome) ? outcome : persist(node, epoch);
 }

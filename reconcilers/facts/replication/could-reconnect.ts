@@ -1,16 +1,21 @@
 import { isAtMaxClients } from '../clients/turned-away.ts';
-import type { NodeFacts } from '../group-facts.ts';
-import type { PrimaryView } from '../observation.ts';
+import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { admittedBy, isGuarded } from './resync-guard.ts';
 
-/** Whether the primary would accept a new connection of this replica. */
-export function couldReconnect(node: NodeFacts, source: NodeFacts): boolean {
-  const isAdmitted = !isGuarded(node) || admittedBy(source).includes(node.name);
-  const { primary } = source;
-  return (
-    isAdmitted && node.data?.replicationLogin !== 'wrong' && primary !== undefined && acceptsReplica(primary)
-  );
-}
+/** A disk that has failed for this long (ms) without a refused write trial does not stop writes. */
+export const diskTrialMs = 6_000;
 
-/** A primary that cannot save answers a replica's handshake with MISCONF. */
-const acceptsReplica = (primary: PrimaryView): boolean => !primary.diskFailing && !isAtMaxClients(primary);
+/** Whether the primary would accept a new connection of this replica. */
+export function couldReconnect(
+  { now }: Pick<GroupFacts, 'now'>,
+  node: NodeFacts,
+  source: NodeFacts,
+): boolean {
+  const { primary, memory } = source;
+  if (primary === undefined || isAtMaxClients(primary) || node.data?.replicationLogin === 'wrong')
+    return false;
+  // A primary that refuses writes because it cannot save also answers a replica's handshake with MISCONF.
+  const isHarmless =
+    primary.writeBlock === undefined && now - (memory.diskFailingSince ?? now) >= diskTrialMs;
+  return (!primary.diskFailing || isHarmless) && (!isGuarded(node) || admittedBy(source).includes(node.name));
+}

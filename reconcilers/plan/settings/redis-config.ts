@@ -108,14 +108,12 @@ export function appliedSettings(
   });
 }
 
-type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'now' | 'drained'>;
-
 /**
  * Plans CONFIG SET for each setting that differs. `lift`, if given, already turns off
  * `min-replicas-to-write`.
  */
 export function configActions(
-  group: Group,
+  group: GroupFacts,
   primary: NodeFacts,
   repoints: readonly Effect[],
   lift: Effect | undefined,

@@ -24,8 +24,7 @@ import { losesReplicaToResync } from '../../facts/replication/full-resync.ts';
 import { isWriteFenceUseful, shouldRefuseAlone } from '../../fencing/isolated-writes.ts';
 import { hasWatchdog } from '../../fencing/lease.ts';
 import { bestEffortMissingNode } from '../../fencing/replica-contact.ts';
-
-type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'drained'>;
+import { losesReplicaToMove } from '../pinned-links.ts';
 
 /** Returns the `min-replicas-to-write` that `node` should have. */
 export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: boolean): string {
@@ -43,8 +42,9 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
  * True if a standby could take over, so the write fence is of use. A node that is drained or about to stop
  * cannot.
  */
-export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFacts): boolean {
-  if (losesReplicaToResync({ nodes, spec }, primary)) return false;
+export function canBeReplaced(group: GroupFacts, primary: NodeFacts): boolean {
+  const { nodes, spec, drained } = group;
+  if (losesReplicaToResync(group, primary) || losesReplicaToMove(group, primary)) return false;
   const unavailable = [...drained, ...nodes.filter(({ isLeaving }) => isLeaving)];
   return (
     !spec.paused &&
@@ -57,7 +57,7 @@ export function canBeReplaced({ nodes, spec, drained }: Group, primary: NodeFact
  * Plans to turn the fence off if it is no longer wanted. This is a separate action, because clients wait for
  * it.
  */
-export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
+export function liftWriteFence(group: GroupFacts, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
   const isReplaceable = canBeReplaced(group, primary);
   const fence = fenceNamed(primary.primary?.config[fenceSetting]);
   // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other
@@ -73,7 +73,7 @@ export function liftWriteFence(group: Group, primary: NodeFacts): EffectOf<'appl
  * True if the lift can wait until status is written: the fence refuses no write now, and no node is about to
  * stop.
  */
-export function canLiftWait({ nodes }: Group, node: NodeFacts): boolean {
+export function canLiftWait({ nodes }: GroupFacts, node: NodeFacts): boolean {
   if (node.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
   return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }

@@ -16,6 +16,7 @@ import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { loadingPrograms } from '../../facts/programs/loading.ts';
 import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
+import { diskTrialMs } from '../../facts/replication/could-reconnect.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
 import { instantOf, pastInstantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { hasWatchdog } from '../../fencing/lease.ts';
@@ -83,9 +84,6 @@ const maybeServing: readonly string[] = [
   Reason.PrimaryUnusable,
   Reason.PrimaryUnverified,
 ];
-
-/** A disk that has failed for this long (ms) without a refused write trial does not stop writes. */
-const diskTrialMs = 6_000;
 
 /** True if the primary's disk fails, and it is too early to tell whether Redis refuses writes for that. */
 export const mayRefuseForDisk = ({ now }: Pass, { memory: { diskFailingSince } }: NodeFacts): boolean =>
