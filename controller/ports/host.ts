@@ -2,6 +2,7 @@ import type { HostCommand, Outcome } from '../../reconcilers/action.ts';
 import type { SurveyedProgram } from '../../reconcilers/adopt/surveyed-host.ts';
 import type { Leftover } from '../../reconcilers/doctor/examined-group.ts';
 import type { HostView, RehearsalView, SnapshotDisk } from '../../reconcilers/facts/observation.ts';
+import type { ContainerFault } from '../../reconcilers/facts/programs/container-faults.ts';
 import type { LeaseOptions } from '../../reconcilers/fencing/lease.ts';
 import type { Declaration } from '../../reconcilers/plan/settings/config-rewrite.ts';
 import type { HostSource, Liveness } from './liveness.ts';
@@ -133,10 +134,9 @@ export interface HostPort {
   /** The programs there that are connected to a Redis on these ports. */
   clients?(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>>;
   /**
-   * Which of these units, or their timers' jobs, run a container that a stop would not reach. Empty also if
-   * unknown.
+   * What is wrong with the containers that these units, or their timers' jobs, start. Empty also if unknown.
    */
-  containerUnits?(units: readonly string[]): Promise<readonly string[]>;
+  containerUnits?(units: readonly string[]): Promise<readonly ContainerFault[]>;
   /** The last lines that a unit of the group wrote. */
   logOf?(unit: string): Promise<Reply<readonly string[]>>;
   /**

@@ -1,7 +1,7 @@
 # Validates and dispatches the commands of the controller.
 
 main() {
-  local verb epoch tries end here terms deadline redis_port peers word unit
+  local verb epoch tries end here terms deadline redis_port peers word unit pids
   verb=${1-}
   [ $# = 0 ] || shift
   printf '%s\n' "$protocol"
@@ -57,7 +57,12 @@ main() {
       need_units "$@"
       for word; do allowed redis-unit "$word" || allow_units "$word"; done
       under "$epoch"
-      for unit; do systemd kill -s KILL -- "$unit" 2>/dev/null; done
+      for unit; do
+        unit_processes "$unit"
+        systemd kill -s KILL -- "$unit" 2>/dev/null
+        # Of a container, systemd reaches only the client.
+        signal_processes KILL
+      done
       ;;
     begin-stop | warm | shut-out)
       [ $# -ge 2 ] || bad "$verb needs an epoch and units"

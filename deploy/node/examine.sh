@@ -49,7 +49,8 @@ tell_clients() { # PORT...
   for port; do
     ss -Htnp state established "( dport = :$port )" 2>/dev/null
   done | while read -r _ _ own peer process; do
-    pid=${process#*pid=}
+    # The last is the oldest. A child that has inherited the connection may be gone by now.
+    pid=${process##*pid=}
     pid=${pid%%,*}
     is_number "$pid" || continue
     printf 'client %s %s %s\n' "$own" "$peer" "$(sed -n 's/^\(0::\|1:name=systemd:\)//p' "/proc/$pid/cgroup" 2>/dev/null | head -n 1)"

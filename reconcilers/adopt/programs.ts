@@ -15,11 +15,19 @@ export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly 
   (isLocal(own) ? [host] : hosts).some(({ redis }) => redis?.sentinelLinks?.includes(own));
 
 /**
- * The system service that the program belongs to. undefined for a login session, a container or a user
- * service.
+ * The system service that the program belongs to, which for a container is the one that its slice is named
+ * after. undefined for a login session, another container or a user service.
  */
 export const serviceOf = ({ place }: SurveyedProgram): string | undefined =>
-  /^(?:\/(?!user\.slice)[^/]*)*\/([^/]+\.service)(?:\/|$)/.exec(place)?.[1];
+  /^(?:\/(?!user\.slice)[^/]*)*\/([^/]+\.service)(?:\.slice)?(?:\/|$)/.exec(place)?.[1];
+
+/**
+ * True if a container that is tied to no unit uses Redis. Of one behind a bridge only the address is known,
+ * so a tied container on that host may explain it.
+ */
+export const hasUntiedContainer = ({ programs, redis }: SurveyedHost): boolean =>
+  programs.some((one) => serviceOf(one) === undefined && /\/(docker|libpod|nerdctl)[-/_]/.test(one.place)) ||
+  (redis?.bridged ?? []).filter((at) => redis?.clients.includes(at)).length > (redis?.tied?.length ?? 0);
 
 /** A service that uses Redis, and its state on each host. */
 export interface FoundProgram {
@@ -34,8 +42,8 @@ export interface FoundProgram {
 }
 
 /**
- * Lists the services that connect to Redis or start after it, sorted by name. A timer's job is listed as the
- * timer.
+ * Lists the services that connect to Redis, start after it or run a tied container, sorted by name. A timer's
+ * job is listed as the timer.
  */
 export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundProgram[] {
   const timerOrService = (service: string): string =>
@@ -47,7 +55,9 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
     }),
   );
   const startedAfterRedis = hosts.flatMap(({ redis }) => redis?.after ?? []).map(timerOrService);
-  const names = [...new Set([...connected.map(({ unit }) => unit), ...startedAfterRedis])]
+  // The slice is there for Understudy alone, and the connections of a container behind a bridge are hidden.
+  const tied = hosts.flatMap(({ redis }) => redis?.tied ?? []).map(timerOrService);
+  const names = [...new Set([...connected.map(({ unit }) => unit), ...startedAfterRedis, ...tied])]
     .filter((unit) => !isRedisOrUnderstudy(unit, hosts) && !isSentinel(unit, hosts))
     .sort();
   const connections = Map.groupBy(connected, ({ unit }) => unit);
@@ -55,7 +65,7 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
     unit,
     on: hosts.filter(({ units }) => units[unit]?.isActive === true),
     missingOn: hosts.filter(({ units }) => units[unit]?.isThere !== true),
-    peers: connections.get(unit)?.map(({ peer }) => peer),
+    peers: connections.get(unit)?.map(({ peer }) => peer) ?? (tied.includes(unit) ? [] : undefined),
   }));
 }
 

@@ -43,6 +43,10 @@ export interface SurveyedRedis extends ConfigState {
   readonly sentinelLinks?: readonly string[];
   /** The units that systemd starts after this Redis. */
   readonly after: readonly string[];
+  /** The running services, not yet in a group, whose container is in a slice named after them. */
+  readonly tied?: readonly string[];
+  /** The addresses of the host's containers that are behind a bridge. */
+  readonly bridged?: readonly string[];
 }
 
 export interface SurveyedUnit {

@@ -1,22 +1,42 @@
+import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
+import { type ContainerFault, containerCause, containerGuide } from '../facts/programs/container-faults.ts';
+import { warmUnitsOf } from '../facts/programs/rolling-out.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
 /**
- * Says how to tie a container to its unit. systemd's hosts know it by its slice, and a local host by a
- * variable.
+ * Reports each unit whose container could outlive it, and each warm one whose container cannot wait at its
+ * gate.
  */
-export function containerMessage(node: string, unit: string, isLocal = false): string {
-  const [option, inCompose] = isLocal
-    ? ['--env UNDERSTUDY_UNIT', 'environment: [UNDERSTUDY_UNIT]']
-    : [`--cgroup-parent=${unit}.slice`, `cgroup_parent: ${unit}.slice`];
-  return `${unit} on ${node} runs a container that can outlive the unit, so the program could run on two nodes. Start it with "run --rm --init ${option}" and without --restart. In a Compose file, give each service "${inCompose}" and no restart policy. See docs/docker.md#programs-in-containers.`;
+export function containerFindingsOn(
+  spec: FailoverGroupSpec,
+  node: Pick<NodeSpec, 'name' | 'local'>,
+  faults: readonly ContainerFault[],
+): Finding[] {
+  const finding = (subject: string, fact: string, own: readonly ContainerFault[]): Finding[] => {
+    const causes = own.map((fault) => containerCause(node, fault)).join(' ');
+    const message = `${fact} ${causes} See ${containerGuide}.`;
+    return own.length === 0 ? [] : [{ reason: 'container', subject: `${node.name}/${subject}`, message }];
+  };
+  return [...Map.groupBy(faults, ({ unit }) => unit)].flatMap(([unit, own]) => {
+    const isWarm = warmUnitsOf(spec).some(({ name }) => name === unit);
+    const runs = `${unit} on ${node.name} runs a container that`;
+    return [
+      ...finding(
+        unit,
+        `${runs} can outlive the unit, so the program could run on two nodes.`,
+        own.filter(({ kind }) => kind !== 'gateless'),
+      ),
+      ...finding(
+        `${unit}/gate`,
+        `${runs} cannot wait at its gate, so the program cannot be warm there.`,
+        own.filter(({ kind }) => isWarm && kind === 'gateless'),
+      ),
+    ];
+  });
 }
 
-export const containerFindings = ({ nodes }: ExaminedGroup): Finding[] =>
+export const containerFindings = ({ group, nodes }: ExaminedGroup): Finding[] =>
   nodes.flatMap(({ facts: { name, spec }, containerUnits = [] }) =>
-    containerUnits.map((unit) => ({
-      reason: 'container',
-      subject: `${name}/${unit}`,
-      message: containerMessage(name, unit, spec?.local !== undefined),
-    })),
+    containerFindingsOn(group.spec, spec ?? { name }, containerUnits),
   );

@@ -2,8 +2,10 @@
  * The data that `understudy doctor` collects from each host, Redis and power fence. Its checks read these
  * types.
  */
+
 import type { Outcome } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import type { ContainerFault } from '../facts/programs/container-faults.ts';
 import type { StartupConfig } from '../plan/settings/config-rewrite.ts';
 
 /** The output of the node script's `examine` command (deploy/understudy-node). */
@@ -85,8 +87,7 @@ export interface ExaminedNode extends ConfigState {
   /** The configuration that Redis starts from. Absent: Redis is unreachable. */
   readonly config?: StartupConfig;
   readonly fence?: FenceExam | undefined;
-  /** The units whose container could outlive them. */
-  readonly containerUnits?: readonly string[] | undefined;
+  readonly containerUnits?: readonly ContainerFault[] | undefined;
   /** By unit: the last log lines of each program that should run on this node and does not. */
   readonly logs: Readonly<Record<string, readonly string[]>>;
 }

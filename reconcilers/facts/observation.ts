@@ -321,6 +321,8 @@ export interface UnitView {
    * so it is not started here until the node is primary. undefined: this host has no gate for it.
    */
   readonly gate?: 'closed' | 'waiting' | 'open' | 'ignored';
+  /** It has no `gate` because its container could not wait there. */
+  readonly isGateUnreachable?: boolean;
   /** Processor time (s) that its main process has used so far; undefined where the host does not say. */
   readonly cpuSeconds?: number;
 }

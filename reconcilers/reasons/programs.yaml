@@ -93,7 +93,7 @@ reasons:
     repaired: { ground: command }
   GateMissing:
     meaning: "A `standby: Warm` program has no gate on a node, so it starts cold there."
-    remedy: Run `understudy setup`.
+    remedy: Run `understudy setup`. A container also [needs the gate passed in](../docker.md#programs-in-containers).
     advice: safe
     repaired:
       ground: reach

@@ -8,6 +8,7 @@ import { lastingError } from '../facts/causes/failed-commands.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnitDown, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
+import { containerCause, containerGuide } from '../facts/programs/container-faults.ts';
 import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { outdatedPrograms, type WhyKept } from '../facts/programs/outdated-code.ts';
 import { programsOf, warmUnitsOf } from '../facts/programs/rolling-out.ts';
@@ -22,7 +23,12 @@ function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
   );
 }
 
-function gateFault(group: GroupFacts, { name }: NodeFacts, unit: UnitView): Finding | undefined {
+function gateFault(group: GroupFacts, { name, spec }: NodeFacts, unit: UnitView): Finding | undefined {
+  if (unit.isGateUnreachable === true) {
+    const cause = containerCause(spec ?? { name }, { unit: unit.name, kind: 'gateless' });
+    const message = `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only after a failover. ${cause} See ${containerGuide}.`;
+    return { reason: Reason.GateMissing, message };
+  }
   const install = say`run: ${installNode(group, name)}`;
   if (unit.gate === undefined) {
     const advice = say`${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only after a failover. To set that up, ${install}`;

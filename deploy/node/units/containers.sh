@@ -1,9 +1,9 @@
 # Finds units whose container would keep running after the unit has stopped, so that a program could run on
 # two nodes. systemd stops the processes in a unit's control group. But a container is a child of its engine,
 # such as dockerd, and is outside that group unless an option puts it there
-# (docs/docker.md#programs-in-containers).
+# (docs/docker.md#programs-in-containers). Nor does it get the unit's gate, unless options pass that on.
 #
-# It only searches the text of the unit's command, and of the scripts and Compose files that this names.
+# It only searches the text of the unit's commands, and of the scripts and Compose files that they name.
 # `setup` and the local host run this file without the rest of the node script, so it borrows nothing. The
 # caller must have turned off globbing with `set -f`.
 #
@@ -15,7 +15,11 @@
 named_files() { # TEXT FOLDERS
   local word folder folders="$2" words
   words=$(printf '%s\n' "$1" | tr -cs 'A-Za-z0-9_./@+-' '\n' | sort -u)
-  case $1 in *compose*) words="$words compose.yaml compose.yml docker-compose.yaml docker-compose.yml" ;; esac
+  # Without -f, Compose reads its default files.
+  if [ "${1#*compose}" != "$1" ] &&
+    printf '%s\n' "$1" | sed -E 's/compose( +-[^ ]+( +[^- ][^ ]*)?)* +(-f|--file)[ =]//g' | grep -Eq 'compose[ "][^;]'; then
+    for word in compose docker-compose; do words="$words $word.yaml $word.yml $word.override.yaml $word.override.yml"; done
+  fi
   for word in $words; do
     case $word in /?*) [ ! -d "$root$word" ] || folders="$folders $word" ;; esac
   done
@@ -29,46 +33,83 @@ named_files() { # TEXT FOLDERS
 }
 
 # Prints the command, the scripts that it runs up to three levels deep, and their Compose files, all without
-# comments.
+# comments. A line such as "#shell" precedes each file.
 with_scripts() { # COMMAND FOLDER
-  local text="$1" more="$1" folders="$2 /usr/local/bin" files file _
+  local text="$1" more="$1" folders="$2 /usr/local/bin" seen=' ' files file kind _
+  [ -n "$1" ] || return 0
   for _ in 1 2 3; do
     files=$(named_files "$more" "$folders") more=''
     for file in $files; do
+      case $seen in *" $file "*) continue ;; esac
       case $file:$text in
-        *.sh:* | *.yml:*compose* | *.yaml:*compose*) ;;
-        *) [ "$(head -c 2 "$root$file" | tr -d '\0')" = '#!' ] || continue ;;
+        *.sh:*) kind=shell ;;
+        *.yml:*compose* | *.yaml:*compose*) kind=yaml ;;
+        *)
+          kind=$(head -c 80 "$root$file" | tr -d '\0' | head -n 1)
+          case $kind in '#!'*sh | '#!'*'sh '*) kind=shell ;; '#!'*) kind=other ;; *) continue ;; esac
+          ;;
       esac
-      folders="$folders ${file%/*}"
+      seen="$seen$file " folders="$folders ${file%/*}"
       more="$more
-$(head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
+$(echo "#$kind" && head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
     done
+    [ -n "$more" ] || break
     text="$text
 $more"
   done
   printf '%s\n' "$text"
 } 2>/dev/null
 
-# Prints "container UNIT" if the command starts a container that would outlive the unit: either nothing
-# matches TIE, the pattern of an option that ties it to the unit, or the engine would restart it.
-tell_container() { # UNIT COMMAND FOLDER TIE
-  local text gap="[\"'},[:space:]]+"
-  text=$(with_scripts "$2" "$3")
-  has() { printf '%s\n' "$text" | grep -Eiq -e "$1"; }
-  # Matches commands like "docker run", "podman container start" and "docker compose -f FILE up".
-  has "(docker|podman|nerdctl|compose)$gap((container|pod|-[^ ]*( +[^- ][^ ]*)?)$gap)*(run|start|up)($gap|\$)" || return 0
-  has "$4" && ! has "restart[=:\"' ]+(always|unless-stopped|on-failure)" || printf 'container %s\n' "$1"
+container_judge() {
+  cat "$parts/units/compose-services.awk"
+  cat "$parts/units/container-starts.awk"
 }
 
-# Prints the same for each of systemd's units, or for the service that a timer triggers. The tie is a slice
-# named after the unit, or Podman's option to keep a container in the unit's own control group.
+# Prints a line "FAULT [SERVICE]" for each fault of the containers that these commands start. TIE and GATES are
+# those of container-starts.awk.
+container_faults() { # TIE GATES FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
+  local text
+  text=$(echo '#Pre' && with_scripts "${5-}" "$3" && echo '#Main' && with_scripts "$4" "$3" &&
+    echo '#Post' && with_scripts "${6-}" "$3")
+  printf '%s\n' "$text" | grep -Eiq 'docker|podman|nerdctl|compose' || return 0
+  printf '%s\n' "$text" | TIE=$1 GATES=$2 awk "$(container_judge)"
+}
+
+# The same for one of systemd's services. The tie is a slice named after it, or Podman's option to keep a
+# container in the service's own control group.
+service_faults() { # UNIT
+  local shown line line_end='
+' unit='' folder='' main='' pre='' post=''
+  shown=$(timeout 5 systemctl show --property=Id,WorkingDirectory,ExecStartPre,ExecStart,ExecStartPost -- "$1") || return 1
+  while IFS= read -r line; do
+    case $line in
+      Id=*) unit=${line#*=} ;;
+      WorkingDirectory=*) folder=${line#*=} ;;
+      ExecStartPre=?*) pre="$pre${line#*=}$line_end" ;;
+      ExecStart=?*) main="$main${line#*=}$line_end" ;;
+      ExecStartPost=?*) post="$post${line#*=}$line_end" ;;
+    esac
+  done <<END
+$shown
+END
+  container_faults "cgroup.parent[=:\"' /]+${unit}[.]slice|--cgroups[= ](split|disabled)" /run/understudy-gates \
+    "${folder#!}" "$main" "$pre" "$post"
+}
+
+# On cgroup v1, Docker's default driver makes the slice a folder below the engine, where no stop looks for it.
+misplaces_slices() {
+  [ ! -e "$root/sys/fs/cgroup/cgroup.controllers" ] &&
+    [ "$(timeout 5 docker info --format '{{.CgroupDriver}}' 2>/dev/null)" = cgroupfs ]
+}
+
+# Prints "container UNIT FAULT [SERVICE]" for each unit, or for the service that a timer triggers.
 tell_containers() { # UNIT...
-  local unit folder
+  local unit fault
   for unit; do
-    case $unit in *.timer) unit=$(systemctl show -P Unit -- "$unit") ;; esac
-    unit=$(systemctl show -P Id -- "$unit") || continue
-    folder=$(systemctl show -P WorkingDirectory -- "$unit")
-    tell_container "$unit" "$(systemctl show -P ExecStart -- "$unit")" "${folder#!}" \
-      "cgroup.parent[=:\"' /]+$unit\\.slice|--cgroups[= ](split|disabled)"
+    case $unit in *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;; esac
+    service_faults "$unit" | while read -r fault; do
+      [ "$fault" != tied ] || { misplaces_slices && fault=cgroup; } || continue
+      printf 'container %s %s\n' "$unit" "$fault"
+    done
   done
 }

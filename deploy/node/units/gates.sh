@@ -77,6 +77,9 @@ look_at_gates() { # REDISUNIT UNIT...
     if ! passes_gate "$unit" "${rest%%"$newline$newline"*}"; then
       drop_lost_gate "$unit"
       continue
+    elif is_gateless "$unit"; then
+      drop_lost_gate "$unit"
+      state=unreachable
     elif ignores_gate "$unit"; then
       state=ignored
     elif is_behind_gate "$unit"; then
@@ -89,13 +92,17 @@ look_at_gates() { # REDISUNIT UNIT...
 }
 # Whether a process of the unit waits for the other end of a FIFO. The main process tells where the others are.
 asks_to_pass() { # MAINPID
-  local pids pid line
+  local pids pid line place=''
   [ "${1:-0}" != 0 ] || return 1
   ! waits "$1" || return 0
-  pids=''
   while IFS= read -r line; do
-    case $line in 0::* | *:name=systemd:*) leftovers "${line#*:*:}" ;; esac
-  done 2>/dev/null <"$root/proc/$1/cgroup" || return 1
+    case $line in 0::*.service* | *:name=systemd:*.service*) line=${line#*:*:} place=${line%.service*}.service ;; esac
+  done 2>/dev/null <"$root/proc/$1/cgroup"
+  [ -n "$place" ] || return 1
+  leftovers "$place"
+  for pid in $pids; do ! waits "$pid" || return 0; done
+  # A container is in a slice of its own, which takes longer to find.
+  unit_processes "${place##*/}"
   for pid in $pids; do ! waits "$pid" || return 0; done
   return 1
 }

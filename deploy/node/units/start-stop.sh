@@ -98,7 +98,7 @@ start_as_found() { # UNIT...
 # To load, and to wait: done when systemd has begun.
 warm_units() { # UNIT...
   local unit said
-  local ungated=''
+  local ungated='' gateless=''
   for unit; do
     is_warm "$unit" || refuse NotAllowed "$unit has no gate here. Run understudy setup or, without the service: understudy node install --node NAME"
     ! ignores_gate "$unit" || refuse GateIgnored "$unit does not wait at its gate"
@@ -108,6 +108,9 @@ warm_units() { # UNIT...
   for unit; do
     if ! has_loaded_gate "$unit"; then
       ungated=$unit
+      continue
+    elif ! check_container_gate "$unit"; then
+      gateless=$unit
       continue
     fi
     if ! is_behind_gate "$unit"; then
@@ -119,6 +122,7 @@ warm_units() { # UNIT...
     # The usual mode would cancel the stop of a unit that this one requires, such as Redis.
     said=$(systemd start --no-block --job-mode=fail -- "$unit" 2>&1) || unknown "${said:-systemd does not answer}"
   done
+  [ -z "$gateless" ] || refuse NotAllowed "$gateless was not started: its container cannot wait at the gate"
   [ -z "$ungated" ] ||
     refuse NotAllowed "$ungated was not started: systemd does not show UNDERSTUDY_GATE for it. Run understudy setup or, without the service: understudy node install --node NAME"
 }

@@ -1,81 +1,277 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { test } from 'node:test';
-import {
-  containerScript,
-  containerUnitsIn,
-} from '../../../controller/adapters/hosts/ssh/container-report.ts';
+import { it } from 'node:test';
+import { containerFaultsIn } from '../../../controller/adapters/hosts/ssh/container-report.ts';
+import { group, verdict } from './node-stage.ts';
+import { onShells } from './on-shells.ts';
 
-type Files = Readonly<Record<string, string>>;
-
-/** Answers `systemctl show -P PROPERTY -- UNIT` from the environment. */
-const systemctl = `systemctl() { case $3 in
-  Id) echo "$5" ;; Unit) echo bot.service ;; WorkingDirectory) echo "$FOLDER" ;;
-  ExecStart) printf '{ path=%s ; argv[]=%s ; ignore_errors=no ; start_time=[n/a] }\\n' "\${COMMAND%% *}" "$COMMAND" ;;
-esac; }`;
-
-/** The units reported for this command. `DIR` in it, and in the files, stands for the working directory. */
-async function reported(command: string, files: Files = {}, unit = 'bot.service'): Promise<string[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'understudy-containers-'));
-  try {
-    for (const [name, text] of Object.entries(files))
-      writeFileSync(join(folder, name), text.replaceAll('DIR', folder));
-    const input = `${systemctl}\n${await containerScript(['tell_containers', unit])}`;
-    const env = { PATH: process.env.PATH, FOLDER: folder, COMMAND: command.replaceAll('DIR', folder) };
-    return containerUnitsIn(execFileSync('sh', ['-e'], { input, env, encoding: 'utf8' }).split('\n'));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+interface Unit {
+  readonly pre?: string;
+  readonly post?: string;
+  /** The files of its working directory, /opt/bot. */
+  readonly files?: Readonly<Record<string, string>>;
 }
+/** Its name, the unit's command, the faults as `KIND` or `KIND SERVICE`, and the rest of the unit. */
+type Case = readonly [string, string, readonly string[], Unit?];
 
+const bot = 'bot.service';
+const docker = '/usr/bin/docker';
 const tie = '--cgroup-parent=bot.service.slice';
-const compose = (line: string): Files => ({
-  'compose.yaml': `services:\n  bot:\n    image: bot\n    ${line}\n`,
-});
+const mount = '/run/understudy-gates:/run/understudy-gates:ro';
+const gate = `--env UNDERSTUDY_GATE -v ${mount}`;
 const tied = 'cgroup_parent: "bot.service.slice"';
+const gated = `environment: [UNDERSTUDY_GATE], volumes: ['${mount}']`;
+const up = `${docker} compose up --abort-on-container-exit`;
+const compose = (...lines: string[]): Unit => ({ files: { 'compose.yaml': lines.join('\n') } });
+const services = (...lines: string[]): Unit => compose('services:', ...lines.map((line) => `  ${line}`));
+const script = (...lines: string[]): Unit => ({ files: { start: ['#!/bin/sh', ...lines, ''].join('\n') } });
 
-const untied: readonly [string, string, Files?][] = [
-  ['docker run', '/usr/bin/docker run --rm bot'],
-  ['docker start', '/usr/bin/docker --host unix:///run/docker.sock container start -a bot'],
-  ['podman run', '/usr/bin/podman run -d bot'],
-  ["another unit's slice", '/usr/bin/docker run --cgroup-parent=other.service.slice bot'],
-  ['a restart policy', `/usr/bin/docker run ${tie} --restart unless-stopped bot`],
-  ['Compose', '/usr/bin/docker compose -p bots up', compose('init: true')],
-  ['Compose with a restart policy', '/usr/bin/docker-compose up', compose(`${tied}\n    restart: always`)],
-  ['a script', 'DIR/start', { start: `#!/bin/sh\n# ${tie}\nexec "$DOCKER" \\\n  run bot\n` }],
+const ties: readonly Case[] = [
+  ['the recipe', `${docker} run --rm --init ${tie} bot`, [], { pre: `${docker} rm -f bot` }],
+  ['a Quadlet', '/usr/bin/podman run --name=bot --cgroups=split -d bot', []],
+  ['docker run', `${docker} run --rm bot`, ['untied']],
+  ['podman run', '/usr/bin/podman run -d bot', ['untied']],
+  ["another unit's slice", `${docker} run --cgroup-parent=other.service.slice bot`, ['untied']],
+  ['a restart policy', `${docker} run ${tie} --restart unless-stopped bot`, ['restarts']],
+  ['docker start', `${docker} --host unix:///run/docker.sock container start -a bot`, ['foreign']],
+  [
+    'docker start of its own',
+    `${docker} start -a bot`,
+    [],
+    { pre: `${docker} create --name bot ${tie} bot` },
+  ],
+  ['docker exec', `${docker} exec -i app python bot.py`, ['foreign']],
+  ['docker exec in its own', `${docker} exec app bot`, [], { pre: `${docker} run -d --name=app ${tie} app` }],
+  [
+    'docker exec beside its own',
+    `${docker} exec db bot`,
+    ['foreign'],
+    { pre: `${docker} run --name a ${tie} a` },
+  ],
+  ['docker exec before another program', '/usr/bin/bot', [], { pre: `${docker} exec redis redis-cli ping` }],
+  [
+    'docker exec early in a script',
+    '/opt/bot/start',
+    [],
+    script('docker exec redis true', 'exec python bot'),
+  ],
+  ['a start in ExecStartPre', `${docker} logs -f bot`, ['untied'], { pre: `${docker} run -d bot` }],
+  ['a start in ExecStartPost', `${docker} run ${tie} bot`, ['untied'], { post: `${docker} run -d other` }],
+  ['the second start in a line', `/bin/sh -c docker run ${tie} a & docker run b`, ['untied']],
+  ['a script', '/opt/bot/start', ['untied'], script(`# ${tie}`, 'exec "$DOCKER" \\', '  run bot')],
+  ['the recipe in a script', '/opt/bot/start', [], script('docker run \\', `  ${tie} bot`)],
+  ['the recipe in a variable', '/opt/bot/start', [], script(`options=${tie}`, 'docker run $options bot')],
+  [
+    'the second start in a script',
+    '/opt/bot/start',
+    ['untied'],
+    script(`docker run ${tie} a`, 'docker run b'),
+  ],
+  ['a script that mentions Docker', '/opt/bot/start', [], script('# docker run bot', 'echo docker is up')],
   [
     'a script behind a script',
     '/bin/sh one.sh',
-    { 'one.sh': '"$(dirname "$0")/two.sh"', 'two.sh': 'docker run bot' },
+    ['untied'],
+    { files: { 'one.sh': '"$(dirname "$0")/two.sh"', 'two.sh': 'docker run bot' } },
   ],
   [
-    'a Python program',
-    '/usr/bin/python3 DIR/bot',
-    { bot: '#!/usr/bin/python3\nrun(["docker", "run", "bot"])' },
+    'Python',
+    '/opt/bot/bot',
+    ['untied'],
+    { files: { bot: '#!/usr/bin/python3\nrun(["docker", "run", "bot"])' } },
   ],
-];
-for (const [name, command, files] of untied)
-  test(`a container that can outlive its unit is reported: ${name}`, async () =>
-    assert.deepEqual(await reported(command, files), ['bot.service']));
-
-const harmless: readonly [string, string, Files?][] = [
-  ['the recipe', `/usr/bin/docker run --rm --init ${tie} bot`],
-  ['the recipe in a script', 'DIR/start', { start: `#!/bin/sh\ndocker run \\\n  ${tie} bot\n` }],
-  ['the recipe in a Compose file', '/usr/bin/docker compose up', compose(tied)],
-  ['a named Compose file', '/usr/bin/docker compose -f DIR/bots.yml up', { 'bots.yml': tied }],
-  ['a Quadlet', '/usr/bin/podman run --name=bot --cgroups=split -d bot'],
-  ['an ordinary program beside a Compose file', '/usr/bin/node DIR/bot.js run', compose('restart: always')],
   [
-    'a script that only mentions Docker',
-    'DIR/start',
-    { start: '#!/bin/sh\n# docker run bot\necho docker is up' },
+    'the recipe in Python',
+    '/opt/bot/bot',
+    [],
+    { files: { bot: `#!/bin/python\nrun(["docker", "run",\n"${tie}"])` } },
+  ],
+  ['a program beside a Compose file', '/usr/bin/node bot.js run', [], services('a: {restart: always}')],
+  ['Compose without a file', up, ['untied']],
+  ['the recipe in Compose', up, [], services('a:', '  image: bot', `  ${tied}`, `b: {${tied}}`)],
+  ['one of two services', up, ['untied b'], services('a:', `  ${tied}`, 'b:', `  image: bot # ${tied}`)],
+  ['one of two in flow style', up, ['untied a'], compose(`services: {a: {ports: [1, 2]}, b: {${tied}}}`)],
+  [
+    'CRLF',
+    up,
+    ['untied b'],
+    compose('services:\r', '\r', '  a:\r', `    ${tied}\r`, '  b:\r', '    init: true\r'),
+  ],
+  [
+    'a restart policy in Compose',
+    '/usr/bin/docker-compose up',
+    ['restarts a'],
+    services(`a: {${tied}, restart: always}`),
+  ],
+  [
+    'an anchor',
+    `${docker} compose -p bots up`,
+    ['untied c'],
+    compose(
+      'x-bot: &bot',
+      `  ${tied}`,
+      '  restart: always',
+      'services:',
+      '  a: &a',
+      '    <<: *bot',
+      '    restart: "no"',
+      '  b: *a',
+      '  c: {image: bot}',
+    ),
+  ],
+  ['extends', up, [], services(`a: {${tied}}`, 'b:', '  extends:', '    service: a')],
+  ['an unused profile', up, [], services(`a: {${tied}}`, 'b: {profiles: [debug]}')],
+  ['a service of another unit', `${up} a`, [], services(`a: {${tied}}`, 'b: {restart: always}')],
+  ['--exit-code-from', `${up} --exit-code-from a`, ['untied b'], services(`a: {${tied}}`, 'b: {image: bot}')],
+  [
+    'a dependency',
+    `${up} a`,
+    ['untied b'],
+    services('a:', `  ${tied}`, '  depends_on:', '  - b', 'b: {}', 'c: {}'),
+  ],
+  [
+    'an override file',
+    up,
+    ['untied b'],
+    {
+      files: {
+        'compose.yaml': 'services: {a: {}, b: {}}',
+        'compose.override.yaml': `services: {a: {${tied}}}`,
+      },
+    },
+  ],
+  [
+    'a named Compose file beside the default one',
+    `${docker} compose -f /opt/bot/bots.yml up`,
+    [],
+    { files: { 'bots.yml': `services: {a: {${tied}}}`, 'compose.yaml': 'services: {b: {}}' } },
   ],
 ];
-for (const [name, command, files] of harmless)
-  test(`nothing is reported for ${name}`, async () => assert.deepEqual(await reported(command, files), []));
 
-test("a timer is judged by its job's command", async () =>
-  assert.deepEqual(await reported('/usr/bin/docker run bot', {}, 'bot.timer'), ['bot.service']));
+const run = `${docker} run ${tie}`;
+const gates: readonly Case[] = [
+  ['the recipe', `${run} ${gate} bot`, []],
+  ['a mount of /run', `${run} -e UNDERSTUDY_GATE -v /run:/run bot`, []],
+  ['no options', `${run} bot`, ['gateless']],
+  ['only the variable', `${run} -e UNDERSTUDY_GATE=/run/understudy-gates/g/bot.service bot`, ['gateless']],
+  ['only the mount', `${run} -v ${mount} bot`, ['gateless']],
+  [
+    'a mount of the gate itself',
+    `${run} -e UNDERSTUDY_GATE -v $UNDERSTUDY_GATE:$UNDERSTUDY_GATE bot`,
+    ['gateless'],
+  ],
+  ['no slice', `${docker} run ${gate} bot`, ['gateless']],
+  ['the wrapper', `/usr/local/bin/understudy-gate ${run} bot`, []],
+  ['a script that waits first', '/opt/bot/start', [], script('cat "$UNDERSTUDY_GATE"', `${run} bot`)],
+  [
+    'a script that waits inside the container',
+    `${run} -v /opt/bot:/opt/bot bot /opt/bot/start`,
+    ['gateless'],
+    script('cat "$UNDERSTUDY_GATE"', 'exec python bot'),
+  ],
+  ['a start in ExecStartPre', '/bin/sleep infinity', ['gateless'], { pre: `${run} -d bot` }],
+  ['a container that prepares for another program', '/usr/bin/bot', [], { pre: `${run} migrate` }],
+  [
+    'a program that mentions Docker',
+    '/opt/bot/bot',
+    [],
+    { files: { bot: '#!/bin/python\n"Or: docker run bot"' } },
+  ],
+  ['one of two services', up, ['gateless b'], services(`a: {${tied}, ${gated}}`, `b: {${tied}}`)],
+];
+
+const shown = (command?: string): string =>
+  command === undefined ? '' : `{ path=${command.split(' ')[0]} ; argv[]=${command} ; ignore_errors=no }`;
+
+onShells('containers', (stage) => {
+  const define = async (command: string, { pre, post, files = {} }: Unit = {}): Promise<void> => {
+    for (const [name, text] of Object.entries(files)) await stage().put(`root/opt/bot/${name}`, text);
+    await stage().unit(bot, 'inactive', {
+      WorkingDirectory: '/opt/bot',
+      Environment: `UNDERSTUDY_GATE=/run/understudy-gates/${group}/${bot}`,
+      ExecStartPre: shown(pre),
+      ExecStart: shown(command),
+      ExecStartPost: shown(post),
+    });
+  };
+  const faults = async (driver = 'systemd'): Promise<string[]> => {
+    await stage().command('docker', `#!/bin/sh\necho ${driver}`);
+    const { stdout, stderr } = await stage().run(['containers', group, bot]);
+    assert.equal(stderr, '');
+    return containerFaultsIn(stdout.split('\n')).map(({ kind, service = '' }) => `${kind} ${service}`.trim());
+  };
+  for (const [subject, cases, isGate] of [
+    ['tie', ties, false],
+    ['gate', gates, true],
+  ] as const)
+    for (const [name, command, expected, unit] of cases)
+      it(`the ${subject} is ${expected.length === 0 ? 'accepted' : 'reported'} with ${name}`, async () => {
+        await define(command, unit);
+        assert.deepEqual(
+          (await faults()).filter((one) => one.startsWith('gateless') === isGate),
+          expected,
+        );
+      });
+
+  it("the recipe is reported only where Docker's cgroupfs driver meets cgroup v1", async () => {
+    await define(`${run} ${gate} bot`);
+    assert.deepEqual([await faults('cgroupfs'), await faults('systemd')], [['cgroup'], []]);
+    await stage().put('root/sys/fs/cgroup/cgroup.controllers', 'pids\n');
+    assert.deepEqual(await faults('cgroupfs'), []);
+  });
+
+  it("a timer is judged by its job's command", async () => {
+    await define(`${docker} run bot`);
+    await stage().unit('bot.timer', 'active', { Unit: bot });
+    assert.match(
+      (await stage().run(['containers', group, 'bot.timer'])).stdout,
+      /^container bot.service untied$/m,
+    );
+  });
+
+  const makeWarm = async (): Promise<void> => {
+    await stage().put(`root/etc/understudy/${group}.conf`, `unit ${bot}\nwarm ${bot}\n`);
+    await stage().unit('redis.service', 'active');
+  };
+  const warm = async () => verdict(await stage().run(['warm', group, '1', bot]));
+  const gateState = async () =>
+    /^gate 1 (.*)/m.exec((await stage().run(['observe', group, 'redis.service', bot])).stdout)?.[1];
+
+  it('a container that cannot wait is not started on a standby, until its unit is corrected', async () => {
+    await makeWarm();
+    await define(`${run} bot`);
+    assert.match(await warm(), /^refused NotAllowed .*cannot wait/);
+    assert.equal(await stage().stateOf(bot), 'inactive');
+    await stage().uptime(1100);
+    assert.equal(await gateState(), 'unreachable');
+    await define(`${run} ${gate} bot`);
+    await stage().uptime(1200);
+    assert.equal(await gateState(), 'open');
+    assert.equal(await warm(), 'done');
+    assert.equal(await stage().stateOf(bot), 'active');
+  });
+
+  it("a program is seen to wait in its unit's slice", async () => {
+    await makeWarm();
+    await define(`${run} ${gate} bot`);
+    await warm();
+    await stage().unit(bot, 'active', { MainPID: '77' });
+    await stage().put('root/proc/77/cgroup', `0::/system.slice/${bot}\n`);
+    await stage().put(`root/sys/fs/cgroup/${bot}.slice/docker-1.scope/cgroup.procs`, '78\n');
+    assert.equal(await gateState(), 'closed');
+    await stage().put('root/proc/78/task/78/wchan', 'wait_for_partner');
+    assert.equal(await gateState(), 'waiting');
+  });
+
+  it('the survey names the running services that have a slice, unless they are in a group', async () => {
+    for (const name of ['a-b.service', 'job.service', 'taken.service'])
+      await stage().put(`root/sys/fs/cgroup/a.slice/${name}.slice/x`, '');
+    await stage().put('root/etc/systemd/system/taken.service.d/understudy.conf', '');
+    await stage().command(
+      'systemctl',
+      '#!/bin/sh\ncase $* in *Load*) echo loaded ;; *job*) ;; *) echo active ;; esac',
+    );
+    await stage().command('ip', '#!/bin/sh\necho 172.17.0.2 dev docker0 STALE; echo 192.0.2.1 dev br0 STALE');
+    const { stdout } = await stage().survey(['containers']);
+    assert.equal(stdout, 'tied a-b.service\nafter job.service\nbridged 172.17.0.2\n');
+  });
+});

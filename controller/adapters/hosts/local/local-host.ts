@@ -2,6 +2,7 @@ import { createReadStream, readFileSync, statfsSync, statSync } from 'node:fs';
 import type { Failure, HostCommand, Outcome } from '../../../../reconcilers/action.ts';
 import type { Leftover } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { HostView, UnitView } from '../../../../reconcilers/facts/observation.ts';
+import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { attempt, errorText } from '../../../ports/error-code.ts';
 import type {
   CopiedFile,
@@ -18,7 +19,7 @@ import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { ifUntiedContainer } from './local-containers.ts';
+import { ContainerGates, containerFaultsOf } from './local-containers.ts';
 import { LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -81,6 +82,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #cache = new Map<string, CachedUnit>();
   readonly #stopping = new Set<string>();
   readonly #gateIgnorers = new Set<string>();
+  readonly #containerGates = new ContainerGates();
   #folder: UnitFolder | undefined;
   #isClosed = false;
 
@@ -135,6 +137,8 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#locked('programs', epoch, async (folder) => {
       const prepared = units.map((name) => prepareUnit(folder.place(name)));
       for (const unit of prepared) {
+        // The next probe shows why.
+        if (!(await this.#containerGates.check(unit.place, unit.definition))) continue;
         const gate = new LocalGate(unit.place.gate);
         if (!gate.isShut) {
           await stopProcesses(unit.place, unit.definition);
@@ -286,9 +290,10 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return configLeftovers(configFile, this.#definitionOf(this.#options.redisUnit));
   }
 
-  async containerUnits(units: readonly string[]): Promise<readonly string[]> {
-    const found = units.map((unit) => ifUntiedContainer(unit, this.#definitionOf(unit)));
-    return (await Promise.all(found)).flat();
+  async containerUnits(units: readonly string[]): Promise<readonly ContainerFault[]> {
+    const faultsOf = async (unit: string) =>
+      containerFaultsOf(this.#openFolder().place(unit), this.#definitionOf(unit));
+    return (await Promise.all(units.map((unit) => faultsOf(unit).catch(() => [])))).flat();
   }
 
   reaches(peer: Endpoint): Promise<boolean> {
@@ -381,7 +386,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       enabledAtBoot: false,
       restartsItself: definition !== undefined && definition.restart !== 'no',
       ...(definition?.runsOnce === true ? { runsOnce: true } : {}),
-      ...(this.#options.units.includes(name) ? { gate: await this.#gateState(place, probe.record) } : {}),
+      ...(this.#options.units.includes(name) ? await this.#gateView(place, probe.record, definition) : {}),
       ...(isStopping ? { stopSeconds: stopOptionsOf(place).stopSeconds } : {}),
       ...(probe.cpuSeconds === undefined ? {} : { cpuSeconds: probe.cpuSeconds }),
       ...(probe.state === 'running' && probe.record?.main !== undefined
@@ -396,9 +401,14 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return { ...common, state: isStopRequested ? 'stopping' : probe.state, result: probe.result };
   }
 
-  async #gateState(place: UnitPaths, record: UnitRecord | undefined): Promise<NonNullable<UnitView['gate']>> {
-    if (this.#gateIgnorers.has(place.name)) return 'ignored';
-    return new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
+  async #gateView(
+    place: UnitPaths,
+    record?: UnitRecord,
+    definition?: UnitDefinition,
+  ): Promise<Partial<UnitView>> {
+    if (this.#gateIgnorers.has(place.name)) return { gate: 'ignored' };
+    if (await this.#containerGates.isGateless(place, definition)) return { isGateUnreachable: true };
+    return { gate: await new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes)) };
   }
 
   /** Parses the unit file, with a cache. Returns undefined if there is no file. */

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { shippedFile } from '../../../ports/shipped-files.ts';
 
 const partsFolder = /^parts=.*\n/m;
 const reference = /^( *)(\.|cat) "\$parts\/([\w/.-]+)"$/;
@@ -12,6 +13,10 @@ export async function assembleScript(entry: string): Promise<string> {
   const text = await readFile(entry, 'utf8');
   return inline(text.replace(partsFolder, ''), join(dirname(entry), 'node'));
 }
+
+/** The same for one part, such as `units/containers.sh`. */
+export const assemblePart = (name: string): Promise<string> =>
+  inline(`. "$parts/${name}"`, join(dirname(shippedFile('deploy', 'understudy-node')), 'node'));
 
 async function inline(text: string, folder: string): Promise<string> {
   const lines: string[] = [];

@@ -1,16 +1,24 @@
-import { readFile } from 'node:fs/promises';
+import {
+  type ContainerFault,
+  containerFaultKinds,
+} from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
-import { shippedFile } from '../../../ports/shipped-files.ts';
+import { assemblePart } from './assemble-script.ts';
 
 /**
  * Returns a shell script that makes one call to deploy/node/units/containers.sh, for a host without the node
  * script.
  */
 export async function containerScript(call: readonly string[]): Promise<string> {
-  const functions = await readFile(shippedFile('deploy/node/units/containers.sh'), 'utf8');
+  const functions = await assemblePart('units/containers.sh');
   return `set -f +e; root=''; export LC_ALL=C\n${functions}\n${commandLine(call)}`;
 }
 
-/** The units that such a call has reported. */
-export const containerUnitsIn = (lines: readonly string[]): string[] =>
-  lines.flatMap((line) => /^container ([\w@:.\\-]+)$/.exec(line)?.[1] ?? []);
+/** Parses the lines `container UNIT FAULT [SERVICE]`. The script of 0.7.0 names no fault. */
+export const containerFaultsIn = (lines: readonly string[]): ContainerFault[] =>
+  lines.flatMap((line) => {
+    const [, unit, word = 'unknown', service] =
+      /^container ([\w@:.\\-]+)(?: (\w+)(?: ([\w.-]+))?)?$/.exec(line) ?? [];
+    const kind = containerFaultKinds.find((known) => known === word);
+    return unit === undefined || kind === undefined ? [] : { unit, kind, ...(service && { service }) };
+  });

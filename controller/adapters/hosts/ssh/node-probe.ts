@@ -67,6 +67,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
       ...(notSetUpUnits.has(name) ? { notSetUp: true } : {}),
       ...(unguarded.has(name) ? { isUnguarded: true } : {}),
       ...(gate === undefined ? {} : { gate }),
+      ...(lines.includes(`gate ${index} unreachable`) ? { isGateUnreachable: true } : {}),
     };
   });
   const [redis, ...units] = views;

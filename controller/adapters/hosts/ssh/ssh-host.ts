@@ -7,6 +7,7 @@ import {
 } from '../../../../reconcilers/action.ts';
 import type { Leftover } from '../../../../reconcilers/doctor/examined-group.ts';
 import type { HostView } from '../../../../reconcilers/facts/observation.ts';
+import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import type {
   ConnectedProgram,
   CopiedFile,
@@ -26,7 +27,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { ByteReader } from '../../redis/transport/byte-reader.ts';
 import { Deadline } from '../../time/deadline.ts';
 import { leftoversIn, roleAtStartIn } from './config-report.ts';
-import { containerUnitsIn } from './container-report.ts';
+import { containerFaultsIn } from './container-report.ts';
 import type { RedisAccess } from './lease-command.ts';
 import { NodeCommands } from './node-commands.ts';
 import { livenessInLines } from './node-liveness.ts';
@@ -173,9 +174,9 @@ export class SshHost implements Required<HostPort> {
     return result.kind === 'done' ? { kind: 'done', value: connectedPrograms(result.value) } : result;
   }
 
-  async containerUnits(units: readonly string[]): Promise<readonly string[]> {
+  async containerUnits(units: readonly string[]): Promise<readonly ContainerFault[]> {
     const result = await this.#ask('containers', units, limits.examine);
-    return result.kind === 'done' ? containerUnitsIn(result.value) : [];
+    return result.kind === 'done' ? containerFaultsIn(result.value) : [];
   }
 
   async logOf(unit: string): Promise<Reply<readonly string[]>> {

@@ -37,6 +37,7 @@ export function activate(
   { after: found, settle }: StorePlan,
   record: SetupRecord,
   { needed }: NodeRemovals,
+  coversPrograms: boolean,
 ): Promise<CommandOutcome | undefined> {
   const { group } = found;
   const choice = { ...choiceOf(found), stateDir: session.flags.stateDir };
@@ -56,7 +57,8 @@ export function activate(
     // `needed`: nodes that have left the spec, but stay in the group until another node is primary.
     if (needed.length > 0) return awaitHandOver(session, access);
     const outcome =
-      (await refuseIfReplicating(access, record)) ?? (await awaitFailoverReady(session, access));
+      (await refuseIfReplicating(access, record)) ??
+      (await awaitFailoverReady(session, access, coversPrograms));
     return runFinalChecks(session, choice, outcome);
   });
 }
@@ -153,7 +155,11 @@ async function resumeAfterPlan(
   return undefined;
 }
 
-async function awaitFailoverReady({ terminal }: Session, access: GroupAccess): Promise<CommandOutcome> {
+async function awaitFailoverReady(
+  { terminal }: Session,
+  access: GroupAccess,
+  coversPrograms: boolean,
+): Promise<CommandOutcome> {
   const { metadata, spec } = await access.read();
   if (spec.paused) {
     const text = `${metadata.name} is up to date, and stays paused. To resume it, run: ${operatorCommand(access, 'resume')}`;
@@ -188,6 +194,11 @@ async function awaitFailoverReady({ terminal }: Session, access: GroupAccess): P
   }
   const { status } = await access.record();
   const { currentPrimary: primary } = status;
+  if (!coversPrograms)
+    return done(
+      `${metadata.name} is installed, and ${primary} is primary. But its programs need attention:`,
+      { primary },
+    );
   const scope = isTrue(status, 'FailoverReady') ? '' : ' against a crash of Redis only';
   const standby = spec.nodes.find(({ name }) => name !== primary)?.name;
   const text = `${metadata.name} is protected${scope}, and ${primary} is primary. To try it, run: ${operatorCommand(access, 'switchover', standby ?? 'NODE')}`;

@@ -3,9 +3,11 @@ import { basename } from 'node:path';
 import { formatProblem, parseFailoverGroup } from '../../../../crd/parse.ts';
 import { groupDraft } from '../../../../reconcilers/adopt/group-draft.ts';
 import { blockingObstacles, obstaclesOf } from '../../../../reconcilers/adopt/obstacles.ts';
+import { hasUntiedContainer } from '../../../../reconcilers/adopt/programs.ts';
 import { type SurveyedHost, tlsFilesOf } from '../../../../reconcilers/adopt/surveyed-host.ts';
 import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
+import { containerGuide } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { commandLine, flagOf, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import { Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
 import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts';
@@ -49,6 +51,8 @@ export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...fl
 export interface DraftedGroup extends ServiceGroup {
   /** The YAML of a new group. Absent if the group is already stored. */
   readonly draft?: string;
+  /** A message for each host with a container that uses Redis, but is not among the draft's programs. */
+  readonly leftOut?: readonly string[];
 }
 
 /**
@@ -94,7 +98,8 @@ export async function newGroup(
   const hasLease = !(hasOneController && (await runsOnOneOfTwoNodes(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines, tls: flags });
-  return finishDraft(name, text, options, await serviceGroups(flags));
+  const drafted = await finishDraft(name, text, options, await serviceGroups(flags));
+  return { ...drafted, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
 }
 
 /**
@@ -113,6 +118,9 @@ function checkServiceCanRead(flags: SetupFlags): void {
     );
   }
 }
+
+const untiedContainerText = ({ name }: SurveyedHost): string =>
+  `A container on ${name} uses Redis and is tied to no unit, so it will not move with the primary. If it must run exactly once, see ${containerGuide}.`;
 
 const noLeaseMessage =
   'This machine is one of the two nodes, so the group gets no lease unless it has programs. With one, the loss of this machine would stop the writes on the other.';

@@ -1,10 +1,10 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import { isTimer } from '../../../../crd/spec/unit-spec.ts';
-import { containerMessage } from '../../../../reconcilers/doctor/container-checks.ts';
+import { containerFindingsOn } from '../../../../reconcilers/doctor/container-checks.ts';
 import { fenceOff } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
-import { containerScript, containerUnitsIn } from '../../../adapters/hosts/ssh/container-report.ts';
+import { containerFaultsIn, containerScript } from '../../../adapters/hosts/ssh/container-report.ts';
 import {
   type Installation,
   type Installed,
@@ -281,12 +281,12 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
   return changes;
 }
 
-/** Warns of each program whose container could outlive its unit. Returns '' if there is none. */
-export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string> {
-  if (programsOf(group).length === 0) return '';
+/** Warns of each program whose container could outlive its unit, or cannot wait at its gate. */
+export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
+  if (programsOf(group).length === 0) return [];
   const script = await containerScript(['tell_containers', ...programsOf(group)]);
   const byNode = nodes.map(async ({ name, login }) =>
-    containerUnitsIn((await asRoot(login, script)).split('\n')).map((unit) => containerMessage(name, unit)),
+    containerFindingsOn(group.spec, { name }, containerFaultsIn((await asRoot(login, script)).split('\n'))),
   );
-  return (await Promise.all(byNode)).flat().join('\n');
+  return (await Promise.all(byNode)).flat().map(({ message }) => message);
 }

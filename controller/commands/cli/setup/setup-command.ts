@@ -78,10 +78,10 @@ async function setUp(
 ): Promise<CommandOutcome> {
   const git = await gitPlan(session, { found, logins });
   if ('code' in git) return git;
-  return withAdvice(await install(session, git), git.advice);
+  return withAdvice(await install(session, git, found.leftOut ?? []), git.advice);
 }
 
-async function install(session: Session, git: GitPlan): Promise<CommandOutcome> {
+async function install(session: Session, git: GitPlan, leftOut: readonly string[]): Promise<CommandOutcome> {
   const [{ flags }, { found, logins }] = [session, git];
   const { metadata, spec } = found.group;
   const options = await surveyOptions(logins, flags);
@@ -93,7 +93,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
   };
   const previous = await readRecord(metadata.name, fetchedText(recordFile(metadata.name)));
   const nodes = await inspectNodes(found.group, logins, previous);
-  const containers = await containerAdvice(found.group, nodes);
+  const containers = [...leftOut, ...(await containerAdvice(found.group, nodes))];
   const earlier = found.draft === undefined ? previous : undefined;
   const removals = await nodeRemovals(session, found, nodes, earlier);
   const record = await nextRecord(found, nodes, options, previous, removals);
@@ -133,7 +133,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
   // setup.
   const outcome =
     (await makeChanges(session, changes, effects)) ??
-    (await activate(session, store, record, removals)) ??
+    (await activate(session, store, record, removals, containers.length === 0)) ??
     (await setUpAgain(session, metadata.name, listed));
   return withAdvice(
     {
@@ -145,7 +145,7 @@ async function install(session: Session, git: GitPlan): Promise<CommandOutcome> 
         ...outcome.document,
       },
     },
-    [removals.advice, containers].filter(Boolean).join('\n'),
+    [removals.advice, ...containers].filter(Boolean).join('\n'),
   );
 }
 

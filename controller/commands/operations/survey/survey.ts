@@ -243,6 +243,8 @@ const redisOf = (output: ScriptOutput, port: number): SurveyedRedis => ({
   clients: output.all('client').map((line) => addressOf(line.split(' ')[0] ?? '')),
   sentinelLinks: output.all('sentinel-link'),
   after: output.all('after'),
+  tied: output.all('tied'),
+  bridged: output.all('bridged'),
   leftovers: leftoversIn(output.lines),
   ignoresRequirepass: output.one('requirepass') === 'ignored',
   lacksStartHook: output.one('start-hook') === 'impossible',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
+import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
 
 test("a local host reports a container unless it inherits the unit's marker, since a slice ties nothing there", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'understudy-local-'));
@@ -20,5 +21,41 @@ test("a local host reports a container unless it inherits the unit's marker, sin
     host.close();
     rmSync(directory, { recursive: true });
   });
-  assert.deepEqual(await host.containerUnits(units), ['plain.service', 'slice.service']);
+  const untied = (await host.containerUnits(units)).filter(({ kind }) => kind === 'untied');
+  assert.deepEqual(
+    untied.map(({ unit }) => unit),
+    ['plain.service', 'slice.service'],
+  );
+});
+
+test('a local host starts a container on a standby only if it can wait at its gate', async (t) => {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
+  const gates = `${directory}/.understudy/gates`;
+  const options = { 'blind.service': '', 'seeing.service': `--env UNDERSTUDY_GATE -v ${gates}:${gates}:ro` };
+  writeFileSync(join(directory, 'docker'), '#!/bin/sh\nexec sleep 1000\n', { mode: 0o755 });
+  for (const [unit, option] of Object.entries(options))
+    writeFileSync(
+      join(directory, unit),
+      `[Service]\nExecStart=${directory}/docker run --env UNDERSTUDY_UNIT ${option} bot\n`,
+    );
+  const units = Object.keys(options);
+  const host = new LocalHost({ directory, units, redisUnit: 'redis-server.service' });
+  t.after(async () => {
+    await host.shutOut(units, 1);
+    await host.stopUnits(units, 1);
+    host.close();
+    rmSync(directory, { recursive: true });
+  });
+  await host.warmUp(units, 1);
+  assert.deepEqual(
+    unitsOn(await host.observe()).map(({ state, gate, isGateUnreachable }) => [
+      state,
+      gate,
+      isGateUnreachable,
+    ]),
+    [
+      ['stopped', undefined, true],
+      ['running', 'closed', undefined],
+    ],
+  );
 });
