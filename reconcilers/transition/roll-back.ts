@@ -75,7 +75,9 @@ function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Ca
 /** A refusal of writes fails the trial once it has lasted this long (ms), and so counts as downtime. */
 const maxRefusalMs = 2_000;
 
-/** For how long (ms) a primary has refused writes because of its disk or maxmemory. undefined: it does not. */
+/**
+ * For how long (ms) a primary has refused writes because of its disk or maxmemory. undefined: it does not.
+ */
 const refusingMs = ({ writeBlock: block }: NodeFacts['memory'], now: number): number | undefined =>
   block?.cause === 'disk' || block?.cause === 'memory' ? now - block.since : undefined;
 
