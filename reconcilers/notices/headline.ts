@@ -36,6 +36,10 @@ const stopsController: Test = ({ reason }) => idleReasons.includes(reason);
 const isOutage: Test = (one) => one.severity === 'critical' && !isLatent(one) && !stopsController(one);
 const isProgress: Test = ({ reason, severity }) => severity === 'info' && reason.endsWith('InProgress');
 
+/** A change of primary does not wait for these: they are its cause, its result, or concern a later move. */
+const besideChange: Test = ({ reason }) =>
+  reason === Reason.NodeDrained || hasMoved(reason) || unreadyReasons.includes(reason);
+
 /** What counts as a problem, the worst first. Among equals, the order of the findings decides. */
 const ranks: readonly Test[] = [
   (one) => isOutage(one) && one.condition === 'PrimaryAvailable',
@@ -107,13 +111,16 @@ export function headlineOf(status: Source): Headline | undefined {
   if (transition !== undefined) {
     const { kind, from, to } = transition;
     const message = `${kind}${from === undefined ? '' : ` from ${from}`} to ${to} in progress.`;
+    const short = `${kind}InProgress`;
+    // Ready has this finding only while nothing else blocks it.
+    const trial = problems.find((one) => isProgress(one) && one.condition === 'Ready');
+    if (trial !== undefined && primary === to && kind !== 'Failover' && !problems.some(stopsController))
+      return { ...compose(message, trial), short };
     // Add what the change may be waiting for, but no past event and no obstacle to a later failover.
-    const delay = problems.find(
-      (one) => !isProgress(one) && !one.until && (one.condition !== 'FailoverReady' || stopsController(one)),
-    );
-    return delay === undefined
-      ? { message, short: `${kind}InProgress`, details: [] }
-      : compose(message, delay);
+    const delay = problems
+      .filter((one) => !isProgress(one) && !besideChange(one))
+      .find((one) => !one.until && (one.condition !== 'FailoverReady' || stopsController(one)));
+    return delay === undefined ? { message, short, details: [] } : compose(message, delay);
   }
   if (worst === undefined) return undefined;
   const isAboutPrimary = worst.condition === 'PrimaryAvailable' || hasMoved(worst.reason);

@@ -7,12 +7,13 @@ import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { isVacated } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { understudy } from '../facts/operator-command.ts';
 import { loadingPrograms } from '../facts/programs/loading.ts';
 import { outdatedPrograms } from '../facts/programs/outdated-code.ts';
 import type { FileMemory } from '../facts/programs/rehearsal.ts';
 import { isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { onWall, pastInstantOf } from '../facts/time/wall-clock.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { hasExpired } from '../requests/accept.ts';
 import { lockedOutClients } from './client-access.ts';
 
@@ -43,11 +44,14 @@ const deliberateCauses: readonly (Reason | undefined)[] = [
   Reason.NodeDrained,
 ];
 
-/** True if the standby had the primary's version of a file, and has since been given another one. */
-const isNewer = (standby: FileMemory, primary: FileMemory): boolean =>
-  standby.digest !== null &&
-  standby.since > primary.since &&
-  standby.former?.includes(primary.digest) === true;
+/**
+ * True if the latest deployment was seen on the standby. It does not count if it only catches up with a
+ * version that the primary has left.
+ */
+function isNewer({ digest, since, former }: FileMemory, primary: FileMemory): boolean {
+  if (digest === null || former === undefined || since <= primary.since) return false;
+  return former.includes(primary.digest) || primary.former?.includes(digest) !== true;
+}
 
 const filesMatch: Check<Move> = ({ group, from, to, cause }) =>
   firstAmong(
@@ -80,6 +84,15 @@ function isForced(group: GroupFacts): boolean {
   return last === undefined || onWall(wall, pastInstantOf(group, last)) < overrides.forcedAt;
 }
 
+/** A commit or a policy may have asked for the move, so there need not be a command to repeat. */
+function howToForce({ group, from, to, cause }: Move): Advice {
+  if (cause === Reason.Drill || cause === Reason.Rollout) return { message: 'add --force to the command.' };
+  const isDrainCommand =
+    cause === Reason.NodeDrained && group.overrides.drains?.some(({ node }) => node === from.name);
+  const move = isDrainCommand ? ['drain', from.name] : ['switchover', to.name];
+  return say`run: ${understudy(group, ...move, '--force')}`;
+}
+
 const nothingDiffers: Check<Move> = (move) => {
   const { group, cause } = move;
   // A drill or rollout is checked when it begins. After that, it must be able to bring the primary back.
@@ -87,7 +100,7 @@ const nothingDiffers: Check<Move> = (move) => {
     (cause === Reason.Drill && group.status.drills?.open !== undefined) ||
     (cause === Reason.Rollout && group.status.rollouts?.open !== undefined);
   const finding = isUnderWay || isForced(group) ? undefined : firstFinding(differences, move);
-  return finding && { ...finding, ...say`${finding} To go on regardless, repeat the command with --force.` };
+  return finding && { ...finding, ...say`${finding} To go on regardless, ${howToForce(move)}` };
 };
 
 /**

@@ -70,12 +70,14 @@ reasons:
       detail: only an administrator may grant access
   FilesDiffer:
     meaning: The standby would run other code than the primary (`units[].sameFiles`), so a [planned move](../maintenance.md#is-the-standby-ready) does not begin.
-    remedy: Deploy the same version to both, or repeat the command with `--force`.
+    remedy: Deploy the same version to both, or force the move with `--force`.
+    advice: judgement
     repaired: { ground: choice }
   ClocksDiffer:
     title: The nodes' clocks differ
     meaning: The standby's clock is over 5 s off the primary's, so keys would expire at the wrong time there. A planned move does not begin.
-    remedy: Synchronise the clocks, or repeat the command with `--force`.
+    remedy: Synchronise the clocks, or force the move with `--force`.
+    advice: judgement
     repaired: { ground: reach }
   WaitingForPrograms:
     waitsFor: start

@@ -1,5 +1,5 @@
 import { forCount } from '../../crd/plural.ts';
-import type { TransitionKind } from '../../crd/status.ts';
+import type { Transition, TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { areOthersDrained, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
@@ -14,6 +14,7 @@ import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
+import { trialEnd } from '../transition/roll-back.ts';
 
 export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
@@ -50,13 +51,19 @@ export function pausedChange({ group, verdict: { change } }: Pass): Finding | un
 export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
-  const mayRevert =
-    open?.from !== undefined && isPlanned(open) && !isVacated(group, nodeOf(group, open.from));
-  const message =
-    change === undefined && mayRevert && open.to === current
-      ? `${open.to} is primary. The switchover is complete when its programs have stayed up for a while. If one of them ends before that, ${open.from} becomes primary again.`
-      : 'A change of primary is under way.';
+  const isWatched = change === undefined && open !== undefined && open.to === current;
+  const message = (isWatched ? trialText(group, open) : undefined) ?? 'A change of primary is under way.';
   return { reason: Reason.SwitchoverInProgress, message };
+}
+
+/** Describes the trial of a switchover. It is reported only while nothing is wrong with the programs. */
+function trialText(group: GroupFacts, open: Transition): string | undefined {
+  const { from, to, cause } = open;
+  const end = trialEnd(nodeOf(group, to), group);
+  if (from === undefined || !isPlanned(open) || cause === Reason.PutBack || end === 0) return undefined;
+  const fact = `The programs run on ${to}, and the controller watches them until ${stampSecond(group.wall, end)}.`;
+  if (isVacated(group, nodeOf(group, from))) return fact;
+  return `${fact} If one of them fails before that, ${from} becomes primary again.`;
 }
 
 /**
@@ -80,6 +87,11 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     return {
       reason: Reason.RolloutInProgress,
       message: `${current ?? 'No node'} is primary during a rollout.`,
+    };
+  if (status.drills?.open?.from === wanted)
+    return {
+      reason: Reason.FailedOver,
+      message: `${current ?? 'No node'} is primary during a drill, which moves the primary back by itself.`,
     };
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {

@@ -238,3 +238,45 @@ test('a slow reply does not look like a wrong clock', () => {
     { clockAheadSeconds: -60 },
   ]);
 });
+
+test('each deployment to the standby can be put to work by a switchover, but not one that lags', async () => {
+  const stage = await start();
+  for (const [node, version] of Object.entries({ b: 'v2', a: 'v3' })) {
+    stage.code.set(node, version);
+    stage.group.edit({ primary: node });
+    await untilPrimary(stage, node);
+    await stage.until(() => stage.group.status.transition === undefined);
+  }
+  stage.code.set('a', 'v4');
+  await stage.seconds(2);
+  stage.code.set('b', 'v3');
+  stage.group.edit({ primary: 'b' });
+  await stage.seconds(30);
+  assert.equal(obstacle(stage), Reason.FilesDiffer);
+  const { message = '' } = conditionOf(stage.group.status, 'PrimaryAsRequested') ?? {};
+  assert.match(message, /run: understudy switchover b --force$/);
+});
+
+test('in its trial, a switchover or drain says that the programs run, and until when it watches', async () => {
+  for (const isDrain of [false, true]) {
+    const stage = await start();
+    for (const unit of stage.programsOn('b')) unit.hasTrial = true;
+    if (isDrain) annotate(stage, drainAnnotation, 'a');
+    else stage.group.edit({ primary: 'b' });
+    await untilPrimary(stage, 'b');
+    await stage.seconds(5);
+    assert.match(
+      headlineOf(stage.group.status)?.message ?? '',
+      /^Switchover from a to b in progress\. The programs run on b, and the controller watches them until \S+\.( If one .*)?$/,
+    );
+  }
+});
+
+test('a drill does not advise the failback that it is about to make', async () => {
+  const stage = await start();
+  const { group } = stage;
+  for (const unit of stage.programsOn('b')) unit.hasTrial = true;
+  annotate(stage, drillAnnotation, formatDrillRequest({ kind: 'switchover', at: group.world.now }));
+  await untilPrimary(stage, 'b');
+  assert.match(conditionOf(group.status, 'PrimaryAsRequested')?.message ?? '', /during a drill/);
+});
