@@ -27,7 +27,7 @@ exec /usr/bin/crun "$@"
 `;
 
 const installation = String.raw`cat >/usr/local/sbin/runc; chmod +x /usr/local/sbin/runc; ldconfig
-  mkdir -p /etc/docker /etc/containers /usr/lib/docker/cli-plugins /tmp/image/bin
+  mkdir -p /etc/docker /etc/containers /usr/lib/docker/cli-plugins /var/lib/image/bin
   mv /docker-compose /usr/lib/docker/cli-plugins
   echo '{"iptables": false, "bridge": "none", "ip-forward": false, "storage-driver": "vfs"}' >/etc/docker/daemon.json
   printf '%s\n' '[Service]' Type=notify Delegate=yes KillMode=process ExecStart=/usr/sbin/dockerd \
@@ -37,17 +37,20 @@ const installation = String.raw`cat >/usr/local/sbin/runc; chmod +x /usr/local/s
     '[containers]' 'default_sysctls=[]' 'pids_limit=0' '[network]' 'network_backend="cni"' >/etc/containers/containers.conf
   printf '%s\n' '[storage]' 'driver="vfs"' 'runroot="/run/containers"' 'graphroot="/var/lib/containers"' >/etc/containers/storage.conf
   echo '{"default": [{"type": "insecureAcceptAnything"}]}' >/etc/containers/policy.json
-  cp /bin/sh /bin/sleep /tmp/image/bin
-  ldd /bin/sh | grep -oP '\s\K/\S+' | xargs cp -L --parents -t /tmp/image`;
+  cp /bin/{bash,cat,sleep} /var/lib/image/bin
+  ldd /bin/bash | grep -oP '\s\K/\S+' | xargs cp -L --parents -t /var/lib/image`;
 
-/** Also gives both engines the image `bot`, which runs `script` in a shell. */
-export async function installEngines(lab: Lab, node: string, script: string): Promise<void> {
+export async function installEngines(lab: Lab, node: string): Promise<void> {
   const copy = `set -o pipefail; cd debian; tar -c ${programs.join(' ')} -C "$1" docker-compose | "\${@:2}"`;
   const cache = join(repository, '.cache');
   const unpack = lab.sshArgv(node, ['tar -C / -x --no-overwrite-dir']);
   await run(['bash', '-c', `cd "$0"; ${copy}`, cache, join(cache, 'conda/compose/bin'), ...unpack]);
   await shell(lab, node, installation, runtime);
-  const imports = `cat >/tmp/image/bot.sh
-    for engine in docker podman; do tar -C /tmp/image -c . | $engine import -c 'CMD ["/bin/sh", "/bot.sh"]' - bot; done`;
+}
+
+/** Gives both engines the image `bot`, which runs `script` in Bash. */
+export async function importBot(lab: Lab, node: string, script: string): Promise<void> {
+  const imports = `cat >/var/lib/image/bot.sh
+    for engine in docker podman; do tar -C /var/lib/image -c . | $engine import -c 'CMD ["/bin/bash", "/bot.sh"]' - bot; done`;
   await shell(lab, node, imports, script);
 }

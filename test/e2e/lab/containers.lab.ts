@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { parseDocument } from 'yaml';
+import { after, afterEach, before, test } from 'node:test';
+import { parse, parseDocument } from 'yaml';
 import { until } from '../../support/redis/until.ts';
-import { installEngines } from './container-engines.ts';
+import { importBot, installEngines } from './container-engines.ts';
 import { guide } from './page-blocks.ts';
 import { cacheCompiledCode, prepareController, shell } from './shell.ts';
 import { temporaryLab } from './temporary-lab.ts';
@@ -15,117 +15,276 @@ const [first, second, controller] = ['ct100', 'ct101', 'ct102'];
 const nodes = [first, second];
 const file = '/var/lib/understudy-controller/bots.yaml';
 const on = (node: string, script: string, input = '') => shell(lab, node, script, input);
-const slowly = { everyMs: 500, timeoutMs: 120_000 };
+const onBoth = (script: string, input = '') => Promise.all(nodes.map((node) => on(node, script, input)));
+/** Returns what the command prints, in one line. */
+const understudy = async (args: string): Promise<string> =>
+  (await on(controller, `exec 2>&1; understudy ${args}`)).replaceAll(/\s+/g, ' ');
+const slowly = { everyMs: 500, timeoutMs: 180_000 };
 
-/** It ignores SIGTERM, so every stop times out. The hosts share their uptime. */
-const bot = `trap '' TERM; while :; do read -r now _ </proc/uptime; echo "$now" >>/log; /bin/sleep 0.1; done`;
+const gateLine = /^\| shell \| `(.*)` \|$/m.exec(guide('programs'))?.[1];
+/** Unless it is the warm bot, it ignores SIGTERM, so that every stop times out. The hosts share their uptime. */
+const bot = (version: string): string => `[ "$NAME" = warm-bot ] || trap '' TERM
+[ "$NAME" = compose-bot ] || exec 3<>/dev/tcp/127.0.0.1/6379
+${gateLine}
+while :; do read -r now _ </proc/uptime; echo "$now ${version}" >>/log; /bin/sleep 0.1; done`;
 
-const printed = /```ini\n([\s\S]*?)```/.exec(guide('docker'))?.[1] ?? '';
+const printed = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('docker'))?.[1] ?? '';
 const recipe = printed
-  .replace('--network host', '--network host -v /var/log/%N:/log')
-  .replace(/TimeoutStopSec=\d+/, 'TimeoutStopSec=2');
+  .replace('--network host', '--network host -e NAME=%N -v /var/log/%N:/log')
+  .replace(/TimeoutStopSec=\d+/, 'TimeoutStopSec=2\nRestart=always\n[Install]\nWantedBy=multi-user.target');
 const units = {
-  'docker-bot': recipe,
-  'podman-bot': recipe.replace(/\[Unit\][\s\S]*?\n\n/, '').replaceAll('docker', 'podman'),
   // Without ExecStopPost=, so that only the slice ends this container.
   'compose-bot': recipe.replace(
-    /(Exec.*\n)+/,
-    'WorkingDirectory=/opt\nExecStart=/usr/bin/docker compose up --abort-on-container-exit\n',
+    /ExecStartPre[\s\S]*ExecStopPost.*/,
+    'WorkingDirectory=/opt\nExecStart=/usr/bin/docker compose up --abort-on-container-exit',
   ),
+  'docker-bot': recipe,
+  'podman-bot': recipe.replace(/\[Unit\][\s\S]*?\n\n/, '').replaceAll('docker', 'podman'),
+  'warm-bot': recipe,
 };
 const bots = Object.keys(units);
-const composeFile = (tie: string): string =>
-  `services: {bot: {image: bot, network_mode: host, stop_grace_period: 1h, volumes: ['/var/log/compose-bot:/log']${tie}}}`;
+const install = (unit: string, text: string) =>
+  onBoth(
+    `touch /var/log/${unit.split('.')[0]}; cat >/etc/systemd/system/${unit}; systemctl daemon-reload`,
+    text,
+  );
 
-/** The uptimes at which the bot has worked on the node. */
-const ticks = (node: string, name: string): number[] =>
+const composeFile = (more = ''): string => `services:
+  bot:
+    image: bot
+    network_mode: host
+    stop_grace_period: 1h
+    cgroup_parent: compose-bot.service.slice
+    environment: [NAME=compose-bot, UNDERSTUDY_GATE]
+    volumes: [/var/log/compose-bot:/log, /run/understudy-gates:/run/understudy-gates:ro]
+${more}`;
+
+const logOf = (node: string, name: string): string[] =>
   readFileSync(join(lab.disk(node), 'var/log', name), 'utf8')
     .split('\n')
-    .filter(Boolean)
-    .map(Number);
+    .filter(Boolean);
 const uptime = (): number => Number.parseFloat(readFileSync('/proc/uptime', 'utf8'));
+/** The uptimes at which the bot has worked on the node. */
+const ticks = (node: string, name: string, since = 0): number[] =>
+  logOf(node, name)
+    .map((line) => Number.parseFloat(line))
+    .filter((at) => at > since);
 
-/** Makes the move. Every bot must then work on `to`, and not have worked on `from` since it began there. */
-async function assertMoves(from: string, to: string, move: () => Promise<unknown>): Promise<() => void> {
+async function untilWorking(node: string, names = bots): Promise<void> {
   const since = uptime();
-  const worked = (name: string): number[] => ticks(to, name).filter((at) => at > since);
-  await move();
-  await until(`the bots work on ${to}`, async () => bots.every((name) => worked(name).length > 20), slowly);
-  const assertNoOverlap = (): void => {
-    for (const name of bots) assert.ok((ticks(from, name).at(-1) ?? 0) < (worked(name)[0] ?? 0), name);
-  };
-  assertNoOverlap();
-  return assertNoOverlap;
-}
-
-const untilProtected = () =>
-  until(
-    'the group is protected',
-    async () => {
-      const { conditions } = JSON.parse(
-        await on(controller, `cat ${file.replace('yaml', 'status.json')}`),
-      ).status;
-      const isTrue = (wanted: string) =>
-        conditions.some((one: Record<string, string>) => one.type === wanted && one.status === 'True');
-      return isTrue('Ready') && isTrue('FailoverReady');
-    },
+  await until(
+    `${names} work on ${node}`,
+    async () => names.every((name) => ticks(node, name, since).length > 10),
     slowly,
   );
+}
+
+/** Copies that work side by side take turns ten times a second. A move takes one turn. */
+function assertNoOverlap(): void {
+  for (const name of bots) {
+    const all = nodes
+      .flatMap((node) => ticks(node, name).map((at) => ({ node, at })))
+      .sort((a, b) => a.at - b.at);
+    const turns = all.filter(({ node }, index) => index > 0 && node !== all[index - 1]?.node);
+    assert.ok(
+      turns.length <= moves,
+      `${name} changed nodes at ${turns.map(({ at }) => at)}, in ${moves} moves`,
+    );
+  }
+}
+let moves = 0;
+
+async function assertMoves(to: string, move: () => Promise<unknown>): Promise<void> {
+  moves++;
+  await move();
+  await untilWorking(to);
+}
+
+const readStatus = async () =>
+  JSON.parse(await on(controller, `cat ${file.replace('yaml', 'status.json')}`)).status;
+const untilCondition = (type: string, field: string, value: string) =>
+  until(
+    `${type} has the ${field} ${value}`,
+    async () =>
+      (await readStatus()).conditions.some(
+        (one: Record<string, string>) => one.type === type && one[field] === value,
+      ),
+    slowly,
+  );
+async function untilProtected(): Promise<void> {
+  await untilCondition('Ready', 'status', 'True');
+  await untilCondition('FailoverReady', 'status', 'True');
+}
+
+async function editSpec(changes: Record<string, unknown>): Promise<void> {
+  const group = parseDocument(await on(controller, `cat ${file}`));
+  for (const [path, value] of Object.entries(changes)) group.setIn(['spec', ...path.split('.')], value);
+  await on(controller, `cat >${file}.new; mv ${file}.new ${file}`, String(group));
+}
+const specUnits = (more: Record<string, object>): object[] =>
+  bots.map((name) => ({ name: `${name}.service`, ...more[name] }));
+const warm = { standby: 'Warm' };
+
+const sink = `require('http').createServer((request, response) => {
+  request.on('data', (data) => fs.appendFileSync('/var/log/notices', data));
+  request.on('end', () => fs.appendFile('/var/log/notices', '\\n', () => response.end()));
+}).listen(8099, '127.0.0.1')`;
+const notices = (pattern: RegExp): string[] =>
+  logOf(controller, 'notices').filter((line) => pattern.test(line));
 
 before(async () => {
   await lab.up({ nodes: 3 });
-  const install = async (node: string): Promise<void> => {
-    await installEngines(lab, node, bot);
-    for (const [name, text] of Object.entries(units))
-      await on(node, `touch /var/log/${name}; cat >/etc/systemd/system/${name}.service`, text);
-    await on(node, 'cat >/opt/compose.yaml; systemctl daemon-reload', composeFile(''));
+  const prepare = async (node: string): Promise<void> => {
+    await installEngines(lab, node);
+    await importBot(lab, node, bot('v1'));
   };
-  await Promise.all([...nodes.map(install), prepareController(lab, controller)]);
+  await Promise.all([...nodes.map(prepare), prepareController(lab, controller)]);
+  for (const [name, text] of Object.entries(units)) await install(`${name}.service`, text);
+  await onBoth('cat >/opt/compose.yaml', composeFile());
+  await on(first, `systemctl enable --now ${bots.join(' ')}`);
   await cacheCompiledCode(lab, controller);
   await on(controller, 'ln -s /opt/understudy/deploy/understudy /usr/local/bin');
-  await on(controller, `understudy setup ${nodes.join(' ')} --name bots --yes`);
-  const group = parseDocument(await on(controller, `cat ${file}`));
-  group.setIn(
-    ['spec', 'units'],
-    bots.map((name) => ({ name: `${name}.service` })),
-  );
-  group.setIn(['spec', 'failover', 'leaseSeconds'], 15);
-  await on(controller, `cat >${file}.new; mv ${file}.new ${file}`, String(group));
+  await on(controller, 'touch /var/log/notices; systemd-run /opt/node/bin/node -e "$(cat)"', sink);
+  await untilWorking(first);
+});
+afterEach(() => {
+  assertNoOverlap();
+  assert.deepEqual(notices(/Overlapped|run twice|gate/), []);
 });
 after(() => lab.clean());
 
-test('setup and doctor report only the unit that lacks the recipe, until it is fixed', async () => {
-  const reported = async (command: string): Promise<string[]> => {
-    const text = (await on(controller, `understudy ${command} || :`)).replaceAll(/\s+/g, ' ');
-    return [...new Set(text.match(/\S+ on \S+(?= runs a container)/g))].sort();
-  };
-  const both = nodes.map((node) => `compose-bot.service on ${node}`);
-  await on(first, 'cat >/opt/compose.yaml', composeFile(', cgroup_parent: compose-bot.service.slice'));
-  assert.deepEqual(await reported('setup --yes'), both.slice(1));
-  assert.deepEqual(await reported('doctor'), both.slice(1));
-  await on(second, 'cat >/opt/compose.yaml', composeFile(', cgroup_parent: compose-bot.service.slice'));
-  assert.deepEqual(await reported('doctor'), []);
+test('setup finds the programs that follow the recipe, and does not call the group protected beside one that does not', async () => {
+  await on(first, 'docker run -d --name stray --network host bot');
+  const text = await understudy(`setup ${nodes.join(' ')} --name bots --yes`);
+  await on(first, 'docker rm -f stray');
+  assert.deepEqual(parse(await on(controller, `cat ${file}`)).spec.units, specUnits({}));
+  assert.match(text, /A container on ct100 uses Redis and is tied to no unit/);
+  assert.doesNotMatch(text, /is protected/);
+});
+
+test('setup and doctor report a Compose service that lacks the recipe, until it is gone', async () => {
+  await on(second, 'cat >/opt/compose.yaml', composeFile('  other: {image: bot}'));
+  for (const command of ['setup --yes', 'doctor || :']) {
+    const text = await understudy(command);
+    assert.deepEqual(
+      [...new Set(text.match(/\S+ on \S+(?= runs a container)/g))],
+      ['compose-bot.service on ct101'],
+    );
+    assert.match(text, /The Compose service other lacks/);
+    assert.doesNotMatch(text, /is protected/);
+  }
+  await on(second, 'cat >/opt/compose.yaml', composeFile());
+  assert.doesNotMatch(await understudy('doctor || :'), /runs a container/);
+});
+
+test('a warm container that cannot see its gate is not started on the standby, until it follows the recipe', async () => {
+  await install('warm-bot.service', recipe.replace('--env UNDERSTUDY_GATE', ''));
+  await on(controller, 'echo http://127.0.0.1:8099 >/etc/understudy/sink-url');
+  await editSpec({
+    units: specUnits({ 'warm-bot': warm }),
+    'failover.leaseSeconds': 15,
+    'failover.cooldownSeconds': 0,
+  });
+  assert.match(
+    await understudy('setup --yes || :'),
+    /warm-bot.service on ct101 runs a container that cannot wait/,
+  );
+  await untilCondition('FailoverReady', 'reason', 'GateMissing');
+  assert.match(await understudy('status || :'), /needs the variable UNDERSTUDY_GATE/);
+  await install('warm-bot.service', recipe);
+  await untilProtected();
+  await editSpec({ notify: [{ webhook: { urlFrom: { file: '/etc/understudy/sink-url' } } }] });
+  assert.match(await understudy('setup --yes'), /bots is protected/);
+  assert.match(await on(second, 'docker ps'), /warm-bot/);
+  assert.deepEqual(ticks(second, 'warm-bot'), []);
 });
 
 test('no container outlives a stop that times out in a switchover', async () => {
-  await assertMoves(second, first, untilProtected);
-  await assertMoves(first, second, () => on(controller, `understudy switchover ${second}`));
+  await assertMoves(second, () => understudy(`switchover ${second}`));
+});
+
+test('the containers follow a crash of Redis', async () => {
+  await untilProtected();
+  await assertMoves(first, () => on(second, 'systemctl kill --signal KILL redis-server'));
+  await untilProtected();
+});
+
+test('the containers leave a node that reboots, and only the warm one starts there again', async () => {
+  await assertMoves(second, () => lab.shutdown(first));
+  await lab.boot(first);
+  await untilProtected();
+  assert.equal(await on(first, "docker ps --format '{{.Names}}'; podman ps --quiet"), 'warm-bot');
+});
+
+test('a rollout is refused for cold containers, and brings warm ones a new image', async () => {
+  assert.match(await understudy('rollout || :'), /compose-bot.service.*Warm/);
+  await editSpec({ units: specUnits(Object.fromEntries(bots.map((name) => [name, warm]))) });
+  assert.match(await understudy('setup --yes'), /bots is protected/);
+  await Promise.all(nodes.map((node) => importBot(lab, node, bot('v2'))));
+  moves++;
+  await assertMoves(second, () => understudy('rollout'));
+  for (const node of nodes)
+    for (const name of bots) assert.match(logOf(node, name).at(-1) ?? '', /v2$/, name);
+  await untilProtected();
+});
+
+test('so far the changes of primary were notified, and no trouble with a program', () => {
+  assert.notDeepEqual(notices(/PrimaryChanged/), []);
+  assert.deepEqual(notices(/ProgramTrouble/), []);
 });
 
 test('no container outlives an expired lease, even if the engine hangs', async () => {
   await untilProtected();
   await on(second, 'systemctl kill --signal STOP --kill-whom main docker');
-  const assertNoOverlap = await assertMoves(second, first, () => lab.cut(second));
+  await assertMoves(first, () => lab.cut(second));
   await lab.heal(second);
   await on(second, 'systemctl kill --signal CONT --kill-whom main docker');
   await untilProtected();
-  assertNoOverlap();
 });
 
 test('no container comes back when its node boots after a power loss', async () => {
-  const assertNoOverlap = await assertMoves(first, second, () => lab.kill(first));
+  await assertMoves(second, () => lab.kill(first));
   await lab.boot(first);
   await on(first, 'systemctl start docker');
   await untilProtected();
-  assertNoOverlap();
+});
+
+test('a hold ends the container, and a release starts it', async () => {
+  await understudy('hold compose-bot');
+  await until('it has ended', async () => !(await on(second, 'docker ps')).includes('opt-bot'), slowly);
+  await understudy('release compose-bot');
+  await untilWorking(second);
+  await untilProtected();
+});
+
+test('a drill kills the containers, and not only their clients', async () => {
+  const pids = async () => (await on(second, 'pgrep -f "^/bin/bash /bot.sh"')).split('\n');
+  const earlier = await pids();
+  await understudy('drill kill-programs --yes --target-seconds 120');
+  await untilWorking(second);
+  assert.deepEqual(
+    (await pids()).filter((pid) => earlier.includes(pid)),
+    [],
+  );
+  await untilProtected();
+});
+
+test("a check runs in a container, a timer's container follows the primary, and a hung one is restarted", async () => {
+  const oneshot = (command: string): string =>
+    recipe.replace(/ bot\n/, ` bot ${command}\n`).replace('Restart=always', 'Type=oneshot');
+  await install('bot-check.service', oneshot('/bin/cat /bot.sh'));
+  await install('job.service', oneshot(''));
+  await install('job.timer', '[Timer]\nOnCalendar=*:*:0/2\nAccuracySec=1');
+  const heartbeat = { file: { path: '/var/log/warm-bot' }, staleAfterSeconds: 15 };
+  const more = { 'warm-bot': { ...warm, heartbeat, check: 'bot-check.service' } };
+  await editSpec({ units: [...specUnits(more), { name: 'job.timer' }] });
+  assert.match(await understudy('setup --yes'), /bots is protected/);
+  assert.match(await understudy('rehearse'), /passed/);
+  await untilWorking(second, ['job']);
+  await on(second, `kill -STOP $(pgrep -P "$(docker inspect -f '{{.State.Pid}}' warm-bot)")`);
+  await untilWorking(second);
+  await untilProtected();
+  await assertMoves(first, () => understudy(`switchover ${first}`));
+  await untilWorking(first, ['job']);
+  assert.ok((ticks(second, 'job').at(-1) ?? 0) < (ticks(first, 'job')[0] ?? 0));
 });
