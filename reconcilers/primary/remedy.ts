@@ -11,9 +11,10 @@ import { redisLog } from '../facts/causes/redis-log.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { redisUnitOn } from '../facts/observation.ts';
-import { endedUnit } from '../facts/process-evidence.ts';
+import { endedUnit, processEvidence } from '../facts/process-evidence.ts';
 import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
+import { journalOf } from '../facts/replication/node-journal.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import type { Advice } from '../reasons.ts';
 
@@ -128,15 +129,31 @@ const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
  * then copy.
  */
 function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
-  if (primary.lastSeen?.aofBytes !== undefined) return false;
+  if (primary.lastSeen?.aofBytes !== undefined || hasSavedForWatchdog(primary)) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
   // A replica behind the resync guard is safe. An unreachable one that was in sync is at risk: it may still
   // be running.
-  return others.some(({ data, follows, redis, off, recorded }) => {
+  return others.some((node) => {
+    const { data, follows, recorded } = node;
     if (hasGuard && isGuarded({ data })) return false;
     if (data !== undefined) return data.keys > 0 && follows === primary.name;
-    return redis.state !== 'refused' && off === undefined && recorded?.inSync === true;
+    return recorded?.inSync === true && !isKnownDown(node);
   });
+}
+
+/** The watchdog stops Redis with SIGTERM, so one that has exited cleanly has a complete snapshot. */
+function hasSavedForWatchdog(node: NodeFacts): boolean {
+  if (!isStoppedByWatchdog(node) || processEvidence(node.host) !== 'stoppedCleanly') return false;
+  const last = journalOf(node.host)?.at(-1);
+  return node.memory.isPersistent ?? (last?.event === 'stop' && last.isClean);
+}
+
+/** A machine that has shut down closes no port, so its host's last report counts too. */
+function isKnownDown({ redis, host, off, memory }: NodeFacts): boolean {
+  if (redis.state === 'refused' || off !== undefined) return true;
+  const { redisProcess, hostHeardAt = 0, redisHeardAt = 0 } = memory;
+  const says = redis.state === 'silent' && hostHeardAt >= redisHeardAt ? redisProcess?.says : undefined;
+  return says === 'crashed' || says === 'stoppedCleanly' || (says === 'stopping' && host.state === 'silent');
 }
 
 /**

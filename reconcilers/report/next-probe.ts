@@ -1,3 +1,4 @@
+import { backoffMs } from '../backoff.ts';
 import { dropsConnections } from '../facts/clients/open-port.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Memory } from '../facts/memory.ts';
@@ -79,10 +80,13 @@ function waitsAt({ status }: GroupFacts, node: NodeFacts): Wait[] {
   if (redis.state === 'loading' || (replica !== undefined && replica.link !== 'up'))
     waits.push({ name: `${name} loads from ${follows}`, firstMs: 100 });
   const mayBeDown = redis.state === 'refused' || dropsConnections(redis);
-  const since = Math.max(memory.redisDownSince ?? 0, memory.redisStarts?.at ?? 0);
+  const { redisDownSince = 0, redisStarts } = memory;
+  const since = Math.max(redisDownSince, redisStarts?.at ?? 0);
+  // Each start renews the wait, so starts that keep failing must renew it with a longer delay.
+  const starts = since > redisDownSince ? (redisStarts?.count ?? 1) : 1;
   // Probe often: a crashed primary restarts as a primary, and the writes that it accepts until its demotion
   // are lost.
   if (mayBeDown && memory.lastSeen !== undefined && name !== status.currentPrimary)
-    waits.push({ name: `${name} is down`, firstMs: 20, since });
+    waits.push({ name: `${name} is down`, firstMs: backoffMs(starts, 20, usualMs), since });
   return waits;
 }

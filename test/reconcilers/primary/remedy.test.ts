@@ -26,6 +26,16 @@ const started = (seconds: number, count: number) => ({
   memory: { ...withFile.memory, redisStarts: { count, at: now - seconds * 1000 } },
 });
 const neverInSync = { ...unreachableFor(5), recorded: { inSync: false } };
+const lastReported = (says: 'stopping' | 'crashed' | 'processThere', host = unreachableFor(5).host) => ({
+  redis: { state: 'silent' } as const,
+  ...(host && { host }),
+  memory: { redisHeardAt: now - 6_000, hostHeardAt: now - 5_000, redisProcess: { says, since: now - 5_000 } },
+});
+const byWatchdog = (isPersistent: boolean, unit: Partial<UnitView> = {}) => ({
+  ...crashed,
+  host: { ...stopped(unit).host, redisStoppedByWatchdog: true },
+  memory: { lastSeen, isPersistent },
+});
 
 /** ct100 is down, and nobody can take over: whose Redis is started. */
 const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = [
@@ -53,6 +63,36 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
   [
     'ct100 came back as a replica of ct101, and would copy its older data',
     { nodes: { ct100: { redis: replicaOf('ct101', { link: 'down' }) }, ct101: withFile } },
+    undefined,
+  ],
+  [
+    'ct100 crashed after the machine of ct101, last in sync, had shut down',
+    { nodes: { ct100: withoutFile, ct101: lastReported('stopping') } },
+    'ct100',
+  ],
+  [
+    'ct100 crashed, and only its host shows that ct101 did too',
+    { nodes: { ct100: withoutFile, ct101: lastReported('crashed', crashed.host) } },
+    'ct100',
+  ],
+  [
+    'ct100 crashed, and ct101 was still running at its last report',
+    { nodes: { ct100: withoutFile, ct101: lastReported('processThere') } },
+    undefined,
+  ],
+  [
+    'ct100 saved its data when its watchdog stopped it, and ct101 is out of sight',
+    { nodes: { ct100: byWatchdog(true), ct101: unreachableFor(5) } },
+    'ct100',
+  ],
+  [
+    'its watchdog stopped ct100, which saves nothing, and ct101 is out of sight',
+    { nodes: { ct100: byWatchdog(false), ct101: unreachableFor(5) } },
+    undefined,
+  ],
+  [
+    'its watchdog had to kill ct100, and ct101 is out of sight',
+    { nodes: { ct100: byWatchdog(true, { state: 'failed', result: 'signal' }), ct101: unreachableFor(5) } },
     undefined,
   ],
   ['both crashed', { nodes: { ct100: withoutFile, ct101: crashed } }, 'ct100'],

@@ -98,6 +98,15 @@ for (const [what, pass] of Object.entries(lastingWaits))
     assert.deepEqual(delays.slice(1), [200, 950, undefined, undefined]);
   });
 
+test('starts of a former primary that keep failing do not keep the probes frequent', () => {
+  const down = formerPrimary(60);
+  const delayAfter = (count: number) => {
+    const memory = { ...down.memory, redisStarts: { count, at: now } };
+    return delaysAt([0], { nodes: { ct101: { ...down, memory } } })[0];
+  };
+  assert.deepEqual([1, 2, 7, 5_000].map(delayAfter), [20, 40, 1_000, 1_000]);
+});
+
 test('a countdown is met exactly, however long it has run', () => {
   const passes = [60_000, 30_000, 3].map((retryInMs) => ({ plan: { retryInMs } }));
   assert.deepEqual(delaysAt([0, 30_000, 59_997], ...passes), [60_000, 30_000, 3]);
