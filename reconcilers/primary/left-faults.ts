@@ -33,7 +33,7 @@ export function withLeftFaults(group: GroupFacts): Status {
   if (earlier.length + fresh.length === 0) return group.status;
   const leftFaults = [...earlier, ...fresh].flatMap((fault) => {
     const node = group.nodes.find(({ name }) => name === fault.node);
-    if (node === undefined || wasTriedSince(group, fault)) return [];
+    if (node === undefined || wasTriedSince(group, node, fault)) return [];
     if (fault.unit === undefined) return mayStillRefuseWrites(group, node) ? fault : [];
     if (isShownByProbe(group, node, fault, fault.unit)) return { ...fault, isShown: true };
     return isProgramFixed(group, node, fault, fault.unit) ? [] : fault;
@@ -68,10 +68,13 @@ function faultsOfFailedTrial(group: GroupFacts): LeftFault[] {
     .map(({ name }) => ({ node: attempt.to, unit: name, time: attempt.time }));
 }
 
-/** True if an operator has since moved the primary to the node, and the switchover was not reverted. */
-function wasTriedSince({ status: { lastTransition: last }, wall }: GroupFacts, fault: LeftFault): boolean {
+/** True if an operator has since moved the primary to the node, and the program has not failed again. */
+function wasTriedSince({ status, wall }: GroupFacts, { memory }: NodeFacts, fault: LeftFault): boolean {
+  const last = status.lastTransition;
   if (last?.to !== fault.node || switchoverCause(last.cause).origin !== 'operator') return false;
-  return instantOf(wall, last.startTime) > instantOf(wall, fault.time);
+  // A trial excuses a program that was failing on the other node too, so its end proves nothing.
+  const { failedAt = 0 } = memory.unitRuns?.[fault.unit ?? ''] ?? {};
+  return instantOf(wall, last.startTime) > Math.max(instantOf(wall, fault.time), failedAt);
 }
 
 /** A save that succeeds is no proof: it may fit into a disk that the next writes fill again. */

@@ -1,5 +1,7 @@
+import { leftFaultsOn } from '../../../reconcilers/facts/internal.ts';
 import { answersClients } from '../../support/node/held-address.ts';
 import type { Stage } from '../../support/node/stage.ts';
+import { awaitsProofOfProgram } from '../../support/world/moved-back.ts';
 import type { SimStore } from './sim-store.ts';
 
 export function conditionOf({ status }: SimStore, type: string) {
@@ -16,6 +18,7 @@ const wantsFailback = ({ spec, status }: SimStore): boolean =>
 /** The controller waits for the time when it may move the primary back by itself. Where that failed it waits for a person. */
 export function movesBack(store: SimStore): boolean {
   const { spec, status } = store;
+  if (leftFaultsOn(store, spec.primary).some(({ unit }) => unit !== undefined)) return false;
   return wantsFailback(store) && !(status.failedAttempt?.to === spec.primary && isAbandoned(status));
 }
 
@@ -27,7 +30,9 @@ export function waitsAfterRollback(store: SimStore): boolean {
 
 /** Without a fence and without a lease a group is never ready for every failover, and says so. */
 const mayLast = (reason: string | undefined, status: SimStore['status']): boolean =>
-  reason === 'FencingMissing' || (reason === 'UnitsNotRunning' && isAbandoned(status));
+  reason === 'FencingMissing' ||
+  (reason === 'UnitsNotRunning' && isAbandoned(status)) ||
+  awaitsProofOfProgram(status);
 
 /** An isolated primary must refuse writes if it can be replaced: it has a watchdog or a fence, or no proof is needed. */
 function isReplaceable(
