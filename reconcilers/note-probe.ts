@@ -24,6 +24,7 @@ import { rehearsalAfter } from './facts/programs/rehearsal.ts';
 import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { failuresAfter, untriedAfter } from './facts/programs/unit-failures.ts';
 import { runAfter, runWhileKeptDown } from './facts/programs/unit-run.ts';
+import { lastCopyNow } from './facts/replication/kept-copies.ts';
 import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterProbe } from './facts/replication/preserving.ts';
 import { withProbedLedger } from './facts/replication/probed-ledger.ts';
@@ -140,6 +141,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     demotedFor: node.primary === undefined ? before.demotedFor : undefined,
     lastUsers: data?.users === undefined ? before.lastUsers : { users: data.users, version: data.version },
     preserving: preservingAfterProbe(before.preserving, node, now),
+    preserved: lastCopyNow(node, begunAt),
     unwritable: unwritableNow(node),
     closed: closedNow(before.closed, node, now),
     hostUnreachableSince: isHostHeard ? undefined : (before.hostUnreachableSince ?? now),

@@ -43,6 +43,15 @@ function copiesOnHost(
   return own === undefined ? [] : [{ ...own, node: name, epoch }];
 }
 
+/**
+ * Forgets the last snapshot once its host's index lacks it. Otherwise it would count again whenever that host
+ * is unreachable. `probedAt` (ms) is when this probe began.
+ */
+export function lastCopyNow({ host, memory: { preserved } }: NodeFacts, probedAt: number): typeof preserved {
+  const index = host.state === 'answers' && probedAt > (preserved?.at ?? 0) ? host.copies : undefined;
+  return index === undefined || index.some(({ path }) => path === preserved?.path) ? preserved : undefined;
+}
+
 const copiesOnController = ({ name, pulled }: NodeFacts, wall: Wall): KeptCopy[] =>
   (pulled?.copies ?? []).map((copy) => ({ ...copy, at: madeAt(copy, wall), node: name }));
 
