@@ -81,10 +81,15 @@ export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefin
   // lacked it.
   const isClockWrong = beatAt > movedAt + jitterMs || beatAt < (writtenAfter ?? beatAt) - jitterMs;
   if (isClockWrong) return writtenAfter;
-  if (view?.beatAt === undefined) return beatAt - jitterMs;
+  return (view && earliestBeatIn(view)) ?? beatAt - jitterMs;
+}
+
+/** The earliest time (ms) that the heartbeat in one reading can be from. It is new if that is after a start. */
+export function earliestBeatIn({ beatAt, readAt, tookMs = 0 }: HeartbeatView): number | undefined {
+  if (beatAt === undefined) return undefined;
   // An age of whole seconds suggests that the source rounds, so the heartbeat may be up to a second older.
-  const isWholeSeconds = (view.readAt - view.beatAt) % 1000 === 0;
-  return Math.min(view.beatAt, view.readAt) - (view.tookMs ?? 0) - (isWholeSeconds ? jitterMs : 0);
+  const isWholeSeconds = (readAt - beatAt) % 1000 === 0;
+  return Math.min(beatAt, readAt) - tookMs - (isWholeSeconds ? jitterMs : 0);
 }
 
 interface Context {

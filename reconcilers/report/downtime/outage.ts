@@ -9,6 +9,7 @@ import type { NodeFacts } from '../../facts/group-facts.ts';
 import { withInternal } from '../../facts/internal.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
+import { openOutage } from '../../facts/situation.ts';
 import { instantOf, pastInstantOf, restamp, stamp, type Wall } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { branchedOff } from '../../primary/stale-primary.ts';
@@ -161,7 +162,7 @@ function advanceOutage(pass: Pass): Outage | undefined {
   const { before, verdict, now, wall } = pass;
   // Read from memory, because `pass.progress` is undefined once the change of primary has completed.
   const { progress } = pass.memory;
-  const open = before.outage?.endTime === undefined ? restamped(before.outage, wall) : undefined;
+  const open = restamped(openOutage(before), wall);
   const primary = nodeOf(pass, verdict.current ?? '');
   if (!verdict.settled && hasManualPrimary(pass))
     return open !== undefined && lacksWrites(open)

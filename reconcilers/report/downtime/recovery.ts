@@ -5,7 +5,7 @@
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { unitsOn } from '../../facts/observation.ts';
-import { isUnreadable, lastBeatAt } from '../../facts/programs/heartbeat.ts';
+import { isUnreadable, lastBeatAt, sharedSource } from '../../facts/programs/heartbeat.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
@@ -154,8 +154,8 @@ function newBeatOf(recovery: Recovery, program: Program, atLeast = false): numbe
   const earliest = Math.max(beganAt, resumedAt - slackMs, start <= at ? Math.min(start, sentAt) : start);
   // A slow reading leaves in doubt whether the beat came before the start. But the stopped process wrote no
   // file and served no page on another node.
-  const { file, http } = program.heartbeat ?? {};
-  const doubtMs = outage.node !== primary.name && (file ?? http) !== undefined ? (view?.tookMs ?? 0) : 0;
+  const isOnNode = program.heartbeat && sharedSource(program.name, program.heartbeat) === program.name;
+  const doubtMs = outage.node !== primary.name && isOnNode ? (view?.tookMs ?? 0) : 0;
   if (beat === undefined || beat + doubtMs <= earliest) return undefined;
   return atLeast ? Math.min(beat, known?.writtenAfter ?? earliest) : beat;
 }

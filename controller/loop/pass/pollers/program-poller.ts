@@ -2,7 +2,7 @@ import type { FailoverGroup, FailoverGroupSpec, UnitSpec } from '../../../../crd
 import type { Status } from '../../../../crd/status.ts';
 import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
-import { sourceHash } from '../../../../reconcilers/facts/programs/heartbeat.ts';
+import { earliestBeatIn, sourceHash } from '../../../../reconcilers/facts/programs/heartbeat.ts';
 import { hasTrackedCode } from '../../../../reconcilers/facts/programs/loaded-code.ts';
 import { isCrashLoop } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { openOutage } from '../../../../reconcilers/facts/situation.ts';
@@ -146,8 +146,8 @@ export class HeartbeatPoller {
   ): Promise<undefined> {
     for (let count = 1; !poll.signal.aborted; count += 1) {
       poll.result = await this.#ask(poll.result?.first, group, unit, node);
-      const { beatAt = 0, tookMs = 0 } = poll.result.view;
-      if (beatAt - tookMs > since || poll.result.isSlow || count === pollsInRow) return;
+      const isNew = (earliestBeatIn(poll.result.view) ?? 0) > since;
+      if (isNew || poll.result.isSlow || count === pollsInRow) return;
       await this.#clock.sleep(outagePollMs);
     }
   }
