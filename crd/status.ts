@@ -118,10 +118,7 @@ const transitionRecordSchema = z.strictObject({
     .optional()
     .describe('Subscribers that lost their connection in a planned change, and may have missed messages'),
   preservedBytes: bytes.optional().describe('Size of the preserved snapshot'),
-  preserved: z
-    .string()
-    .optional()
-    .describe('Preserved snapshot of the data that only the old primary had, as node:path'),
+  preserved: z.string().optional().describe('Preserved snapshot of the old primary, as node:path'),
 });
 
 const leaseClosingSchema = z

@@ -151,6 +151,13 @@ export const internalSchema = z
     incident: z
       .strictObject({
         atLeast: flag('The controller did not see all of it'),
+        cause: z
+          .strictObject({
+            reason: z.string().describe('Its cause'),
+            node: z.string().optional().describe('The primary at its start'),
+          })
+          .optional()
+          .describe('The outage with which it began'),
         faults: listOf('A fault', {
           id: z.string().describe('Its subject and node'),
           title: z.string().describe('Its title'),

@@ -72,8 +72,15 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   if (hasNothingToRestore(snapshot))
     return say`The newest snapshot of ${node} has nothing to restore, so you need not do anything. ${whereText} If you want its disk space back, run: ${dismiss}`;
   const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
+  if (comparison?.result === 'KeysDiffer' && comparison.missingKeys === 0 && !isLargerDataSet(snapshot)) {
+    const fact = `${node} had other values than the primary, which may be older or newer.`;
+    return say`${fact} ${whereText} ${diff}\nTo delete the snapshot, run: ${dismiss}`;
+  }
+  const fact = holdsLostWrites(snapshot)
+    ? `${node} had data that the primary may lack.`
+    : `The data of ${node} was preserved as a precaution: no write is known to be lost.`;
   if (!isLargerDataSet(snapshot))
-    return say`${node} had data that the primary may lack. ${whereText} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
+    return say`${fact} ${whereText} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
   const [own, present] = [plural(comparison?.keys ?? 0, 'key'), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined

@@ -81,14 +81,14 @@ function adviceIfUndone(
   const at = stampSecond(group.wall, group.now);
   const switchover = understudy(group, 'switchover', node);
   if (kind === 'stop' && nodeActions.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
-    return say`${name} was stopped manually on ${node}, or exited cleanly, and the controller started it again at ${at}. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
+    return say`${name} was stopped manually on ${node}, or exited cleanly, at ${at}. The controller restarts a stopped program. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
   if (kind === 'start' && nodeActions.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
-    return say`${name} was started on the standby ${node}, and the controller stopped it at ${at}. To move the programs there, run: ${switchover}`;
+    return say`${name} was started on the standby ${node} at ${at}. The controller stops programs on a standby. To move the programs there, run: ${switchover}`;
   // A transient setting is ignored: the watchdog also changes it, so a difference proves no manual change.
   const resetsSetting = (one: Effect) =>
     one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
   if (kind === 'set' && nodeActions.some(resetsSetting)) {
-    const fact = `${name} was changed manually on ${node}, and the controller reset it at ${at}.`;
+    const fact = `${name} was changed manually on ${node} at ${at}. The controller resets this setting.`;
     return Object.hasOwn(group.spec.redis.config, name)
       ? say`${fact} To change it, edit spec.redis.config.${name}.`
       : say`${fact} Failover depends on this setting. To change it temporarily, first run: ${understudy(group, 'pause')}`;

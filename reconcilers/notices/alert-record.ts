@@ -13,7 +13,6 @@ import { openOutage } from '../facts/situation.ts';
 import { type Clocks, instantOf, stamp, type Wall } from '../facts/time/wall-clock.ts';
 import { criticalGraceMs, findingId, isLatent, underCauses, wholeGroup } from '../findings/reported.ts';
 import { hasMoved, Reason, traitsOf } from '../reasons.ts';
-import { formatSeconds } from '../report/quantities.ts';
 import {
   type AlertFindings,
   alertsIn,
@@ -331,7 +330,7 @@ function resolvingStep(
   const { status, recipients, now, wall, incident } = context;
   const { findings = [] } = status;
   const { wellSince = stamp(wall, now), ...entry } = known;
-  const { subject, told = [], since } = entry;
+  const { subject, told = [] } = entry;
   const [topic] = topicsWith(subject);
   // A change of primary suspends the checks that have no condition.
   const isSuspended = status.transition !== undefined && topicsWith(subject).every((own) => !own.condition);
@@ -350,9 +349,7 @@ function resolvingStep(
   const others = (status.notices?.troubles ?? []).filter(
     (one) => one.subject !== subject && !isResolved(one),
   );
-  const next = otherProblems(findings, context) ?? allClear(status, others) ?? '';
-  const text =
-    `The trouble lasted ${formatSeconds((instantOf(wall, wellSince) - instantOf(wall, since)) / 1000)}. ${next}`.trimEnd();
+  const text = otherProblems(findings, context) ?? allClear(status, others) ?? `${title}.`;
   const to = told.filter((name) => recipients.some((one) => one.name === name));
   return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }

@@ -4,7 +4,7 @@ import { isTrue } from '../facts/condition-of.ts';
 import { hasNothingToRestore } from '../facts/replication/snapshot-comparisons.ts';
 import { instantOf, restamp, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason } from '../reasons.ts';
-import { causeText, describeChange, downtimeFigure, lossTexts, sentences } from '../report/change-lines.ts';
+import { causeText, describeChange, lossTexts, sentences } from '../report/change-lines.ts';
 import { formatTime } from '../report/quantities.ts';
 import { isWatchdogStop } from '../transition/history.ts';
 import { allClear, type Context, orderOf, otherProblems } from './alert-record.ts';
@@ -60,7 +60,7 @@ export function summaryOf(
   // A long text is truncated, so a list comes last.
   const lines =
     events.length > 1
-      ? [`${durationText(incident, context)}.`, ...next, ...listOf(events, incident, context)]
+      ? [`${startText(incident, context)}.`, ...next, ...listOf(events, incident, context)]
       : [
           overviewOf(incident, context, changes),
           only?.downtime || 'No downtime was seen.',
@@ -76,28 +76,19 @@ export function summaryOf(
 
 const isOverlap = ({ reason }: { readonly reason: string }): boolean => reason === Reason.ProgramsOverlapped;
 
-function durationText({ since, wellSince = since, atLeast }: Incident, { wall }: Context): string {
-  const length = downtimeFigure(
-    { atLeast },
-    Math.max(0, instantOf(wall, wellSince) - instantOf(wall, since)) / 1000,
-  );
-  return `The incident lasted ${length}. It began ${atLeast ? 'no later than' : 'at'} ${formatTime(restamp(wall, since))}`;
+/** Only an outage has a measured start. An incident's length is not given, since it would read as downtime. */
+function startText({ since, cause, atLeast }: Incident, { wall }: Context): string {
+  const when = cause === undefined || atLeast ? 'no later than' : 'at';
+  return `The incident began ${when} ${formatTime(restamp(wall, since))}`;
 }
 
-/** A fault that begins an incident is detected within this time (ms). */
-const detectionMs = 5_000;
-
 function overviewOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
-  const { since, happened } = incident;
-  const { outage } = context.status;
-  // The start of a lower bound can be moved past the old primary's last lease. Its detection stays.
-  const noticedMs = orderOf(context.wall, outage?.detectionTime) - orderOf(context.wall, since);
-  const isFirstFault = outage?.startTime === since || (outage?.atLeast && Math.abs(noticedMs) <= detectionMs);
+  const { cause, happened } = incident;
   // If a change of primary had the same cause as the outage, its title in `happened` already names that
   // cause.
-  const isCauseNamed = happened.length > 0 && changes.some(({ cause }) => cause === outage?.cause);
-  const why = isFirstFault && !isCauseNamed ? `, because ${causeText(outage.cause, outage.node)}` : '';
-  return `${[`${durationText(incident, context)}${why}`, ...happened].join('. ')}.`;
+  const isCauseNamed = happened.length > 0 && changes.some((change) => change.cause === cause?.reason);
+  const why = cause === undefined || isCauseNamed ? '' : `, because ${causeText(cause.reason, cause.node)}`;
+  return `${[`${startText(incident, context)}${why}`, ...happened].join('. ')}.`;
 }
 
 /** A change of primary, or an outage without one, as text. */

@@ -4,6 +4,7 @@
  */
 
 import type { Incident } from '../../crd/status/notice-status.ts';
+import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { isPending } from '../facts/replication/snapshot-comparisons.ts';
 import { openOutage } from '../facts/situation.ts';
@@ -115,6 +116,8 @@ function canClose({ wellSince }: Incident, { status, now, wall }: Context): bool
   );
 }
 
+const causeOf = ({ cause: reason, node }: Outage): Incident['cause'] => ({ reason, ...(node && { node }) });
+
 /** Opens an incident, dated from the outage or change that led to its first notification. */
 function newIncident({ status, now, wall }: Context, since = stamp(wall, now)): Incident {
   const [outage, last] = [openOutage(status), status.lastTransition];
@@ -125,6 +128,7 @@ function newIncident({ status, now, wall }: Context, since = stamp(wall, now)): 
   ];
   return {
     since: starts.sort((one, other) => orderOf(wall, one) - orderOf(wall, other))[0] ?? since,
+    ...(outage && { cause: causeOf(outage) }),
     lastTime: since,
     happened: [],
     outages: [],
@@ -201,8 +205,11 @@ function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }
       ? [{ startTime, cause: causeText(cause, node), downtime: sentences(outageDowntime(status)) }]
       : [];
   const outages = [...earlier, ...endedOutages].slice(-maxListed);
+  // The first outage may have ended already, and a host that answers late may correct its cause.
+  const isFirst = endedOutages.length > 0 && orderOf(wall, startTime) <= orderOf(wall, incident.since);
   return {
     ...incident,
+    ...(isFirst && status.outage && { cause: causeOf(status.outage) }),
     ...(atLeast &&
       endedOutages.length > 0 && {
         atLeast,

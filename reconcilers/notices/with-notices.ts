@@ -47,10 +47,11 @@ export function withNotices(
     outbox: queue.slice(-maxOutboxLength),
     failing: withDropped(known.failing ?? [], queue.slice(0, -maxOutboxLength)),
     troubles: [...troubles],
-    incident: incident && withFields(incident, { atLeast: undefined, faults: undefined }),
+    incident: incident && withFields(incident, { atLeast: undefined, cause: undefined, faults: undefined }),
   });
-  const { atLeast, faults } = incident ?? {};
-  const details = atLeast || faults ? withFields<Partial<Incident>>({}, { atLeast, faults }) : undefined;
+  const { atLeast, cause, faults } = incident ?? {};
+  const details =
+    atLeast || cause || faults ? withFields<Partial<Incident>>({}, { atLeast, cause, faults }) : undefined;
   return withInternal({ ...rest, notices }, { reminders, incident: details });
 }
 

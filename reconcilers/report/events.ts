@@ -236,8 +236,9 @@ function newFindings(before: Status, after: Status, { firstSeen }: EventContext)
 const reasonList = (findings: readonly ReportedFinding[]): string =>
   [...new Set(findings.map(({ reason }) => reason))].join(', ');
 
+/** Leaves out the findings whose end will not be reported. */
 function openFaultsText(findings: readonly ReportedFinding[]): string {
-  const faults = findings.filter(({ reason, severity }) => severity !== 'info' || hasMoved(reason));
+  const faults = findings.filter((one) => canEnd(one) && (one.severity !== 'info' || hasMoved(one.reason)));
   return faults.length === 0 ? '' : ` Still open: ${reasonList(faults)}.`;
 }
 
@@ -263,6 +264,7 @@ function endedFindings(before: Status, after: Status): GroupEvent[] {
     return {
       ...observed('info', Reason.FindingEnded, `Ended: ${reasonList(findings)}.${openFaults}`),
       ...subjectField(subject),
+      ended: findings.map(({ reason }) => reason),
     };
   });
 }

@@ -264,7 +264,7 @@ function recountNotice(known: TransitionRecord, last: TransitionRecord): News | 
   if (last.lostBytes === undefined || (last.lostBytesExact === false && !isFirstLoss)) {
     // Still not exact. That is only worth a message when there is a snapshot to inspect.
     if (last.preserved === undefined || last.preserved === known.preserved) return undefined;
-    const title = `The data that only ${from} had is kept`;
+    const title = `A snapshot of ${from} is kept`;
     return { ...common, severity: 'info', title, text: sentences(texts), part: 'aftermath' };
   }
   const isLost = last.lostBytes > 0;
@@ -293,11 +293,10 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
       return known.has(place) ? [] : [{ event: done('info', Reason.DataPreserved, text) }];
     }
     const found = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-    const what = hasNothingToRestore(snapshot) ? `The data of ${node}` : `Data that only ${node} had`;
     const event = done(
       'info',
       Reason.DataPreserved,
-      `${what} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
+      `The data of ${node} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
     );
     if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
     // Skip an old snapshot that is listed again only because its host now has fewer.
@@ -316,9 +315,8 @@ function snapshotNotice(snapshot: PreservedSnapshot, found: string, { history }:
   if (record === undefined) return undefined;
   const text = `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`;
   const severity = holdsLostWrites(snapshot) ? 'warning' : 'info';
-  const title = hasNothingToRestore(snapshot)
-    ? `A snapshot of ${node} is kept, but has nothing to restore`
-    : `The data that only ${node} had is kept`;
+  const caveat = hasNothingToRestore(snapshot) ? ', but has nothing to restore' : '';
+  const title = `A snapshot of ${node} is kept${caveat}`;
   return {
     kind: 'PrimaryChanged',
     subject: `epoch-${record.epoch}`,

@@ -4852,7 +4852,7 @@ spec:
                       format: int64
                       minimum: 0
                     preserved:
-                      description: Preserved snapshot of the data that only the old primary had, as node:path
+                      description: Preserved snapshot of the old primary, as node:path
                       type: string
                 history:
                   description: The last 20 changes, newest first
@@ -5098,7 +5098,7 @@ spec:
                         format: int64
                         minimum: 0
                       preserved:
-                        description: Preserved snapshot of the data that only the old primary had, as node:path
+                        description: Preserved snapshot of the old primary, as node:path
                         type: string
                 events:
                   description: What was observed, decided and done, oldest first. Bounded in count and size
@@ -5145,6 +5145,11 @@ spec:
                       message:
                         description: What happened, and why
                         type: string
+                      ended:
+                        description: "For FindingEnded: the reasons of the findings that ended"
+                        type: array
+                        items:
+                          type: string
                       count:
                         description: "How often it has happened since firstTime. Absent: once"
                         type: integer
@@ -5471,6 +5476,18 @@ spec:
                         atLeast:
                           description: The controller did not see all of it
                           type: boolean
+                        cause:
+                          description: The outage with which it began
+                          type: object
+                          required:
+                            - reason
+                          properties:
+                            reason:
+                              description: Its cause
+                              type: string
+                            node:
+                              description: The primary at its start
+                              type: string
                         faults:
                           description: What has happened, apart from changes of primary
                           type: array

@@ -43,6 +43,9 @@ const stages: readonly string[] = [
   Reason.UnitsNotRunning,
 ];
 
+const isFault = ({ reason, severity }: RecordedEvent): boolean =>
+  severity === 'critical' || stages.includes(reason);
+
 /** A recovery ends when the group is ready, or this long (ms) after the last fault that was shown. */
 const recoveryMs = 180_000;
 
@@ -52,19 +55,25 @@ const recoveryMs = 180_000;
  */
 export function mainEvents(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   let faultAt = Number.NEGATIVE_INFINITY;
-  /**
-   * The subjects of findings whose end only FindingEnded reports, because they need not keep the group from
-   * being ready.
-   */
-  const warned = new Set<string | undefined>();
-  return timeline.filter(({ time, kind, severity, reason, subject }) => {
-    if (reason === Reason.FindingEnded) return warned.delete(subject);
+  /** The findings that were shown and have not ended. */
+  let open: RecordedEvent[] = [];
+  let readyId = 0;
+  return timeline.filter((event) => {
+    const { id, time, kind, severity, reason, subject, ended } = event;
+    if (reason === Reason.FindingEnded) {
+      // Earlier releases did not record which findings ended.
+      const over = open.filter((one) => one.subject === subject && (ended?.includes(one.reason) ?? true));
+      open = open.filter((one) => !over.includes(one));
+      // Converged reports the end of a fault, unless the group became ready in spite of it.
+      return over.some((one) => !isFault(one) || one.id < readyId);
+    }
     const isStage = stages.includes(reason);
     if (steps.includes(reason) || (isStage && Math.abs(Date.parse(time) - faultAt) < recoveryMs))
       return false;
-    if (reason === Reason.Converged) faultAt = Number.NEGATIVE_INFINITY;
-    else if (isStage || severity === 'critical') faultAt = Date.parse(time);
-    else if (kind === 'observed' && (severity === 'warning' || subject !== undefined)) warned.add(subject);
+    if (reason === Reason.Converged) [faultAt, readyId] = [Number.NEGATIVE_INFINITY, id];
+    else if (isFault(event)) faultAt = Date.parse(time);
+    if (kind === 'observed' && (severity !== 'info' || subject !== undefined))
+      open = [...open.filter((one) => one.reason !== reason || one.subject !== subject), event];
     return true;
   });
 }

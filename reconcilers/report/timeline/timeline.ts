@@ -7,7 +7,7 @@ import { mainEvents } from './routine.ts';
 
 /** One thing that happened to a group: an entry of its timeline, a line of the log, a Kubernetes Event. */
 export interface GroupEvent
-  extends Pick<RecordedEvent, 'kind' | 'severity' | 'reason' | 'subject' | 'message'> {
+  extends Pick<RecordedEvent, 'kind' | 'severity' | 'reason' | 'subject' | 'message' | 'ended'> {
   /** When it happened (ms). Absent: in the pass that records it. */
   readonly at?: number | undefined;
 }

@@ -41,6 +41,16 @@ for (const [what, act, instead] of manual)
     assert.deepEqual([undone(group), group.statusWrites], [[], statusWrites]);
   });
 
+test('a manual stop is not reported as undone while every start is refused', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  group.world.refuseStarts.add('a');
+  group.world.stopUnit('a', bot);
+  await runPasses(group, 5);
+  const { message = '' } = group.status.findings?.find(({ reason }) => reason === 'ManualChangeUndone') ?? {};
+  assert.match(message, /was stopped manually on a/);
+  assert.doesNotMatch(message, /started/);
+});
+
 test('a queued systemd job on a standby is cancelled, and is reported as neither a start nor an overlap', async () => {
   const group = await settledGroup(['a', 'b']);
   const unit = group.world.host('b').units.get(bot) ?? assert.fail('no unit');

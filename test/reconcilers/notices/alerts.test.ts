@@ -57,12 +57,12 @@ const replacements: readonly (readonly [ReportedFinding, ReportedFinding])[] = [
 ];
 
 for (const [first, second] of replacements)
-  test(`${first.reason} is not resolved while ${second.reason} replaces it, and then gives its whole length`, () => {
+  test(`${first.reason} is not resolved while ${second.reason} replaces it, and then gives no length`, () => {
     const run = timeline();
     const [{ subject } = assert.fail('nothing fired')] = run(100, [first]);
     assert.ok(!summary(run(200, [second])).includes(`resolved ${subject}`));
     const end = run(70, []).find((notice) => notice.subject === subject && notice.state === 'resolved');
-    assert.match(end?.text ?? '', /lasted 5 min\. /);
+    assert.doesNotMatch(end?.text ?? assert.fail('not resolved'), /lasted|5 min/);
   });
 
 test('an older warning about the same node delays no recovery, but the recovery mentions it', () => {
@@ -91,13 +91,13 @@ test('the primary recovers after a failover, though the old one stays down for m
   assert.deepEqual(summary(sent), ['resolved primary', 'firing protection']);
 });
 
-test('the length of a trouble includes brief recoveries before it was notified', () => {
+test('an incident dates from before the brief recoveries that delayed its alert', () => {
   const run = timeline();
   for (let round = 0; round < 3; round += 1) {
     run(10, []);
     run(20, [crashLoop]);
   }
-  assert.match(run(40, [])[0]?.text ?? '', /lasted 1 min 20 s\. /);
+  assert.match(run(40, [])[0]?.text ?? '', /began no later than 2026-12-24 12:00:10Z/);
 });
 
 const oneCause: Readonly<Record<string, ReportedFinding[]>> = {
@@ -205,7 +205,7 @@ const outage = { cause: 'PrimaryProcessDead', startTime: new Date(start + 100_00
 test('no recovery says that nothing is to do while programs are down or another alert is open', () => {
   const down = timeline();
   down(100, [maxClients]);
-  assert.match(down(40, [], { outage })[0]?.text ?? '', /^The trouble lasted 1 min 40 s\.$/);
+  assert.match(down(40, [], { outage })[0]?.text ?? '', /^Resolved: [^.]*\.$/);
   const run = timeline();
   run(100, [maxClients, crashLoop]);
   run(20, [crashLoop]);

@@ -65,7 +65,7 @@ test('a webhook gets the summary once, whatever another webhook filters out', as
   const filtered: SinkSpec = { ...hook, name: 'filtered', on: ['ProtectionLost'] };
   const status = await afterLossyFailover([hook, filtered]);
   const summaries = (name: string) =>
-    outline(sentTo(status, name).filter(({ text }) => text.startsWith('The incident lasted')));
+    outline(sentTo(status, name).filter(({ text }) => text.startsWith('The incident began')));
   assert.deepEqual(summaries('hook'), ['PrimaryChanged news outage']);
   assert.deepEqual(summaries('filtered'), ['ProtectionLost news outage']);
 });
@@ -119,11 +119,11 @@ test('a summary that ends two alerts reaches a chat once, and resolves both wher
   const resolved = (name: string) => sentTo(status, name).filter(({ state }) => state === 'resolved');
   assert.equal(sentTo(status, 'chat').filter(({ state }) => state === 'firing').length, 2);
   assert.deepEqual(
-    resolved('chat').map(({ text }) => text.startsWith('The incident lasted')),
+    resolved('chat').map(({ text }) => text.startsWith('The incident began')),
     [true],
   );
   assert.deepEqual(
-    resolved('pager').map(({ text }) => text.startsWith('The incident lasted')),
+    resolved('pager').map(({ text }) => text.startsWith('The incident began')),
     [true, false],
   );
 });

@@ -162,7 +162,7 @@ test('a recount is told once, and the copy with it', () => {
       kind: 'done',
       severity: 'info',
       reason: 'DataPreserved',
-      message: 'Data that only c had was copied to c:/other (5 bytes).',
+      message: 'The data of c was copied to c:/other (5 bytes).',
     },
   ]);
   assert.deepEqual(eventsOf(after, after, { wall: agreedWall }), []);

@@ -37,7 +37,7 @@ test('a loss is told for certain only when it was counted', () => {
   const after = (change: Partial<TransitionRecord>) => ({ lastTransition: { ...failover, ...change } });
   assert.deepEqual(titles(before, after({ lostBytes: 700 })), []);
   assert.deepEqual(titles(before, after({ preserved: 'ct100:/var/lib/redis/copy' })), [
-    'The data that only ct100 had is kept',
+    'A snapshot of ct100 is kept',
   ]);
   assert.deepEqual(titles(before, after({ lostBytesExact: true })), ['The failover to ct101 lost writes']);
   assert.deepEqual(titles(before, after({ lostBytes: 0, lostBytesExact: true })), [

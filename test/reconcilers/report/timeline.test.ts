@@ -66,6 +66,24 @@ test('the end of a warning is shown, since no recovery follows it', () => {
   assert.deepEqual(shown([event('ClockSkew', '', 'warning'), ended, ended]), ['ClockSkew', 'FindingEnded']);
 });
 
+const endOf = (...reasons: string[]): GroupEvent => ({
+  ...event('FindingEnded', reasons.join()),
+  ended: reasons,
+});
+
+test('each of two warnings has its end shown, and the stages between them have none', () => {
+  const warnings = ['BackupFailed', 'ClockSkew'].map((reason) => event(reason, reason, 'warning'));
+  const ends = [endOf('ClockSkew'), endOf('CandidateSyncing'), endOf('BackupFailed')];
+  const messages = mainEvents(recorded([...warnings, ...ends])).map(({ message }) => message);
+  assert.deepEqual(messages.slice(2), ['ClockSkew', 'BackupFailed']);
+});
+
+test('the end of a critical finding is shown only if the group became ready in spite of it', () => {
+  const [fault, end] = [event('CertificateExpiring', '', 'critical'), endOf('CertificateExpiring')];
+  assert.deepEqual(shown([fault, end, ready]), ['CertificateExpiring', 'Converged']);
+  assert.deepEqual(shown([fault, ready, end]), ['CertificateExpiring', 'Converged', 'FindingEnded']);
+});
+
 test('different faults keep their recoveries, and a flapping one shares an entry', () => {
   const faults = ['A', 'B', 'C'].flatMap((reason) => [event(reason, reason, 'critical'), ready]);
   assert.equal(

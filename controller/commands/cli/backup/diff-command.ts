@@ -45,12 +45,21 @@ export async function diffCommand(
     ...(expired === 0
       ? []
       : [`${plural(expired, 'key')} of ${id} ${forCount(expired, 'has', 'have')} expired.`]),
-    differences.length > 0
-      ? `To copy keys back, run: ${storeCommand(access, options.to, 'restore', id, '--keys', 'PATTERN')}`
-      : compared === 0
+  ];
+  if (otherValue.count + otherExpiry.count > 0)
+    lines.push(
+      `It is not known which side is newer. A restore with --replace may undo later writes on ${name}.`,
+    );
+  if (missing.count > 0) {
+    const restore = storeCommand(access, options.to, 'restore', id, '--keys', 'PATTERN');
+    lines.push(`A missing key may have been deleted on purpose. To copy missing keys back, run: ${restore}`);
+  }
+  if (differences.length === 0)
+    lines.push(
+      compared === 0
         ? `${id} has no such keys (${keys}), so nothing was compared.`
         : `${name} has ${forCount(compared, 'that key', `these ${plural(compared, 'key')}`)} of ${id}, with the same value.`,
-  ];
+    );
   terminal.out(`${lines.join('\n')}\n`, differences.length > 0);
   return ExitCode.done;
 }

@@ -148,7 +148,7 @@ test('a receiver behind Alertmanager', async (t) => {
       return (others.length === 0 && (after?.endsAt ?? '') > before.endsAt) || undefined;
     });
     stand();
-    await gets(1, 'resolved', /The trouble lasted/);
+    await gets(1, 'resolved', /You need not do anything/);
     assert.deepEqual(await active(), []);
   });
 

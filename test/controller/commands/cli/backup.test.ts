@@ -52,6 +52,9 @@ test('a backup is taken from the standby, loaded again, listed, and brings singl
   const diff = await said(stage, 'diff', backup.id);
   assert.deepEqual((diff.missing as string[]).sort(), ['order:7', 'order:8', 'positions']);
   assert.deepEqual(diff.other, ['order:9']);
+  const { out: values } = await stage.command('diff', backup.id, '--keys', 'order:9');
+  assert.match(values, /not known which side is newer/);
+  assert.doesNotMatch(values, /run:/);
   const restored = await said(stage, 'restore', backup.id, '--keys', 'order:*');
   assert.deepEqual([restored.restored, restored.kept], [2, 498]);
   assert.equal(await admin.get('order:9'), 'changed');

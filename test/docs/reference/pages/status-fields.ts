@@ -49,6 +49,7 @@ const forScripts: Readonly<Record<string, readonly string[]>> = {
   rollouts: ['last.outcome'],
   source: ['commit'],
   events: [],
+  'events[]': ['ended'],
   headline: [],
   lastCheckTime: [],
   internal: [],

@@ -180,6 +180,15 @@ test('a snapshot with nothing to restore is only information', () => {
   assert.equal(preservedSnapshots(groupWith({ status: { preserved } }))[0]?.severity, 'info');
 });
 
+test('a snapshot that differs only in values, or is a precaution, is not called missing data', () => {
+  const messageOf = (kept: Partial<PreservedSnapshot>): string =>
+    preservedSnapshots(groupWith({ status: { preserved: [{ ...snapshot, ...kept }] } }))[0]?.message ?? '';
+  const values = messageOf({ comparison: { ...differing, missingKeys: 0 } });
+  assert.match(values, /^ct101 had other values than the primary, which may be older or newer/);
+  assert.doesNotMatch(values, /restore/);
+  assert.match(messageOf({ comparison: differing, precaution: true }), /^The data of ct101 .* a precaution/);
+});
+
 test('a pending snapshot does not resolve the warning about an older one', () => {
   const preserved = [pending, { ...snapshot, path: '/old.rdb', comparison: differing }];
   const [finding] = preservedSnapshots(groupWith({ status: { preserved } }));

@@ -112,7 +112,7 @@ test('a failover that waited for a person counts from the failure, across a rest
   await runLoop(group, 30);
   assertLasted(group, 213, 216);
   assert.match(reported(group), /Failover: b is primary.*No writes for 3 min 3\d s/);
-  assert.doesNotMatch(reported(group), /outage is over|incident lasted/);
+  assert.doesNotMatch(reported(group), /outage is over|incident began/);
 });
 
 test('a primary that died while no controller ran has been down since its replica lost it', async () => {
@@ -172,7 +172,7 @@ test('a pause of writes that the controller ends is reported with its length', a
   blockWrites(group.world.get('a'), 'forgetPause', group.world.now);
   await runLoop(group, 60);
   assertLasted(group, 15, 18);
-  assert.match(reported(group), /incident lasted.*writes were paused.*No writes for 1\d s/s);
+  assert.match(reported(group), /incident began.*writes were paused.*No writes for 1\d s/s);
 });
 
 test('a controller that was cut off from every node reports no outage', async () => {
@@ -201,11 +201,11 @@ test('a program that keeps exiting has one outage, which is reported only once i
   const unit = group.world.host('a').units.get(bot) ?? {};
   Object.assign(unit, { kind: 'crashes', state: 'failed' });
   await runLoop(group, 120);
-  assert.doesNotMatch(reported(group), /outage is over|incident lasted/);
+  assert.doesNotMatch(reported(group), /outage is over|incident began/);
   Object.assign(unit, { kind: 'ready' });
   await runLoop(group, 90);
   assertLasted(group, 110, 135);
-  assert.equal(reported(group).match(/incident lasted/g)?.length, 1);
+  assert.equal(reported(group).match(/incident began/g)?.length, 1);
 });
 
 test('an outage with two changes of primary names the node that failed, and counts every stop of writes', async () => {
@@ -228,7 +228,7 @@ test('an outage with two changes of primary names the node that failed, and coun
   group.annotations = { [failbackAnnotation]: String(group.status.epoch) };
   await bots.minutes(3);
   assert.equal(group.status.lastTransition?.from, 'b');
-  assert.match(reported(group), /incident lasted.*because Redis on a had exited.*No writes for 3\d s/s);
+  assert.match(reported(group), /incident began.*because Redis on a had exited.*No writes for 3\d s/s);
 });
 
 test('a heartbeat in Redis is waited for, although the outage itself made it unreadable', async () => {
@@ -248,7 +248,7 @@ test('a heartbeat in Redis is waited for, although the outage itself made it unr
   for (const one of Object.values(bots.bots)) one.writes = true;
   await bots.minutes(1);
   assertLasted(group, 58, 71);
-  assert.match(reported(group), /incident lasted.*until their first heartbeat. No writes for 4\d s/s);
+  assert.match(reported(group), /incident began.*until their first heartbeat. No writes for 4\d s/s);
 });
 
 for (const [kind, loadMs, expected] of [
@@ -304,7 +304,7 @@ for (const isControllerRestarted of [false, true])
     const figure = `${isControllerRestarted ? 'at least ' : ''}\\d\\d s`;
     assert.match(
       reported(bots.group),
-      new RegExp(`incident lasted.*The programs were down for ${figure}`, 's'),
+      new RegExp(`incident began.*The programs were down for ${figure}`, 's'),
     );
   });
 
