@@ -84,7 +84,7 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
     !written.includes(node.name) &&
     // Save the file of a second primary only once it is a replica.
     (node.primary === undefined || node.name === status.currentPrimary) &&
-    !isInBackoff(node, now) &&
+    !isInBackoff(group, node) &&
     // Save a new role at once, as the node may die. Do not delay a retry either: only success clears the
     // finding.
     (node.memory.isRoleWritten === false || node.memory.unwritable !== undefined || !isUnsettled(node, now));
@@ -101,9 +101,13 @@ const maxBackoffMs = 300_000;
  */
 const maxHookBackoffMs = 10_000;
 
-function isInBackoff({ memory, host }: NodeFacts, now: number): boolean {
+function isInBackoff({ spec, now }: GroupFacts, { memory, host }: NodeFacts): boolean {
   const { unwritable } = memory;
   if (unwritable === undefined || unwritable.isHostBack === true) return false;
+  // Either remedy takes effect at once. Without a host, no rewrite is skipped under `Always`.
+  const hasRestarted = memory.run !== undefined && memory.run.since > unwritable.at;
+  const isAllowed = unwritable.isSkipped && host.state === 'none' && spec.redis.configRewrite === 'Always';
+  if (hasRestarted || isAllowed) return false;
   const maxMs = host.state === 'answers' && host.hasStartHook ? maxHookBackoffMs : maxBackoffMs;
   return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, maxMs);
 }
