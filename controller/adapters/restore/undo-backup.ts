@@ -30,17 +30,20 @@ async function backUp({ primary, ...options }: Options, isFirstPart = false): Pr
 export const canAddTail = (first: Backup): boolean =>
   hasTwoParts(first) && isGood(first) && first.notLoaded === undefined;
 
+/**
+ * True if this machine can take the backup in two parts. That needs a local server to join them, and Redis 7:
+ * 6.2 replicates TTLs as durations, which a replay extends.
+ */
+export async function canSaveInParts(primary: GroupNode): Promise<boolean> {
+  const view = await primary.redis.observe();
+  if (view.state !== 'answers') return false;
+  const { version = '', usedMemoryBytes } = view;
+  return !version.startsWith('Redis 6.') && canLoad(usedMemoryBytes) && hasServerLike(version);
+}
+
 /** Backs up the primary while the programs run, if possible as a first part. Throws UnderstudyError. */
 export async function saveAhead(options: Options): Promise<Backup> {
-  const view = await options.primary.redis.observe();
-  if (view.state !== 'answers') return backUp(options);
-  const { version = '', usedMemoryBytes } = view;
-  // Two parts need a local server to join them, and Redis 7: 6.2 replicates TTLs as durations, which a replay
-  // extends.
-  return backUp(
-    options,
-    !version.startsWith('Redis 6.') && canLoad(usedMemoryBytes) && (await hasServerLike(version)),
-  );
+  return backUp(options, await canSaveInParts(options.primary));
 }
 
 /**

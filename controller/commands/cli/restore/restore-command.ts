@@ -10,9 +10,11 @@ import { blocker } from '../../../../reconcilers/requests/exclusions.ts';
 import { findCopy } from '../../../adapters/backup/find-copy.ts';
 import { timeOf } from '../../../adapters/backup/manifest.ts';
 import { isClosedByRestore, undoBackupOf } from '../../../adapters/backup/undo.ts';
+import { canSaveInParts } from '../../../adapters/restore/undo-backup.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { usingGroup } from '../../access/open-group.ts';
+import { usingNodes } from '../../operations/connect-nodes.ts';
 import { untilTrue } from '../../operations/follow-status.ts';
 import { whyCannotStart } from '../../operations/who-acts.ts';
 import type { CopyOptions } from '../backup/keys-of-copy.ts';
@@ -108,18 +110,41 @@ const exitCode3Reasons: readonly Reason[] = [Reason.TaskInProgress, Reason.Passw
 const refusal = (obstacle: string, isNew: boolean): UnderstudyError =>
   new UnderstudyError(isNew ? 'AlreadyRunning' : 'BadUsage', `No data was restored. ${obstacle}`);
 
-const riskWarning =
-  'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running. Then the programs stop briefly.\nThey start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
+const loadRisk =
+  'While a standby loads the backup, it cannot take over: with two nodes there is no failover, and the programs need the controller to keep running.';
+const resyncRisk =
+  'They start again before the other nodes have resynced. Until then the backup is the only second copy, and a crash of the new primary stops the group.';
+const briefStopNeeds = [
+  "A brief stop needs Redis 7 or later, and a redis-server of the same series on the controller's machine,",
+  'with memory for the data. To give it one, see docs/backups.md#restore-all-data.',
+];
+
+/** Undefined if unknown: only a command on the controller's machine can check its redis-server. */
+async function willStopBriefly(access: GroupAccess, status: Status): Promise<boolean | undefined> {
+  if (access.isRemote === true || access.hasPeers === true) return undefined;
+  return usingNodes(access, async (nodes) => {
+    const primary = nodes.find(({ name }) => name === status.currentPrimary);
+    return primary && canSaveInParts(primary);
+  }).catch(() => undefined);
+}
 
 /**
  * Explains what a restore risks and keeps. A group that lost the only copy of the last restore already
  * refuses writes.
  */
-function consequences(status: Status, undo: string): string {
+async function consequences(access: GroupAccess, status: Status, undo: string): Promise<string> {
   const lostCopy = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
-  return lostCopy === undefined
-    ? `${riskWarning}\nToday's data will be backed up first. To bring it back afterwards, run: ${undo}`
-    : `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lostCopy) ? `that ${lostCopy.backup} lacks` : 'since the last restore'} are lost, unless ${lostCopy.node} has them on its disk.`;
+  if (lostCopy !== undefined)
+    return `The group stays closed until the backup is loaded, and no new backup is taken. The writes ${isOriginal(lostCopy) ? `that ${lostCopy.backup} lacks` : 'since the last restore'} are lost, unless ${lostCopy.node} has them on its disk.`;
+  const isBrief = await willStopBriefly(access, status);
+  const length = isBrief ? 'briefly' : 'for as long as a whole backup takes';
+  return [
+    loadRisk,
+    `Then writes and programs ${isBrief === undefined ? 'may stop' : 'stop'} ${length}.`,
+    resyncRisk,
+    ...(isBrief ? [] : briefStopNeeds),
+    `Today's data will be backed up first. To bring it back afterwards, run: ${undo}`,
+  ].join('\n');
 }
 
 /** Checks that a restore can start, asks for confirmation, and builds the request. Throws UnderstudyError. */
@@ -145,7 +170,7 @@ async function confirmRequest(
       `Say which backup. To list them, run: ${storeCommand(access, to, 'backups')}`,
     );
   const age = undo === true ? await undoAgeText(access, status, to) : '';
-  const warning = age + consequences(status, storeCommand(access, to, 'restore', '--undo'));
+  const warning = age + (await consequences(access, status, storeCommand(access, to, 'restore', '--undo')));
   if (yes === true) terminal.err(`${warning}\n`);
   const backup = yes === true ? id : await confirmedBackup(terminal, access, options, { status, warning });
   const time = new Date().toISOString();

@@ -39,6 +39,7 @@ test('a full restore through a fixed address, without a temporary directory', as
     const { code, out, err } = await restore('latest', '--json').ended;
     assert.equal(code, 0, err);
     assert.match(err, /there is no failover.*the backup is the only second copy.*checking the backup/s);
+    assert.match(err, /writes and programs stop briefly/);
     assert.partialDeepStrictEqual(JSON.parse(out), { outcome: 'done', id: backup, primary: 'b' });
     await endsWith(sizes.backup);
     const undone = await restore('--undo').ended;
