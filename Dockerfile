@@ -14,7 +14,9 @@ RUN npm install --no-save --omit=dev --omit=optional --ignore-scripts --loglevel
  && find node_modules -type d -empty -delete \
  && rm -rf node_modules/.bin node_modules/.cache
 COPY . ./
-RUN rm .npmrc package-lock.json crd/generate.ts && chmod -R u=rwX,go=rX . && mkdir -m 1777 .cache
+# An older clone on Windows has CRLF in its scripts, and keeps that until a file changes.
+RUN rm .npmrc package-lock.json crd/generate.ts && find deploy -type f -exec sed -i 's/\r$//' {} + \
+ && chmod -R u=rwX,go=rX . && mkdir -m 1777 .cache
 # What Node makes of the TypeScript, for starts that are quicker by half a second and need nothing to write to. Node
 # keeps it by user and flags: they must be those of the image. Both starts end at once, for want of anything to do.
 USER 65532:65532
@@ -27,9 +29,10 @@ RUN chown -R 0:0 .cache && chmod -R u=rwX,go=rX .cache
 
 FROM ${NODE_IMAGE}
 # Backups are verified by loading them into a server. Debian's redis-server is a link to this binary.
-# The other packages are for run --git.
+# The other packages are for run --git. OpenSSH needs a name for its user: libnss-wrapper gives one to any other uid.
 RUN apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends redis-tools git openssh-client ca-certificates \
+ && apt-get install -y -qq --no-install-recommends redis-tools git openssh-client ca-certificates gpg libnss-wrapper \
+ && echo understudy:x:65532:65532::/:/usr/sbin/nologin >>/etc/passwd \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s redis-check-rdb /usr/bin/redis-server \
  && ln -s /opt/understudy/deploy/understudy /usr/local/bin/understudy

@@ -66,3 +66,12 @@ test('the image gives Node the flags of the launcher, also when it fills the com
   assert.notDeepEqual(launcher, []);
   assert.deepEqual(flagsIn('Dockerfile'), [launcher, launcher]);
 });
+
+test('a clone with the line ends of Git for Windows has no CRLF in its scripts', (context) => {
+  const [folder, cwd] = [temporaryFolder(context, 'understudy clone-'), join(import.meta.dirname, '../..')];
+  const scripts = ['deploy/understudy', 'deploy/bootstrap.sh', 'deploy/compose/start-controller.sh'];
+  execFileSync('git', ['-c', 'core.autocrlf=true', 'checkout-index', `--prefix=${folder}/`, ...scripts], {
+    cwd,
+  });
+  for (const script of scripts) assert.doesNotMatch(readFileSync(join(folder, script), 'utf8'), /\r/, script);
+});

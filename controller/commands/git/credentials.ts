@@ -1,7 +1,9 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { commandLine, flagOf } from '../../../reconcilers/facts/shell-word.ts';
 import { resolveSecret } from '../../adapters/secrets/resolve-secret.ts';
+import { attempt } from '../../ports/error-code.ts';
 import type { Masker } from '../../ports/secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { type GitSource, transportOf } from './git-options.ts';
@@ -59,7 +61,19 @@ export class Credentials {
       config.push(`credential.${origin}.helper=!cat login #`);
     }
     const env = { GIT_SSH_COMMAND: commandLine(['ssh', ...ssh.flatMap((option) => ['-o', option])]) };
-    return { cwd: this.#folder, env, config, sent };
+    const user = transportOf(this.#source.git) === 'ssh' && (await this.#nameUser());
+    return { cwd: this.#folder, env: { ...env, ...user }, config, sent };
+  }
+
+  /** OpenSSH refuses a uid without a name, as in a container. Returns the variables that give it one. */
+  async #nameUser(): Promise<GitSetup['env']> {
+    if (attempt(userInfo) !== undefined) return {};
+    await this.#write('passwd', `understudy:x:${process.getuid?.()}:${process.getgid?.()}::/:/bin/sh`);
+    return {
+      LD_PRELOAD: 'libnss_wrapper.so',
+      NSS_WRAPPER_PASSWD: join(this.#folder, 'passwd'),
+      NSS_WRAPPER_GROUP: '/etc/group',
+    };
   }
 
   /**
@@ -84,7 +98,8 @@ export class Credentials {
     // A line of allowed_signers begins with a principal, which a .pub file lacks.
     await this.#write('signers', text.replace(pgpKey, '').replace(/^(?=\S+ AAAA)/gm, '* '));
     await this.#write('gpg.conf', 'no-autostart');
-    const env = { GNUPGHOME: cwd };
+    // Git puts the signature into a temporary file, and a container's /tmp may be read-only.
+    const env = { GNUPGHOME: cwd, TMPDIR: cwd };
     const pgpKeys = text.match(pgpKey);
     if (pgpKeys !== null) {
       await this.#write('keys.asc', pgpKeys.join('\n'));
@@ -94,7 +109,8 @@ export class Credentials {
       });
       if (code !== 0) throw new UnderstudyError('SecretUnavailable', `--git-signers-from: ${complaint}.`);
     }
-    return { cwd, env, config: [`gpg.ssh.allowedSignersFile=${join(cwd, 'signers')}`] };
+    const config = [`gpg.ssh.allowedSignersFile=${join(cwd, 'signers')}`];
+    return { cwd, env: { ...env, ...(await this.#nameUser()) }, config };
   }
 
   async #read(option: FileOption): Promise<string | undefined> {
