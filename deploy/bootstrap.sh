@@ -175,7 +175,7 @@ compiled
 for need in "$@"; do
   case $need in
     redis) redis_server ;;
-    openssl | busybox | lua5.1 | chromium | shellcheck | git | buildah | lintian) program "$need" ;;
+    openssl | busybox | gcc | lua5.1 | chromium | shellcheck | git | buildah | lintian) program "$need" ;;
     # The mail server runs as nobody, who is not its own user: nss-wrapper gives it that name.
     exim) unpacked usr/sbin/exim4 exim4-daemon-light exim4-base libidn12 libnss-wrapper ;;
     pgbouncer) unpacked usr/sbin/pgbouncer pgbouncer libc-ares2 libevent-2.1-7 ;;

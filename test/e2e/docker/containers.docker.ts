@@ -2,54 +2,42 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { missingKeys } from '../../../controller/commands/demo/missing-keys.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { until } from '../../support/redis/until.ts';
-import { blocksOf, guide } from '../lab/page-blocks.ts';
+import { assertKeysKept, assertOrdinaryReplication, begin, cliOn, fill, scriptsOf } from './guide.ts';
 import {
   addressOf,
   clone,
   composeFolder,
-  freshClone,
   isReadyIn,
   nodes,
   otherThan,
   proxy,
-  removeAll,
   settled,
   sh,
   writableAmong,
 } from './trial.ts';
-import { Writer } from './writer.ts';
 
-const scriptsOf = (heading: string): string[] =>
-  blocksOf(guide('docker'), heading).map(({ script }) => script);
 const variables = { REDISCLI_AUTH: 'a/password+of=the-shop' };
 
-/** Starts with an empty engine. The writers stop with the test, and a failed test prints the containers' logs. */
-function begin(t: TestContext): (target: ConstructorParameters<typeof Writer>[0]) => Writer {
-  const writers: Writer[] = [];
-  freshClone();
-  t.after(async () => {
-    await Promise.all(writers.map((writer) => writer.stop()));
-    const logs =
-      'for one in $(docker ps -a --format {{.Names}}); do echo "== $one"; docker logs --tail 40 $one 2>&1; done; docker exec understudy understudy status || docker compose exec controller understudy status || :';
-    if (!(t as { passed?: boolean }).passed) console.error(await sh(logs));
-    await removeAll();
-  });
-  return (target) => {
-    const writer = new Writer(target);
-    writers.push(writer);
-    return writer;
-  };
+/** Leaves a volume as a container with the image's defaults does: with its keys in a snapshot only. */
+async function leaveSnapshotIn(volume: string): Promise<void> {
+  await sh(`docker run -d --name earlier -u redis -v ${volume}:/data redis:8-alpine`);
+  await fill('earlier');
+  await sh('docker stop earlier; docker rm earlier');
 }
 
 test('the trial switches over by an edit, survives a crash and follows Git', async (t) => {
   const startWriter = begin(t);
   const [up = '', edit = '', kill = '', start = '', follow = ''] = scriptsOf('Try it');
+  await leaveSnapshotIn('understudy_redis-a');
+  // As in a clone that was made with a umask of 077.
+  await sh('chmod -R go= .');
   await sh(up, clone);
   const writer = startWriter(proxy);
   assert.equal(await settled(), 'redis-a');
@@ -78,6 +66,12 @@ test('the trial switches over by an edit, survives a crash and follows Git', asy
     "docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' understudy_default",
   );
   const since = writer.acknowledged.length;
+  await sh(follow.replace('https://git.example.org/ops/redis.git', `git://${gateway}/misspelt`));
+  await until('a failed fetch', async () =>
+    /git fetch failed/.test(await sh('docker compose logs controller')),
+  );
+  assert.equal(await settled(), 'redis-a');
+  await writer.progress();
   await sh(follow.replace('https://git.example.org/ops/redis.git', `git://${gateway}/redis`));
   // The group has kept its history, so the value that the failover overruled moves nothing.
   assert.equal(await settled(), 'redis-a');
@@ -88,6 +82,23 @@ test('the trial switches over by an edit, survives a crash and follows Git', asy
   }
   await writer.progress();
   await assertNoWriteLost(writer.acknowledged.slice(since), proxy);
+  for (const node of nodes) await assertKeysKept(`understudy-${node}-1`);
+});
+
+test('the trial starts on other ports if its own are taken', async (t) => {
+  const startWriter = begin(t);
+  for (const port of [8080, proxy.port]) {
+    const server = createServer().listen(port, '127.0.0.1');
+    t.after(() => server.close());
+  }
+  await sh('docker compose up -d', composeFolder, { UNDERSTUDY_WEB_PORT: 8081, UNDERSTUDY_PROXY_PORT: 6381 });
+  await startWriter({ ...proxy, port: 6381 }).progress();
+  await until('the web UI', () =>
+    fetch('http://localhost:8081').then(
+      ({ ok }) => ok,
+      () => false,
+    ),
+  );
 });
 
 /** Starts the trial under a writer. */
@@ -168,33 +179,72 @@ test('down and up lose nothing, with swapped addresses and a late controller', a
   }
 });
 
+const untilReady = (conditions?: string[]) =>
+  until('a ready group', async () => isReadyIn('understudy', conditions), { everyMs: 200 });
+
 /** Kills the primary of a group that `adopt` has written, and waits until the other server accepts writes. */
 async function crash(container: string, standby: string, conditions?: string[]): Promise<void> {
-  await until('a ready group', async () => isReadyIn('understudy', conditions), { everyMs: 200 });
-  const cli = (on: string, command: string) =>
-    sh(`docker exec -e REDISCLI_AUTH ${on} redis-cli ${command}`, clone, variables);
+  await untilReady(conditions);
+  const cli = (on: string, command: string) => cliOn(on, command, variables.REDISCLI_AUTH);
   assert.equal(await cli(container, 'set order 1'), 'OK');
   await until('the write on the standby', async () => (await cli(standby, 'get order')) === '1');
   await sh(`docker kill ${container}`);
   await until('a failover', async () => (await cli(standby, 'incr order')) === '2', { everyMs: 200 });
 }
 
-test('two commands make two running containers survive a crash', async (t) => {
-  begin(t);
-  const run = (name: string) =>
-    `docker run -d --name ${name} --network shop redis:8-alpine redis-server --requirepass "$REDISCLI_AUTH"`;
-  await sh(`docker network create shop; ${run('redis-a')}; ${run('redis-b')}`, clone, variables);
+/** Starts a primary with keys in snapshots only and its replica, and adopts them. */
+async function adoptContainers(): Promise<void> {
+  const run = (name: string, options: string) =>
+    `docker run -d --name ${name} --network shop -u redis -v ${name}:/data redis:8-alpine redis-server \
+      --requirepass "$REDISCLI_AUTH" --masterauth "$REDISCLI_AUTH" --maxmemory 300mb ${options}`;
+  const servers = [run('redis-a', ''), run('redis-b', '--replicaof redis-a 6379')];
+  await sh(['docker network create shop', ...servers].join('\n'), clone, variables);
+  await fill('redis-a', variables.REDISCLI_AUTH);
   const said = await sh(scriptsOf('Your own containers').join(''), clone, variables);
   assert.match(said, /has no config file/);
   assert.ok(!said.includes(variables.REDISCLI_AUTH));
+}
+
+test('two commands make two running containers survive a crash', async (t) => {
+  begin(t);
+  await adoptContainers();
   // Without config files, FailoverReady warns of the next restart.
   await crash('redis-a', 'redis-b', ['Ready']);
+  await assertKeysKept('redis-b', variables.REDISCLI_AUTH);
+});
+
+test('adopted containers keep their keys through config files, a crash, a new password and teardown', async (t) => {
+  begin(t);
+  await adoptContainers();
+  const [replace = '', allowRewrite = '', rotate = ''] = scriptsOf('Give a container');
+  await untilReady(['Ready']);
+  for (const NAME of ['redis-b', 'redis-a']) await sh(replace, clone, { ...variables, NAME });
+  await sh(allowRewrite, clone);
+  await until('redis-a as a standby', async () =>
+    /link_status:up/.test(await cliOn('redis-a', 'info replication', variables.REDISCLI_AUTH)),
+  );
+  await crash('redis-b', 'redis-a');
+  await sh('docker start redis-b');
+  await untilReady();
+
+  await sh(rotate, clone);
+  await sh('docker exec understudy understudy rotate-password --finish');
+  const password = await sh('docker exec understudy cat /data/password');
+  assert.notEqual(password, variables.REDISCLI_AUTH);
+
+  await sh('docker exec understudy understudy teardown --yes; docker rm -f understudy');
+  await assertOrdinaryReplication('redis-a', ['redis-b'], password);
+  for (const node of nodes) {
+    assert.match(await cliOn(node, 'config get maxmemory', password), /314572800/);
+    assert.match(await cliOn(node, 'module list', password), /json/);
+  }
 });
 
 test('servers behind published ports fail over, and Sentinel clients follow', async (t) => {
   const startWriter = begin(t);
   const [redis = '', controller = ''] = scriptsOf('On several machines');
   const [first, second] = ['10.92.3.27', '10.92.3.28'];
+  await leaveSnapshotIn(`redis-${first}`);
   for (const ADDRESS of [first, second])
     await sh(`ip address add ${ADDRESS}/32 dev lo\n${redis}`, composeFolder, { ...variables, ADDRESS });
   assert.doesNotMatch(await sh(controller, clone, variables), /In the way/);
@@ -206,4 +256,5 @@ test('servers behind published ports fail over, and Sentinel clients follow', as
   await sh(`docker start redis-${first}`);
   await crash(`redis-${second}`, `redis-${first}`);
   await writer.progress();
+  await assertKeysKept(`redis-${first}`, password);
 });

@@ -23,6 +23,24 @@ stand_in() { # IMAGE USER INSTRUCTION PROGRAM...
 
 docker load --quiet --input "$1" >/dev/null
 stand_in redis:8-alpine redis 'CMD ["redis-server"]' "$cache"/conda/redis-8/bin/redis-{server,cli}
+# Redis 8's entry point adds its modules to the command line. This one only has a name.
+mkdir -p /run/additions/modules
+gcc -shared -fPIC -nostdlib -o /run/additions/modules/json.so -x c - <<'C'
+int RedisModule_OnLoad(int (**context)(const char *, void *)) {
+  int (*is_busy)(const char *);
+  void (*set_name)(void *, const char *, int, int);
+  (*context)("RedisModule_IsModuleNameBusy", &is_busy);
+  (*context)("RedisModule_SetModuleAttribs", &set_name);
+  return is_busy("json") ? 1 : (set_name(context, "json", 1, 1), 0);
+}
+C
+cat >/run/additions/entry.sh <<'SH'
+[ "$1" != redis-server ] || set -- "$@" --loadmodule /modules/json.so
+exec "$@"
+SH
+printf '%s\n' 'FROM redis:8-alpine' 'COPY . /' 'ENTRYPOINT ["sh", "/entry.sh"]' 'CMD ["redis-server"]' \
+  >/run/additions/Dockerfile
+docker build --quiet --tag redis:8-alpine /run/additions >/dev/null
 stand_in haproxy:lts-alpine haproxy 'CMD ["haproxy", "-W", "-db", "-f", "/usr/local/etc/haproxy/haproxy.cfg"]' \
   "$cache/debian/usr/sbin/haproxy"
 shift
