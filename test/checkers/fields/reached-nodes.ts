@@ -100,11 +100,11 @@ function asNode(user: string, inner: RedisNodePort, server: Server): RedisNodePo
 function hostAt(machine: string, inner: HostPort, machines: Machines, units: readonly string[]): HostPort {
   const { world, leases, sent } = machines;
   return overriding<HostPort>(inner, {
-    // Redis saves its primary under the name that it was given.
+    // Redis saves its primary under the address that it was given. The simulated file has only its machine.
     roleAtStart: async (file) => {
       const [start, primary] = [await inner.roleAtStart?.(file), sent.get(machine)];
       const isSaved =
-        primary !== undefined && start?.replicaOf === `${machineAt(world, primary.host)} ${primary.port}`;
+        primary !== undefined && start?.replicaOf?.split(' ')[0] === machineAt(world, primary.host);
       return start && isSaved ? { ...start, replicaOf: `${primary.host} ${primary.port}` } : start;
     },
     observe: async (lease) => {
