@@ -150,6 +150,8 @@ export type Effect =
        * resync.
        */
       readonly makeReadOnly?: boolean;
+      /** Sets `masterauth` and `masteruser` first: Redis would retry a rejected login without a pause. */
+      readonly setLogin?: boolean;
     }
   /** Makes a replica of `to` reach it at this IP address or host name. */
   | {

@@ -4,6 +4,7 @@
  */
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { PrimaryView } from '../facts/observation.ts';
 import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
@@ -15,6 +16,7 @@ import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { canRestoreGuard, comparingFinding, whyNotAdmitted } from './admission.ts';
 import { mayBePaused, type Preservation, preserveStep } from './preserve.ts';
+import { mayUpdateLogin } from './settings/password-rotation.ts';
 
 interface Takeover {
   readonly from: NodeFacts;
@@ -163,11 +165,13 @@ function demotion(
 ): Effect {
   const { name, data, primary } = node;
   const wasPrimary = primary !== undefined;
+  const setLogin = data?.replicationLogin === 'wrong' && mayUpdateLogin(group.nodes, nodeOf(group, to));
   return {
     kind: 'repoint',
     node: name,
     to,
     wasPrimary,
+    ...(setLogin ? { setLogin } : {}),
     ...(!wasPrimary && mayBePaused(node, group.status) ? { unpauseFirst: true } : {}),
     ...(data === undefined || isGivenUp ? {} : { expectedOffset: data.offset }),
     // Make it read-only in the same action, because its clients reconnect before the next pass corrects its

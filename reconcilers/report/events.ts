@@ -228,7 +228,7 @@ function newFindings(before: Status, after: Status, { firstSeen }: EventContext)
     const event = { ...observed(severity, reason, message), ...subjectField(subject) };
     const old = known.get(findingId(finding));
     if (old === undefined) return [{ ...event, at: firstSeen?.get(findingId(finding)) }];
-    const isWorse = severity === 'critical' && old.severity !== severity;
+    const isWorse = old.severity !== severity && (severity === 'critical' || old.severity === 'info');
     return isWorse || (newWithMessage.includes(reason) && old.message !== message) ? [event] : [];
   });
 }

@@ -42,6 +42,7 @@ import { guardFindings } from './guard-findings.ts';
 import { whyNotAlive } from './hung-units.ts';
 import { loginFindings } from './login-findings.ts';
 import { changeInProgress, pausedChange, whyNotAsRequested, withSubject } from './primary-as-requested.ts';
+import { withRoutineSteps } from './routine-findings.ts';
 import { scheduleWarnings, whyNoBackup, whyNotDrilled } from './schedule-findings.ts';
 import { settingsDifferences } from './settings-alike.ts';
 import { unreadyStandbys } from './standby-findings.ts';
@@ -127,7 +128,7 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
     for (const one of 'reason' in result ? [result] : result)
       found.push({ ...one, condition: one.condition ?? keeps ?? (isOutage(one) ? 'Ready' : undefined) });
   }
-  return withCauses(found.concat(pass.group.reports.findings ?? []));
+  return withCauses(withRoutineSteps(pass, found).concat(pass.group.reports.findings ?? []));
 }
 
 /**

@@ -172,6 +172,8 @@ export async function repoint(
     return refused(Reason.RoleChanged, `${to.name} is not a primary.`);
   const checked = await pauseAndRecheck(node, target.kind === 'done' ? target.value : undefined, options);
   if (checked.kind !== 'done') return checked;
+  // If this fails, the node must still become a replica. The next pass sets the login again.
+  if (options.setLogin === true) await node.redis.setReplicationLogin();
   const followed = await inOrder([
     ...(options.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
     ...(options.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
