@@ -44,6 +44,8 @@ export class Standstills {
   #since: number | undefined;
   /** Since when there is any way out. */
   #anySince: number | undefined;
+  /** Since when (ms) there has been a leader. */
+  #ledSince: number | undefined;
   /** When (ms) the first standstill began in which the primary admitted nobody. */
   #lockedOutSince: number | undefined;
   /** Data is being saved, since it is to be copied aside before another node's data replaces it. */
@@ -91,7 +93,8 @@ export class Standstills {
   settled(): void {
     const { stage, store } = this.#bench;
     const { now, servers } = stage;
-    if (this.#witnesses().leaders.length > 0) this.#fencing = store.spec.failover.fencing;
+    this.#ledSince = this.#witnesses().leaders.length > 0 ? (this.#ledSince ?? now) : undefined;
+    if (this.#ledSince !== undefined) this.#fencing = store.spec.failover.fencing;
     for (const { name, of, link, appendOnly, process } of servers.values()) {
       // What it took as a primary itself nobody else had, and an append-only file does not name its history.
       const isUnknown = of === undefined || (appendOnly && process === 'loading');
@@ -112,7 +115,9 @@ export class Standstills {
     this.#since = isOpen ? (this.#since ?? now) : undefined;
     this.#anySince = way === undefined ? undefined : (this.#anySince ?? now);
     this.#saves = isOpen && (this.#saves || [...servers.values()].some(({ saving }) => saving !== undefined));
-    if (way !== undefined) this.#check(way, this.#since ?? this.#anySince ?? now);
+    // Only a leader can restart a primary. The time without one counts under `no-controller`.
+    const ableSince = way?.excuse === 'primary-not-restarted' ? (this.#ledSince ?? 0) : 0;
+    if (way !== undefined) this.#check(way, Math.max(ableSince, this.#since ?? this.#anySince ?? now));
   }
 
   #noteStop({ name, process, hung, endedAt }: Server): void {
