@@ -74,6 +74,7 @@ test('a teardown beside the controller leaves the roles of the last switchover, 
     ['group.yaml.removed'],
   );
   assert.match(await tearDown(stage), /nothing to undo/);
+  assert.match((await runCommand(['teardown', '--file', stage.folder])).out, /nothing to undo/);
 });
 
 test('a teardown needs no controller', async (t) => {

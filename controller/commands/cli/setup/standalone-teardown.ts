@@ -2,7 +2,7 @@
  * The teardown of a group whose controller is not understudy.service, such as one in a container. That
  * controller cannot be stopped from here, so the group is taken away from it instead.
  */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { fenceSetting } from '../../../../reconcilers/facts/closed-to-writes.ts';
@@ -66,7 +66,7 @@ interface Leaving extends ServiceGroup, Releasable {
 
 export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags): Promise<CommandOutcome> {
   const choice = { ...flags, file: resolve(flags.file ?? defaultFile(process.env, flags.stateDir)) };
-  if (!existsSync(choice.file) && existsSync(`${choice.file}.removed`))
+  if (flags.databaseFrom === undefined && isRemoved(choice.file))
     return done('The group was removed already: nothing to undo.', { changes: [] });
   const leaving = await findLeaving(choice);
   const { file, group, status, primary, stateDir } = leaving;
@@ -111,6 +111,15 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
       advice.join('\n'),
     );
   });
+}
+
+/** True if a teardown has ended at this file, or has removed the last group of this folder. */
+function isRemoved(path: string): boolean {
+  if (!existsSync(path)) return existsSync(`${path}.removed`) && !existsSync(path + removingSuffix);
+  const names = attempt(() => readdirSync(path)) ?? [];
+  return (
+    names.some((name) => name.endsWith('.removed')) && !names.some((name) => /\.(ya?ml|removing)$/.test(name))
+  );
 }
 
 /** Returns the hidden file of the chosen group, if its teardown was interrupted. `path`: a file or folder. */
