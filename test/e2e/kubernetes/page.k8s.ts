@@ -42,11 +42,10 @@ const password = () => readFileSync(cluster.lab.passwordFile, 'utf8').trim();
 const blocks = (heading: string): PageBlock[] =>
   blocksOf(page, heading).filter(({ script }) => !untried.some((pattern) => pattern.test(script)));
 
-/** Runs a block, and pastes where the page has the reader paste; what only Ctrl-C ends is watched for a moment. */
+/** Runs a block, and pastes where the page has the reader paste. */
 async function follow({ where, script }: PageBlock, pasted = password()): Promise<string> {
   followed.push(script);
   const here = old ? forOld(script) : script;
-  if (where.includes('Ctrl-C to stop')) return desk.run(`timeout 2 sh -c '${here}' || [ $? = 124 ]`);
   return atReadersPace(desk.run(here, where.includes('paste') ? `${pasted}\n` : ''));
 }
 
@@ -171,14 +170,15 @@ test('5: the group, paused first', async () => {
   desk.edit('deploy/kubernetes/examples/quantshift.yaml', (text) => text.replace(/^ +paused: true.*\n/m, ''));
   const seen = await follow(going);
   const [, header = ''] = /```\n(NAME[^\n]*)/.exec(page) ?? [];
-  assert.ok(seen.includes(header), `${header} is not in ${seen}`);
+  // A column is as wide as its value, which for AGE depends on the reader's pace.
+  assert.match(seen, new RegExp(header.replaceAll(/ +/g, ' +')));
   assert.match(seen, /^quantshift +ct100 +ct100 +True +0 /m);
   await botsOnlyOn('ct100');
 });
 
 test('6: the first switchover, and back', async () => {
-  const [there, watch, back] = blocks('6. ');
-  assert.ok(there && watch && back);
+  const [there, back] = blocks('6. ');
+  assert.ok(there && back);
   assert.match(await follow(there), /quantshift/);
   await led('ct101');
   await botsOnlyOn('ct101');
@@ -190,7 +190,7 @@ test('6: the first switchover, and back', async () => {
   assert.match(story, /Last Transition:[\s\S]*Lost Bytes: +0/);
   await until('the Services have followed', async () => (await endpoints('primary')) === '10.92.3.28');
   assert.equal(await endpoints('replicas'), '10.92.3.27');
-  assert.match(await follow(watch), /^quantshift +ct101 +ct101 +True/m);
+  assert.match(await desk.run(`kubectl -n ${group} get fg ${group}`), /^quantshift +ct101 +ct101 +True/m);
   await follow(back);
   await led('ct100');
   await botsOnlyOn('ct100');
