@@ -1,4 +1,4 @@
-import type { Remedy, Severity } from '../crd/status/finding-status.ts';
+import type { MessageParts, Remedy, Severity } from '../crd/status/finding-status.ts';
 import { catalogue } from './reasons/catalogue.ts';
 
 export type Reason = keyof typeof catalogue;
@@ -52,8 +52,11 @@ interface Traits {
 export const traitsOf = (reason: string): Traits =>
   Object.hasOwn(catalogue, reason) ? catalogue[reason as Reason] : {};
 
-/** A message, and the commands in it as data. `say` (facts/advice.ts) builds both from one template. */
-export interface Advice {
+/**
+ * A message, with its commands and its parts as data. `say` (facts/advice.ts) builds one from a template, and
+ * `worded` (facts/wording.ts) from parts. A message without parts is a single statement.
+ */
+export interface Advice extends MessageParts {
   readonly message: string;
   readonly remedies?: readonly Remedy[] | undefined;
 }

@@ -14,6 +14,16 @@ export const remediesSchema = z
   .optional()
   .describe('The commands that the message names, in its order');
 
+const messageParts = {
+  fact: z
+    .string()
+    .optional()
+    .describe('The first part of the message: what is so. Absent if it has no other'),
+  why: z.string().optional().describe('Its second part: the reason, and what it costs'),
+  step: z.string().optional().describe('Its third part: the next step, with at most one command at its end'),
+  more: z.string().optional().describe('Its last part: details and alternatives'),
+};
+
 const findingSchema = recordOf('A finding. Reason and subject identify it', {
   reason: z.string().describe('One CamelCase word'),
   severity: z
@@ -21,6 +31,7 @@ const findingSchema = recordOf('A finding. Reason and subject identify it', {
     .describe('critical: writes or programs are affected now. warning: a risk. info: expected state'),
   subject: z.string().describe('What it is about: group, a node, a unit, a sink, or NODE/DETAIL'),
   message: z.string().describe('The fact, the reason, and what to do next'),
+  ...messageParts,
   remedies: remediesSchema,
   cause: z.string().optional().describe('REASON/SUBJECT of the finding that causes it and has the advice'),
   condition: z.string().optional().describe('The condition that it keeps from being True'),
@@ -33,4 +44,5 @@ export const findingsSchema = z.array(findingSchema).describe('Every current fin
 
 export type Remedy = z.infer<typeof remedySchema>;
 export type ReportedFinding = z.infer<typeof findingSchema>;
+export type MessageParts = Pick<ReportedFinding, keyof typeof messageParts>;
 export type Severity = ReportedFinding['severity'];

@@ -13,6 +13,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { type FenceMemory, type Memory, nodeMemory, withNodeMemory } from '../facts/memory.ts';
 import { awaitsPowerOff, isResponsive } from '../facts/power-fence.ts';
 import { type Clocks, instantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
@@ -166,9 +167,15 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
 export function pendingPowerOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   if (!awaitsPowerOff(group, node) || !isResponsive(node)) return undefined;
   const until = node.powerFence?.order?.until;
-  const end = until === undefined ? '' : ` If it still runs at ${until}, the power-off counts as lost.`;
-  const message = `${node.name} may go off at any moment: the controller has ordered its fence to power it off, and has no confirmation. It does not become primary by a switchover meanwhile.${end}`;
-  return { reason: Reason.PowerOffPending, message };
+  return worded({
+    reason: Reason.PowerOffPending,
+    fact: `${node.name} may go off at any moment.`,
+    why: 'The controller has ordered its fence to power it off, and has no confirmation.',
+    more: paragraph(
+      'It does not become primary by a switchover meanwhile.',
+      until && `If it still runs at ${until}, the power-off counts as lost.`,
+    ),
+  });
 }
 
 /** Returns `status.powerFences`: the part of each fence's memory that a new controller needs. */

@@ -3,6 +3,7 @@
 import { fenceLimitMs, maxFenceTimeoutSeconds } from '../../crd/spec/fence-spec.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { FenceMemory } from '../facts/memory.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -42,6 +43,8 @@ export function slowFence(node: NodeFacts): Finding | undefined {
   const limitMs = timeoutMsOf(node);
   if (powerFence?.state !== 'Working' || !isSlow(powerFence, limitMs)) return undefined;
   const { slowSeconds = 0 } = powerFence;
-  const message = `The fence of ${name} takes about ${slowSeconds} s to report the power state. A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s. Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(callsToClear * slowSeconds, maxFenceTimeoutSeconds)}.`;
-  return { reason: Reason.FenceSlow, message };
+  const fact = `The fence of ${name} takes about ${slowSeconds} s to report the power state.`;
+  const why = `A power-off can take ${callsPerPowerOff} times as long, and is given up after ${limitMs / 1_000} s.`;
+  const step = `Find out what slows the device, or set its fence.timeoutSeconds to ${Math.min(callsToClear * slowSeconds, maxFenceTimeoutSeconds)}.`;
+  return worded({ reason: Reason.FenceSlow, fact, why, step });
 }

@@ -2,6 +2,7 @@
  * Finds units that `understudy node install` has not set up on a node. The controller cannot start or stop
  * them there.
  */
+
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { forCount } from '../../crd/plural.ts';
 import type { NodeStatus } from '../../crd/status.ts';
@@ -9,6 +10,7 @@ import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { isBehindGate, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 interface UnmanagedUnit {
@@ -80,8 +82,10 @@ export function whyNotSetUp(group: GroupFacts, node: NodeFacts): Finding | undef
 function scriptTooOld(group: GroupFacts, { name, host }: NodeFacts): Finding | undefined {
   const timer = unitsOn(host).find((unit) => unit.needsNewerScript);
   if (timer === undefined) return undefined;
-  const advice = say`The node script on ${name} is too old for timers. It cannot see or stop ${timer.name}, so the controller starts that on no node. To update the script, run: ${installNode(group, name)}`;
-  return { reason: Reason.UnitNotSetUp, ...advice };
+  const fact = `The node script on ${name} is too old for timers.`;
+  const why = `It cannot see or stop ${timer.name}, so the controller starts that on no node.`;
+  const step = say`To update the script, run: ${installNode(group, name)}`;
+  return worded({ reason: Reason.UnitNotSetUp, fact, why, step });
 }
 
 function notSetUpFinding(
@@ -91,6 +95,7 @@ function notSetUpFinding(
   what: string,
 ): Finding {
   const names = units.map(({ name }) => name).join(', ');
-  const advice = say`${names} ${forCount(units.length, 'is', 'are')} ${what}. To set ${forCount(units.length, 'it', 'them')} up, run: ${installNode(group, node.name)}`;
-  return { reason: Reason.UnitNotSetUp, ...advice };
+  const fact = `${names} ${forCount(units.length, 'is', 'are')} ${what}.`;
+  const step = say`To set ${forCount(units.length, 'it', 'them')} up, run: ${installNode(group, node.name)}`;
+  return worded({ reason: Reason.UnitNotSetUp, fact, step });
 }

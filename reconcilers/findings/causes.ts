@@ -2,6 +2,7 @@
  * Links a finding to the one that causes it. A check sees only its own symptom, so only the cause keeps its
  * advice.
  */
+import { withoutWording } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { type Found, findingId } from './reported.ts';
 
@@ -89,7 +90,7 @@ export const withCauses = (findings: readonly Found[]): Found[] =>
     if (rule === undefined || subject === undefined || condition === 'PrimaryAvailable') return one;
     const cause = findings.find((other) => rule.follows(other, subject));
     if (cause === undefined) return one.cause === undefined ? one : { ...one, cause: undefined };
-    return { ...one, cause: findingId(cause), message: rule.fact(subject), remedies: undefined };
+    return { ...withoutWording(one), cause: findingId(cause), message: rule.fact(subject) };
   });
 
 const redundantWith: Partial<Record<Reason, Rule['follows']>> = {

@@ -1,6 +1,8 @@
 /** Warns of TLS certificates that expire soon or have expired. In this file, `now` is the wall clock. */
+
 import { wholeSecond } from '../facts/iso-time.ts';
 import type { Validity } from '../facts/observation.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const warnAheadMs = 14 * 86_400_000;
@@ -39,6 +41,16 @@ export function chainFindings(
       ? `The TLS certificate of ${owner}`
       : `The certificate of the authority "${authority}", on which the TLS certificate of ${owner} depends,`;
   const severity = hasExpired ? 'critical' : 'warning';
-  const message = `${certificateText} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}; from then on, new connections fail. Renew and reload it.`;
-  return [{ reason: Reason.CertificateExpiring, severity, subject, message }];
+  const fact = `${certificateText} ${hasExpired ? 'expired' : 'expires'} at ${wholeSecond(to)}.`;
+  const why = 'From then on, new connections fail.';
+  return [
+    worded({
+      reason: Reason.CertificateExpiring,
+      severity,
+      subject,
+      fact,
+      why,
+      step: 'Renew and reload it.',
+    }),
+  ];
 }

@@ -2,6 +2,7 @@
  * Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed
  * programs.
  */
+
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -14,15 +15,18 @@ import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { mayRun } from '../fencing/units-set-up.ts';
 import { extraPrimaries } from '../primary/decide-primary.ts';
 import { type FailedProgram, failedPrograms } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-export const pausedFinding = (group: GroupFacts): Finding => ({
-  reason: Reason.Paused,
-  ...say`The group is paused: the controller watches it and changes nothing. To resume it, run: ${understudy(group, 'resume')}`,
-});
+export const pausedFinding = (group: GroupFacts): Finding =>
+  worded({
+    reason: Reason.Paused,
+    fact: 'The group is paused: the controller watches it and changes nothing.',
+    step: say`To resume it, run: ${understudy(group, 'resume')}`,
+  });
 
 const untilText = ({ wall }: GroupFacts, { until }: InForce): string =>
   until === undefined ? '' : ` until ${stampSecond(wall, until)}`;
@@ -58,24 +62,32 @@ export const operatorRequests = (group: GroupFacts): Finding[] => [
     const release = hold.bySpec
       ? 'remove "hold: true" from it in spec.units.'
       : say`run: ${understudy(group, 'release', hold.name)}`;
-    const advice = say`${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}. To let it run again, ${release}`;
-    return { reason: Reason.UnitHeld, subject: hold.name, ...advice };
+    return worded({
+      reason: Reason.UnitHeld,
+      subject: hold.name,
+      fact: `${hold.name} is held${untilText(group, hold)}${heldStateText(group, hold.name)}.`,
+      step: say`To let it run again, ${release}`,
+    });
   }),
-  ...group.drained.map((drain) => ({
-    reason: Reason.NodeDrained,
-    subject: drain.name,
-    ...say`${drain.name} ${drainedStateText(group, drain)}. ${howToUndrain(group, drain.name)}`,
-  })),
+  ...group.drained.map((drain) =>
+    worded({
+      reason: Reason.NodeDrained,
+      subject: drain.name,
+      fact: `${drain.name} ${drainedStateText(group, drain)}.`,
+      step: howToUndrain(group, drain.name),
+    }),
+  ),
 ];
 
 export const failingSinks = (group: GroupFacts): Finding[] =>
   (group.status.notices?.failing ?? []).map(({ name, since, problem, dropped }) => {
-    const droppedText = dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`;
-    return {
+    return worded({
       reason: Reason.SinkFailing,
       subject: name,
-      ...say`The sink ${name} (spec.notify) has taken nothing since ${stampSecond(group.wall, instantOf(group.wall, since))}: ${problem}${droppedText} To try it, run: ${understudy(group, 'notify', 'test')}`,
-    };
+      fact: `The sink ${name} (spec.notify) has taken nothing since ${stampSecond(group.wall, instantOf(group.wall, since))}.`,
+      why: `The reason: ${problem}${dropped === undefined ? '' : ` Messages that it will not get: ${dropped}.`}`,
+      step: say`To try it, run: ${understudy(group, 'notify', 'test')}`,
+    });
   });
 
 /** Reports each second primary, except during a change of primary, which demotes them. */
@@ -91,14 +103,22 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
   );
   return extra.map(({ name, primary: view }) => {
     const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));
-    return {
+    const [fact, why] = isFenced
+      ? [
+          `${name} still has the role of a primary, but is fenced and refuses writes.`,
+          `The recorded primary is ${primary.name}.`,
+        ]
+      : [
+          `${name} is a second primary.`,
+          `Anything written there is missing on ${primary.name}, the recorded one.`,
+        ];
+    return worded({
       reason: Reason.SplitBrain,
       severity: isFenced ? 'warning' : 'critical',
       subject: name,
-      message: isFenced
-        ? `${name} still has the role of a primary, but is fenced and refuses writes. The recorded primary is ${primary.name}.`
-        : `${name} is a second primary. Anything written there is missing on ${primary.name}, the recorded one.`,
-    };
+      fact,
+      why,
+    });
   });
 }
 
@@ -118,8 +138,14 @@ const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
   return failedPrograms(group, primary).map(({ name, next }) => {
-    const step = group.whyIdle === undefined ? nextStepTexts[next] : `Nobody moves it: ${group.whyIdle}.`;
-    const advice = say`${name} cannot run on ${primary.name}. ${step} ${unitLog(primary, name)}`;
-    return { reason: Reason.ProgramFailed, subject: name, severity: 'info', ...advice };
+    const why = group.whyIdle === undefined ? nextStepTexts[next] : `Nobody moves it: ${group.whyIdle}.`;
+    return worded({
+      reason: Reason.ProgramFailed,
+      subject: name,
+      severity: 'info',
+      fact: `${name} cannot run on ${primary.name}.`,
+      why,
+      step: unitLog(primary, name),
+    });
   });
 }

@@ -1,6 +1,7 @@
 /**
  * Records and reports a key collapse: the primary suddenly lost most of its keys, for example to FLUSHALL.
  */
+
 import { plural } from '../../crd/plural.ts';
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -12,6 +13,7 @@ import type { KeyMemory } from '../facts/memory.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { keptId } from '../facts/replication/kept-copies.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import { hasRegained, keyCountsAfter, keysBeforeCollapse } from '../lineage/key-collapse.ts';
 import { Reason } from '../reasons.ts';
@@ -78,23 +80,32 @@ export function keysCollapsed(group: GroupFacts): Found | undefined {
   const { time, keys, backup } = group.status.keyCollapse;
   const reason = Reason.KeysCollapsed;
   const until = stampSecond(group.wall, instantOf(group.wall, time) + maxListedMs);
-  const fact = `By ${time} the primary had lost most of its ${plural(keys, 'key')}`;
-  // Still a warning, so that it is notified: clients may have written other keys.
+  const loss = `By ${time} the primary had lost most of its ${plural(keys, 'key')}`;
   if (areKeysBack(group, group.status.keyCollapse)) {
-    const message = `The keys are back, judging by their count. ${fact}, and it has at least 90% of that number again. This warning ends by itself.`;
-    return { reason, severity: 'warning', until, message };
+    const why = `${loss}, and it has at least 90% of that number again. This warning ends by itself.`;
+    return worded({
+      reason,
+      severity: 'warning',
+      until,
+      fact: 'The keys are back, judging by their count.',
+      why,
+    });
   }
   const restore = understudy(group, 'restore', backup ?? 'ID', '--keys', '*');
-  const remedy =
+  const step =
     backup === undefined
-      ? say`To look for a backup from before, run: ${understudy(group, 'backups')}\nTo copy its keys back, run: ${restore}`
+      ? say`To look for a backup from before, run: ${understudy(group, 'backups')}`
       : say`To copy the missing keys back from ${backup}, the newest known copy from before, run: ${restore}`;
-  return {
+  return worded({
     reason,
-    // A critical finding cannot be acknowledged. So an entry in spec.acknowledge, as for a cache, lowers it
-    // to a warning.
     severity: isAcknowledged(group.spec, { reason }) ? 'warning' : 'critical',
     until,
-    ...say`${fact} to FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it. If that is normal here, add ${reason} to spec.acknowledge. ${remedy}`,
-  };
+    fact: `${loss}.`,
+    step,
+    more: paragraph(
+      backup === undefined ? say`To copy its keys back, run: ${restore}` : undefined,
+      'The cause is FLUSHALL, FLUSHDB, mass deletion or eviction, and the replicas follow it.',
+      `If that is normal here, add ${reason} to spec.acknowledge.`,
+    ),
+  });
 }

@@ -2,6 +2,7 @@ import { sharedName } from '../facts/causes/shared-name.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { addressText, isSameAddress } from '../facts/replication/replication-addresses.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -30,11 +31,14 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
   for (const { replica, primary, inSpec, hasSpecFailed } of status.internal?.replicationAddresses ?? []) {
     const view = nodes.find(({ name, follows }) => name === replica && follows === primary)?.replica;
     if (hasSpecFailed && view?.link === 'up' && !isSameAddress(view.of, inSpec))
-      findings.push({
-        reason: Reason.ReplicationAddressDiffers,
-        subject: replica,
-        message: `${replica} replicates from ${primary} at ${addressText(view.of)}, because ${addressText(inSpec)}, the address in spec.nodes, does not seem to lead there from ${replica}. Replication works. Clients that ask the controller for the primary get the address in spec.nodes.`,
-      });
+      findings.push(
+        worded({
+          reason: Reason.ReplicationAddressDiffers,
+          subject: replica,
+          fact: `${replica} replicates from ${primary} at ${addressText(view.of)}, because ${addressText(inSpec)}, the address in spec.nodes, does not seem to lead there from ${replica}.`,
+          why: 'Replication works. Clients that ask the controller for the primary get the address in spec.nodes.',
+        }),
+      );
   }
   // A listed pod also announces itself until it is set up. So wait until every replica has been in sync for
   // that long.
@@ -43,19 +47,23 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
       ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,
     ) && nodes.some(({ replica }) => replica !== undefined);
   if (nodes.some(({ data }) => data?.hasUnlistedPod === true) && isSettled)
-    findings.push({
-      reason: Reason.PodNotListed,
-      message:
-        'A pod of the StatefulSet is not in spec.nodes. It cannot take over, and a rollout waits for it. Add it to spec.nodes, or scale the StatefulSet down; with the chart, set the value replicas.',
-    });
+    findings.push(
+      worded({
+        reason: Reason.PodNotListed,
+        fact: 'A pod of the StatefulSet is not in spec.nodes.',
+        why: 'It cannot take over, and a rollout waits for it.',
+        step: 'Add it to spec.nodes, or scale the StatefulSet down; with the chart, set the value replicas.',
+      }),
+    );
   return findings;
 }
 
 export function unreachableDns({ nodes }: GroupFacts): Finding | undefined {
   if (!nodes.some(({ isDnsUnreachable }) => isDnsUnreachable)) return undefined;
-  return {
+  return worded({
     reason: Reason.DnsSilent,
-    message:
-      "DNS does not answer for the nodes' names, so the controller uses their last known addresses. It cannot find a node that gets a new one. Check the controller's name servers.",
-  };
+    fact: "DNS does not answer for the nodes' names, so the controller uses their last known addresses.",
+    why: 'It cannot find a node that gets a new one.',
+    step: "Check the controller's name servers.",
+  });
 }

@@ -1,8 +1,10 @@
 /** Reports what `node install` has to renew on a host: missing guards and an outdated script. */
+
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode } from '../facts/operator-command.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -13,11 +15,15 @@ export const unguardedUnits = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
     unitsOn(host)
       .flatMap(unguardedNames)
-      .map((name) => ({
-        reason: Reason.UnitUnguarded,
-        subject: `${node}/${name}`,
-        ...say`${name} has no guard on ${node}, so it can be started there while another node is primary. If one of its drop-ins has an empty Assert line, which cancels the guard, delete that line. To restore the drop-in understudy.conf, run: ${installNode(group, node)}`,
-      })),
+      .map((name) =>
+        worded({
+          reason: Reason.UnitUnguarded,
+          subject: `${node}/${name}`,
+          fact: `${name} has no guard on ${node}, so it can be started there while another node is primary.`,
+          step: 'If one of its drop-ins has an empty Assert line, which cancels the guard, delete that line.',
+          more: say`To restore the drop-in understudy.conf, run: ${installNode(group, node)}`,
+        }),
+      ),
   );
 
 /**
@@ -29,11 +35,13 @@ const unguardedNames = (unit: UnitView): string[] =>
     ? []
     : [unit, unit.job].flatMap((one) => (one?.isUnguarded === true ? one.name : []));
 
-export const outdatedScript = (group: GroupFacts, node: string): Finding => ({
-  reason: 'script',
-  subject: node,
-  ...say`The script of Understudy on ${node} is of another version than the controller, so it may lack checks and fixes. To update it, run: ${installNode(group, node)}`,
-});
+export const outdatedScript = (group: GroupFacts, node: string): Finding =>
+  worded({
+    reason: 'script',
+    subject: node,
+    fact: `The script of Understudy on ${node} is of another version than the controller, so it may lack checks and fixes.`,
+    step: say`To update it, run: ${installNode(group, node)}`,
+  });
 
 export const outdatedScripts = (group: GroupFacts): Finding[] =>
   group.nodes

@@ -2,6 +2,7 @@ import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import { recordedPrimary } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan, startedUnits } from '../facts/group-facts.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { Reason } from '../reasons.ts';
 import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts';
 import { earlierFindings } from './current.ts';
@@ -31,9 +32,19 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
         subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,
     );
     if (units.length === 0 || isListed) return [];
-    const message = `${units.join(', ')} may have run on both ${node.name} and ${primary.name} at about ${stampSecond(wall, stoppedAt ?? now)}. That happens when a frozen machine resumes, or after a start by hand. Check the logs on both nodes for work that was done twice.`;
+    const fact = `${units.join(', ')} may have run on both ${node.name} and ${primary.name} at about ${stampSecond(wall, stoppedAt ?? now)}.`;
+    const why = 'That happens when a frozen machine resumes, or after a start by hand.';
+    const step = 'Check the logs on both nodes for work that was done twice.';
     return [
-      { reason, severity: 'warning', subject: node.name, until: stampSecond(wall, now + listedMs), message },
+      worded({
+        reason,
+        severity: 'warning',
+        subject: node.name,
+        until: stampSecond(wall, now + listedMs),
+        fact,
+        why,
+        step,
+      }),
     ];
   });
   return [...newFindings, ...earlier];

@@ -2,12 +2,14 @@
  * Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, recorded
  * findings stay.
  */
+
 import type { Remedy } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
-import { joined, runOn, say, theController } from '../facts/advice.ts';
+import { runOn, say, theController } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { chartPodOf, domainIn, isDataOnPrimary, podNamedBy } from '../facts/pods.ts';
+import { type Wording, worded, wordingOf } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
@@ -49,16 +51,22 @@ export function unresolvedNames(group: GroupFacts): Found | undefined {
   if (advice === undefined) return undefined;
   // A node may still be reached at its last known address.
   const isOutage = nodes.every(({ data }) => data === undefined);
-  return { reason, ...say`${advice}`, ...(isOutage && { severity: 'critical', overrides: true }) };
+  return {
+    ...worded({ reason, ...wordingOf(advice) }),
+    ...(isOutage && { severity: 'critical', overrides: true }),
+  };
 }
 
 const whereToSet = "the chart's value clusterDomain, or the end of each host in spec.nodes";
 
-function wrongDomainAdvice({ reports }: GroupFacts, unresolved: readonly NodeFacts[]): string | undefined {
+function wrongDomainAdvice({ reports }: GroupFacts, unresolved: readonly NodeFacts[]): Wording | undefined {
   for (const { name, spec } of unresolved) {
     const [named, actual] = [domainIn(spec?.redis.host ?? ''), reports.pods?.[name]?.clusterDomain];
     if (named !== undefined && actual !== undefined && named !== actual)
-      return `The pods' host names do not resolve: they end in ${named}, but the cluster's DNS domain is ${actual}. Set ${whereToSet}, to ${actual}.`;
+      return {
+        fact: `The pods' host names do not resolve: they end in ${named}, but the cluster's DNS domain is ${actual}.`,
+        step: `Set ${whereToSet}, to ${actual}.`,
+      };
   }
   return undefined;
 }
@@ -77,7 +85,11 @@ function unknownDomainAdvice({ nodes, reports, now }: GroupFacts, isOnRecord: bo
   const pod = podNamedBy(host);
   if (pod === undefined || !nodes.every((node) => node.data === undefined && isUnresolved(node)))
     return undefined;
-  return say`The pod ${pod.name} has an address, but neither ${host} nor another pod's name resolves. The controller must use the cluster's DNS, and ${whereToSet}, must be the cluster's domain. It follows "svc." in the output of: ${kubectl('-n', pod.namespace, 'exec', pod.name, '--', 'cat', '/etc/resolv.conf')}`;
+  return worded({
+    fact: `The pod ${pod.name} has an address, but neither ${host} nor another pod's name resolves.`,
+    step: `The controller must use the cluster's DNS, and ${whereToSet}, must be the cluster's domain.`,
+    more: say`It follows "svc." in the output of: ${kubectl('-n', pod.namespace, 'exec', pod.name, '--', 'cat', '/etc/resolv.conf')}`,
+  });
 }
 
 /**
@@ -107,11 +119,14 @@ function lostPodFinding({ group, verdict, primary }: Pass, node: NodeFacts): Fin
   const volumeAdvice = isDataSafe
     ? say`Only if its volume was on a lost machine's own disk, give that volume up, with any unreplicated writes and preserved snapshots on it: ${kubectl('-n', pod.namespace, 'delete', 'pvc', pod.claim)}\nThen delete the pending pod, so that it gets a new volume and resyncs: ${kubectl('-n', pod.namespace, 'delete', 'pod', pod.name)}`
     : say`Keep the claim ${pod.claim}: it may hold the only or the newest copy of the data.`;
-  const fact =
+  const wording =
     loss.machine === undefined
-      ? `The pod ${pod.name} has no address: it is pending, or does not exist. Its events give the reason.`
+      ? {
+          fact: `The pod ${pod.name} has no address: it is pending, or does not exist.`,
+          step: 'Its events give the reason.',
+        }
       : lostNodeAdvice(pod.name, loss.machine);
-  return { reason: Reason.PodLost, subject: node.name, ...joined([fact, volumeAdvice], '\n') };
+  return worded({ reason: Reason.PodLost, subject: node.name, ...wording }, volumeAdvice);
 }
 
 const outOfService = (machine: string): Remedy =>
@@ -123,8 +138,12 @@ const outOfService = (machine: string): Remedy =>
     '--overwrite',
   );
 
-const lostNodeAdvice = (pod: string, machine: string): Advice =>
-  say`The pod ${pod} on the Kubernetes node ${machine} stays unreachable. If that node is lost, Kubernetes does not replace the pod by itself.\nOnly if the machine is powered off, release its pods and volumes: ${outOfService(machine)}\nA network volume then follows the new pod. Remove the taint before the machine returns.`;
+const lostNodeAdvice = (pod: string, machine: string): Wording => ({
+  fact: `The pod ${pod} on the Kubernetes node ${machine} stays unreachable.`,
+  why: 'If that node is lost, Kubernetes does not replace the pod by itself.',
+  step: say`Only if the machine is powered off, release its pods and volumes: ${outOfService(machine)}`,
+  more: 'A network volume then follows the new pod. Remove the taint before the machine returns.',
+});
 
 function sharedMachines(group: GroupFacts): Finding | undefined {
   const { reports, nodes, now } = group;
@@ -134,7 +153,7 @@ function sharedMachines(group: GroupFacts): Finding | undefined {
   const isRestarting = ({ name, memory }: NodeFacts): boolean =>
     reports.pods?.[name]?.state === 'absent' && now - (memory.redisDownSince ?? now) < absentMs;
   if (recorded !== undefined && (reports.pods === undefined || nodes.some(isRestarting)))
-    return { reason, message: recorded.message };
+    return worded({ reason, ...wordingOf(recorded) });
   if (reports.pods === undefined) return undefined;
   const placed = Object.entries(reports.pods).flatMap(([name, pod]) =>
     pod.state === 'placed' && pod.machine !== undefined ? [{ name, machine: pod.machine }] : [],
@@ -146,8 +165,11 @@ function sharedMachines(group: GroupFacts): Finding | undefined {
         `${all.map(({ name }) => name).join(' and ')} run on the same Kubernetes node, ${machine}, and would fail together.`,
     );
   if (facts.length === 0) return undefined;
-  return {
+  const constraint = '[{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule}]';
+  return worded({
     reason,
-    message: `${facts.join(' ')} Provide a node for each pod, and set the chart's value topologySpreadConstraints to [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule}]. A pod with a local volume moves only with a new claim.`,
-  };
+    fact: facts.join(' '),
+    step: `Provide a node for each pod, and set the chart's value topologySpreadConstraints to ${constraint}.`,
+    more: 'A pod with a local volume moves only with a new claim.',
+  });
 }

@@ -3,6 +3,7 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { isFenceInUse, isResponsive, nodesSharingFence } from '../facts/power-fence.ts';
+import { asSentence, worded } from '../facts/wording.ts';
 import { slowFence } from '../fencing/fence-speed.ts';
 import { powerOnAdvice, powerOnText, switchedOffBy } from '../plan/switched-off.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -24,30 +25,37 @@ export function fenceFault(group: GroupFacts, { name, powerFence }: NodeFacts): 
   const unused = 'so it is not used';
   switch (powerFence?.state) {
     case 'Failing':
-      return {
+      return worded({
         reason: Reason.FenceFailing,
-        ...say`The fence of ${name} does not work, so a failover cannot count on it: ${powerFence.message ?? ''}\nTo ask it again, run: ${understudy(group, 'doctor')}`,
-      };
+        fact: `The fence of ${name} does not work, so a failover cannot count on it.`,
+        why: powerFence.message && `The reason: ${asSentence(powerFence.message)}`,
+        step: say`To ask it again, run: ${understudy(group, 'doctor')}`,
+      });
     case 'Wrong':
-      return {
+      return worded({
         reason: Reason.FenceWrong,
-        message: `The fence of ${name} says that ${name} is off while it runs, ${unused}. It points at another machine, such as a copy on a former hypervisor. Correct the fence in spec.nodes.`,
-      };
+        fact: `The fence of ${name} says that ${name} is off while it runs, ${unused}.`,
+        why: 'It points at another machine, such as a copy on a former hypervisor.',
+        step: 'Correct the fence in spec.nodes.',
+      });
     case 'Identical':
-      return {
+      return worded({
         reason: Reason.FencesIdentical,
-        message: `The fence of ${name} points at the same machine as that of ${nodesSharingFence(name, group.spec).join(' and ')}, ${unused}. Give each node's fence its own ID or address in spec.nodes.`,
-      };
+        fact: `The fence of ${name} points at the same machine as that of ${nodesSharingFence(name, group.spec).join(' and ')}, ${unused}.`,
+        step: "Give each node's fence its own ID or address in spec.nodes.",
+      });
     case 'Misdirected': {
       const other = group.nodes.find((node) => node.powerFence?.hit?.node === name)?.name;
       const fact =
         powerFence.hit === undefined
           ? `may be swapped with that of ${other}, which points at ${name}`
           : `points at ${powerFence.hit.node}`;
-      return {
+      return worded({
         reason: Reason.FenceMisdirected,
-        message: `The fence of ${name} ${fact}, ${unused}. Correct the fences in spec.nodes. If the mistake was elsewhere, a power-off drill of ${powerFence.hit === undefined ? other : name} puts it back in use.`,
-      };
+        fact: `The fence of ${name} ${fact}, ${unused}.`,
+        step: 'Correct the fences in spec.nodes.',
+        more: `If the mistake was elsewhere, a power-off drill of ${powerFence.hit === undefined ? other : name} puts it back in use.`,
+      });
     }
     default:
       return undefined;
@@ -62,15 +70,20 @@ function wrongNodeOff(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const powerOnNote = canPowerOn(fence)
     ? (powerOnText(fenceOwner) ?? 'The controller switches it on again.')
     : powerOnAdvice(fence);
-  const advice = say`${hit.node} went off when the controller ordered the fence of ${node.name} to power ${node.name} off. ${node.name} may still be running. ${powerOnNote}`;
-  return { reason: Reason.WrongNodeSwitchedOff, subject: hit.node, ...advice };
+  const fact = `${hit.node} went off when the controller ordered the fence of ${node.name} to power ${node.name} off.`;
+  const why = `${node.name} may still be running.`;
+  return worded({ reason: Reason.WrongNodeSwitchedOff, subject: hit.node, fact, why, step: powerOnNote });
 }
 
 function failedPowerOff(node: NodeFacts): Finding | undefined {
   const { name, powerFence } = node;
   const isBack = isResponsive(node) && powerFence?.isInDoubt === true;
   if (powerFence?.failure === undefined || !isFenceInUse(node) || isBack) return undefined;
-  const lateEffectNote = powerFence.isInDoubt === true ? ' The order may still act.' : '';
-  const message = `The fence has failed to power ${name} off.${lateEffectNote} If that machine is only frozen, power it off before it resumes. The reason: ${powerFence.failure}`;
-  return { reason: Reason.FenceFailed, message };
+  return worded({
+    reason: Reason.FenceFailed,
+    fact: `The fence has failed to power ${name} off.`,
+    why: powerFence.isInDoubt === true ? 'The order may still act.' : undefined,
+    step: 'If that machine is only frozen, power it off before it resumes.',
+    more: `The reason: ${powerFence.failure}`,
+  });
 }

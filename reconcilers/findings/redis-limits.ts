@@ -2,6 +2,7 @@
  * Builds the findings on Redis itself: maxmemory, maxclients, persistence, unknown replicas and blocked
  * writes.
  */
+
 import type { Address } from '../../crd/status/internal-status.ts';
 import { say } from '../facts/advice.ts';
 import { clientShare } from '../facts/clients/turned-away.ts';
@@ -11,6 +12,7 @@ import { redisCommand } from '../facts/redis-command.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { onWall } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { lastingBlock, stuckAfterSeconds, whyPauseStays } from '../primary/blocked-writes.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -46,12 +48,14 @@ export function lastOutOfMemory({ primary, memory }: NodeFacts, now: number): nu
 function outOfMemory({ spec, now }: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
   const at = node?.memory.outOfMemoryAt;
   if (node === undefined || at === undefined || now - at > oomLingerMs) return undefined;
-  return {
+  return worded({
     reason: Reason.OutOfMemory,
     severity: 'critical',
     subject: node.name,
-    ...say`${node.name} refuses writes (OOM): it has reached maxmemory and cannot evict keys. Raise spec.redis.config.maxmemory, or delete data. To find the largest keys, run on ${node.name}: ${redisCommand(spec, node, ['--memkeys'])}`,
-  };
+    fact: `${node.name} refuses writes (OOM): it has reached maxmemory and cannot evict keys.`,
+    step: 'Raise spec.redis.config.maxmemory, or delete data.',
+    more: say`To find the largest keys, run on ${node.name}: ${redisCommand(spec, node, ['--memkeys'])}`,
+  });
 }
 
 /** Returns `now` if the INFO counter has grown since the previous probe. */
@@ -72,8 +76,9 @@ export const isRecent = (at: number | undefined, now: number): boolean =>
 
 function rejectedConnections({ now }: GroupFacts, { name, memory }: NodeFacts): Finding | undefined {
   if (!isRecent(memory.rejectedAt, now)) return undefined;
-  const message = `Redis on ${name} has rejected connections, because of maxclients or protected-mode. If they come in bursts, raise spec.redis.config.maxclients.`;
-  return { reason: Reason.ConnectionsRejected, subject: name, message };
+  const fact = `Redis on ${name} has rejected connections, because of maxclients or protected-mode.`;
+  const step = 'If they come in bursts, raise spec.redis.config.maxclients.';
+  return worded({ reason: Reason.ConnectionsRejected, subject: name, fact, step });
 }
 
 export const fewClientsShare = 0.8;
@@ -83,11 +88,14 @@ function nearMaxClients({ spec, status }: GroupFacts, node: NodeFacts): Finding 
   const { name, data } = node;
   const wasNear = wasListed(status, Reason.MaxClientsNear, name);
   if (!(data && clientShare(data) >= (wasNear ? fewClientsShare : 0.9))) return undefined;
-  return {
+  return worded({
     reason: Reason.MaxClientsNear,
     subject: name,
-    ...say`Redis on ${name} has nearly reached maxclients (${String(data.config.maxclients)}). At the limit it rejects new connections, including those of replicas and the controller. Raise spec.redis.config.maxclients, or close leaked connections. To list them, run on ${name}: ${redisCommand(spec, node, ['CLIENT', 'LIST'])}`,
-  };
+    fact: `Redis on ${name} has nearly reached maxclients (${String(data.config.maxclients)}).`,
+    why: 'At the limit it rejects new connections, including those of replicas and the controller.',
+    step: 'Raise spec.redis.config.maxclients, or close leaked connections.',
+    more: say`To list them, run on ${name}: ${redisCommand(spec, node, ['CLIENT', 'LIST'])}`,
+  });
 }
 
 function noPersistence(group: GroupFacts, node: NodeFacts): Finding | undefined {
@@ -99,11 +107,12 @@ function noPersistence(group: GroupFacts, node: NodeFacts): Finding | undefined 
   const remedy =
     presentCost(group, 'save', '900 1') ??
     `If it can write its data folder, ${specEdit('save', '900 1')}; a failed snapshot then stops all writes.`;
-  return {
+  return worded({
     reason,
     subject: name,
-    message: `Redis on ${name} has no persistence (save "" and appendonly no), so it restarts without its data. ${remedy}`,
-  };
+    fact: `Redis on ${name} has no persistence (save "" and appendonly no), so it restarts without its data.`,
+    step: remedy,
+  });
 }
 
 export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined): Found[] {
@@ -157,11 +166,14 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   });
   if (unknown.length <= maybeAliased.length) return undefined;
   const addressList = `${maybeAliased.length === 0 ? '' : 'among '}${unknown.sort().join(', ')}`;
-  return {
+  return worded({
     reason,
     subject: name,
-    ...say`${name} has a replica that is not in spec.nodes (${addressList}). It receives all data, and is neither repointed nor promoted in a failover. Add it to spec.nodes, detach it, or add ${reason} to spec.acknowledge. To see its connection, run on ${name}: ${redisCommand(group.spec, node, ['CLIENT', 'LIST', 'TYPE', 'replica'])}`,
-  };
+    fact: `${name} has a replica that is not in spec.nodes (${addressList}).`,
+    why: 'It receives all data, and is neither repointed nor promoted in a failover.',
+    step: `Add it to spec.nodes, detach it, or add ${reason} to spec.acknowledge.`,
+    more: say`To see its connection, run on ${name}: ${redisCommand(group.spec, node, ['CLIENT', 'LIST', 'TYPE', 'replica'])}`,
+  });
 }
 
 /** The controller's own pauses and write fences are usually over within this time (s). */
@@ -181,8 +193,13 @@ export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): F
   const block = lastingBlock(node, group, briefBlockSeconds);
   const about = { severity: 'critical', subject: node.name } as const;
   if (block === 'replicas') {
-    const message = `${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires. The controller lifts that once it is safe, so leave the setting alone. If this lasts, allow the controller's Redis user CONFIG SET on ${node.name}.`;
-    return { reason: Reason.PrimaryRefusesWrites, ...about, message };
+    return worded({
+      reason: Reason.PrimaryRefusesWrites,
+      ...about,
+      fact: `${node.name} refuses writes (NOREPLICAS): it has fewer replicas than min-replicas-to-write requires.`,
+      why: 'The controller lifts that once it is safe, so leave the setting alone.',
+      step: `If this lasts, allow the controller's Redis user CONFIG SET on ${node.name}.`,
+    });
   }
   if (block !== 'pause' && block !== 'failover') return undefined;
   const { by, end } = pauses[block];
@@ -195,6 +212,11 @@ export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): F
     why === undefined
       ? `The controller ends that after ${stuckAfterSeconds(group)} s.`
       : `The controller leaves that alone, because ${why}.`;
-  const advice = say`All writes on ${node.name} are held by ${by}. ${next} To end it now, run on ${node.name}: ${redisCommand(group.spec, node, end)}`;
-  return { reason: Reason.WritesPaused, ...about, ...advice };
+  return worded({
+    reason: Reason.WritesPaused,
+    ...about,
+    fact: `All writes on ${node.name} are held by ${by}.`,
+    why: next,
+    step: say`To end it now, run on ${node.name}: ${redisCommand(group.spec, node, end)}`,
+  });
 }

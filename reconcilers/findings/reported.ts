@@ -2,13 +2,14 @@
  * Turns the findings of the checks into `status.findings`: sets severity and acknowledgement, deduplicates
  * and sorts.
  */
+
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { ReportedFinding, Severity } from '../../crd/status/finding-status.ts';
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
+import { worded, wordingOf } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
@@ -66,12 +67,23 @@ export const isAcknowledged = (
 
 export function toReportedFinding(spec: Acknowledging, found: Found): ReportedFinding {
   const { reason, subject = wholeGroup, cause, condition, until, backup } = found;
-  const { message, remedies } = found.summary ?? found;
+  const { message, fact, why, step, more, remedies } = found.summary ?? found;
   const severity = severityOf(found);
   const acknowledged = isAcknowledged(spec, { reason, subject, severity }) || undefined;
   return withFields<ReportedFinding>(
     { reason, severity, subject, message },
-    { remedies: remedies && [...remedies], cause, condition, until, backup, acknowledged },
+    {
+      fact,
+      why,
+      step,
+      more,
+      remedies: remedies && [...remedies],
+      cause,
+      condition,
+      until,
+      backup,
+      acknowledged,
+    },
   );
 }
 
@@ -90,7 +102,10 @@ export function carriedOver(
 ): Finding | undefined {
   const earlier = status.findings?.find((one) => isSameFinding(one, { reason, subject }));
   // Earlier releases recorded a fault only in `status.findings`.
-  return (earlier ?? faultOn(status, subject, reason)) && { reason, subject, ...say`${earlier ?? fact}` };
+  return (
+    (earlier ?? faultOn(status, subject, reason)) &&
+    worded({ reason, subject, ...wordingOf(earlier ?? { fact }) })
+  );
 }
 
 /** A finding's key, REASON/SUBJECT. It is stored, and is the public subject of some notifications. */

@@ -2,10 +2,12 @@
  * Reports config files that CONFIG REWRITE has not updated, and values of `spec.redis.config` that are not
  * applied.
  */
+
 import { writeRemedy } from '../facts/causes/file-errors.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { Unwritable } from '../facts/memory.ts';
+import { type Wording, worded } from '../facts/wording.ts';
 import { withheldChanges } from '../plan/settings/costly-settings.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { carriedOver, type Pass } from './reported.ts';
@@ -14,7 +16,7 @@ import { carriedOver, type Pass } from './reported.ts';
 export function whyNotWritten(node: NodeFacts, status: GroupFacts['status']): Finding | undefined {
   const { unwritable, saved } = node.memory;
   if (unwritable !== undefined)
-    return { reason: Reason.ConfigFileNotWritten, message: notWrittenAdvice(node, unwritable) };
+    return worded({ reason: Reason.ConfigFileNotWritten, ...notWrittenAdvice(node, unwritable) });
   // A new controller has not tried to save the file yet, so it repeats the previous controller's finding.
   // Only the first unsaved node inherits it, because the fallback below, FailoverReady, has the message of
   // just one node.
@@ -31,18 +33,33 @@ const retryNote = 'The controller tries again by itself, at least every 5 minute
 function notWrittenAdvice(
   { name: node, data, host }: NodeFacts,
   { message, errno, includedFile, isSkipped, isHostBack }: Unwritable,
-): string {
+): Wording {
   if (isSkipped === true && isHostBack === true && host.state === 'answers')
-    return `${node}'s role and settings are not saved yet, so after a restart Redis would have its old ones. Its host answers again, and the controller saves them as soon as its Redis has its role.`;
-  if (isSkipped === true)
-    return `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings. ${message} ${retryNote}`;
+    return {
+      fact: `${node}'s role and settings are not saved yet, so after a restart Redis would have its old ones.`,
+      why: 'Its host answers again, and the controller saves them as soon as its Redis has its role.',
+    };
+  if (isSkipped === true) {
+    const fact = `The controller does not rewrite ${node}'s config file, so after a restart Redis would have its old role and settings.`;
+    return { fact, why: message, more: retryNote };
+  }
   const file = data?.configFile;
   if (includedFile !== undefined)
-    return `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes: after a restart it would have that role again, and newer data could be overwritten. Delete that line: the config file itself keeps the role. ${retryNote}`;
-  if (data !== undefined && file === undefined)
-    return `${node}'s Redis was started without a config file: after a restart it would have its old role again, and newer data could be overwritten. Start it with a redis.conf in a folder that it may write, and move replicaof from the command line into that file.`;
+    return {
+      fact: `${node}'s Redis reads '${message}' from ${includedFile}, which its config file includes.`,
+      why: 'After a restart it would have that role again, and newer data could be overwritten.',
+      step: 'Delete that line: the config file itself keeps the role.',
+      more: retryNote,
+    };
+  const why = 'After a restart it would have its old role again, and newer data could be overwritten.';
+  if (data !== undefined && file === undefined) {
+    const step =
+      'Start it with a redis.conf in a folder that it may write, and move replicaof from the command line into that file.';
+    return { fact: `${node}'s Redis was started without a config file.`, why, step };
+  }
   const ifDenied = 'Redis needs its config file in a folder of its own, and must be able to write both.';
-  return `${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}): after a restart it would have its old role again, and newer data could be overwritten. ${retryNote} ${writeRemedy(errno, ifDenied)}`;
+  const fact = `${node}'s Redis cannot write its config file${file === undefined ? '' : ` ${file}`} (${message}).`;
+  return { fact, why: `${why} ${retryNote}`, step: writeRemedy(errno, ifDenied) };
 }
 
 /**
@@ -58,11 +75,16 @@ export function withheldSettings(group: GroupFacts): Finding[] {
       return (status.findings ?? [])
         .filter((one) => one.reason === reason && one.subject?.startsWith(`${node.name}/`))
         .map((one) => ({ ...one, reason }));
-    return withheldChanges(group, node).map(({ name, shown, wanted, cost }) => ({
-      reason,
-      subject: `${node.name}/${name}`,
-      message: `${name} is "${shown}" on ${node.name}. The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}. To keep the value, set spec.redis.config.${name} to it. A later edit of it is applied, whatever it costs.`,
-    }));
+    return withheldChanges(group, node).map(({ name, shown, wanted, cost }) =>
+      worded({
+        reason,
+        subject: `${node.name}/${name}`,
+        fact: `${name} is "${shown}" on ${node.name}.`,
+        why: `The controller does not apply the spec's "${wanted}", because Redis would ${cost.effect}.`,
+        step: `To keep the value, set spec.redis.config.${name} to it.`,
+        more: 'A later edit of it is applied, whatever it costs.',
+      }),
+    );
   });
 }
 

@@ -2,23 +2,14 @@
  * Picks a group's worst problem, its cause and one next step, for `status`, the web UI, alerts and
  * `kubectl get`.
  */
+
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Status } from '../../crd/status.ts';
-import { isLatent, isSameFinding, wholeGroup } from '../findings/reported.ts';
+import { isLatent, isSameFinding } from '../findings/reported.ts';
 import { unreadyReasons } from '../primary/standby-readiness.ts';
-import { type Advice, hasMoved, Reason } from '../reasons.ts';
-import { abridged, mainClause, remedyEnding, sentencesOf, wordsIn } from './abridge.ts';
-import { isDisruption } from './alerts.ts';
-
-/** The most words in a headline, not counting its command. */
-const maxHeadlineWords = 32;
-
-export interface Headline extends Advice {
-  /** The form for a table cell: the reasons that it names, with their subjects. */
-  readonly short: string;
-  /** The findings that it names, each with the part of its message that the headline leaves out. */
-  readonly details: readonly ReportedFinding[];
-}
+import { hasMoved, Reason } from '../reasons.ts';
+import { isDisruption, provesOutage } from './alerts.ts';
+import { type Headline, layOut } from './headline-layout.ts';
 
 type Test = (finding: ReportedFinding) => boolean;
 
@@ -77,7 +68,7 @@ function obstacleTo(
   const idle = problems.find(stopsController);
   if (idle !== undefined || worst.condition !== 'PrimaryAvailable') return idle;
   const blocked = problems.findLast((one) => one !== worst && one.condition === 'PrimaryAvailable');
-  if (blocked?.reason !== Reason.NoEligibleCandidate || sentencesOf(blocked).length > 1) return blocked;
+  if (blocked?.reason !== Reason.NoEligibleCandidate || blocked.fact !== undefined) return blocked;
   // This says only that no node can take over. The standby's own finding says why.
   return (
     problems.find((one) => one.condition === 'FailoverReady' && one.subject !== worst.subject) ?? blocked
@@ -87,6 +78,27 @@ function obstacleTo(
 type Source = Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> & {
   readonly findings?: readonly ReportedFinding[] | undefined;
 };
+
+/** The reasons with which the controller cannot tell whether clients still write. */
+const writesInDoubt: readonly string[] = [
+  Reason.PrimaryHostDown,
+  Reason.PrimaryNotAnswering,
+  Reason.PrimaryUnreachable,
+  Reason.PrimaryUnusable,
+  Reason.PrimaryUnverified,
+  Reason.PrimaryPortClosed,
+  Reason.NoEligibleCandidate,
+  Reason.NoPrimaryKnown,
+];
+
+/** Says what a fault of the primary means for writes. In other outages, the fact itself says what is down. */
+function impactOf(worst: ReportedFinding, problems: readonly ReportedFinding[]): string {
+  const { condition, reason } = worst;
+  if (condition !== 'PrimaryAvailable') return '';
+  const isIsolated = problems.some((one) => one.reason === Reason.PrimaryIsolated);
+  if (isIsolated || writesInDoubt.includes(reason)) return 'Writes may be down.';
+  return provesOutage(worst) ? 'Writes are down.' : '';
+}
 
 /** What a finding means for a primary that works, by the condition that it affects. */
 const caveats: Readonly<Record<string, string>> = {
@@ -104,9 +116,7 @@ export function headlineOf(status: Source): Headline | undefined {
   const [worst] = problems;
   if (worst !== undefined && isOutage(worst)) {
     const obstacle = obstacleTo(worst, problems);
-    const fault = mainClause(sentencesOf(worst)[0] ?? '');
-    if (obstacle !== undefined && wordsIn(fault) <= maxHeadlineWords / 2)
-      return compose(fault, obstacle, worst);
+    if (obstacle !== undefined) return layOut([impactOf(worst, problems)], obstacle, worst);
   }
   if (transition !== undefined) {
     const { kind, from, to } = transition;
@@ -115,47 +125,25 @@ export function headlineOf(status: Source): Headline | undefined {
     // Ready has this finding only while nothing else blocks it.
     const trial = problems.find((one) => isProgress(one) && one.condition === 'Ready');
     if (trial !== undefined && primary === to && kind !== 'Failover' && !problems.some(stopsController))
-      return { ...compose(message, trial), short };
+      return { ...layOut([message], trial), short };
     // Add what the change may be waiting for, but no past event and no obstacle to a later failover.
     const delay = problems
       .filter((one) => !isProgress(one) && !besideChange(one))
       .find((one) => !one.until && (one.condition !== 'FailoverReady' || stopsController(one)));
-    return delay === undefined ? { message, short, details: [] } : compose(message, delay);
+    return delay === undefined ? { message, short, details: [] } : layOut([message], delay);
   }
   if (worst === undefined) return undefined;
+  if (isOutage(worst)) return layOut([impactOf(worst, problems)], worst);
   const isAboutPrimary = worst.condition === 'PrimaryAvailable' || hasMoved(worst.reason);
-  if (primary === undefined || isAboutPrimary || stopsController(worst) || isOutage(worst))
-    return compose('', worst);
-  return compose(`${primary} is primary${caveats[worst.condition ?? ''] ?? ''}.`, worst);
-}
-
-/** Joins `lead` and the short form of `finding`. `fault` is the finding that `lead` comes from, if any. */
-function compose(lead: string, finding: ReportedFinding, fault?: ReportedFinding): Headline {
-  const parts = [lead, ...abridged(finding, maxHeadlineWords - (lead === '' ? 0 : wordsIn(lead)))];
-  const message = parts
-    .join(' ')
-    .replaceAll(/:\n\s*/g, ': ')
-    .trim();
-  const remedy = remedyEnding(message, finding);
-  const named = fault === undefined ? [finding] : [fault, finding];
-  const restOf = (one: ReportedFinding): string =>
-    sentencesOf(one)
-      .filter((sentence) => parts.includes(sentence))
-      .reduce((rest, shown) => rest.replace(`${shown} `, shown).replace(shown, ''), one.message)
-      .replaceAll(/ *\n+/g, '\n')
-      .trim();
-  return {
-    message,
-    ...(remedy && { remedies: [remedy] }),
-    short: named
-      .map(({ reason, subject }) => (subject === wholeGroup ? reason : `${reason}(${subject})`))
-      .join(','),
-    details: named.map((one) => ({ ...one, message: restOf(one) })),
-  };
+  if (primary === undefined || isAboutPrimary || stopsController(worst)) return layOut([''], worst);
+  return layOut(
+    [`${primary} is primary${caveats[worst.condition ?? ''] ?? ''}.`, `${primary} is primary.`],
+    worst,
+  );
 }
 
 /**
- * The findings for the list below a headline. Those that it names come first, without the sentences that it
+ * The findings for the list below a headline. Those that it names come first, without the parts that it
  * shows.
  */
 export const findingsBelow = (

@@ -2,9 +2,11 @@
  * Raises an alert for programs that are down, even while no finding says so
  * (docs/design/status.md#notifications).
  */
-import type { ReportedFinding } from '../../crd/status/finding-status.ts';
+
 import type { Outage } from '../../crd/status/outage-status.ts';
 import { openOutage } from '../facts/situation.ts';
+import { worded } from '../facts/wording.ts';
+import { toReportedFinding } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
 import { causeText } from '../report/change-lines.ts';
 import { lacksWrites } from '../report/downtime/faults.ts';
@@ -52,13 +54,15 @@ export function withProgramOutage(context: Context): Context {
   const isStarting =
     outage.unitsStartTime !== undefined || unitFindings.some(({ reason }) => reason === Reason.UnitsStarting);
   if (!isStarting || unitFindings.some(isAlarming)) return withDownSince;
-  const finding: ReportedFinding = {
+  const finding = worded({
     // With the reason of a real fault, that fault would count as notified when it is found.
     reason: Reason.UnitsStarting,
     subject: currentPrimary,
     severity: 'critical',
     condition: 'UnitsPlaced',
-    message: `A program on ${currentPrimary} is still starting or loading. The outage began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, outage.node)}. To see which, run: ${statusCommand}`,
-  };
-  return { ...withDownSince, status: { ...status, findings: [...findings, finding] } };
+    fact: `A program on ${currentPrimary} is still starting or loading.`,
+    why: `The outage began at ${formatTime(outage.startTime)}, because ${causeText(outage.cause, outage.node)}.`,
+    step: `To see which, run: ${statusCommand}`,
+  });
+  return { ...withDownSince, status: { ...status, findings: [...findings, toReportedFinding({}, finding)] } };
 }

@@ -2,9 +2,11 @@
  * Plans the resync guard, which keeps a full resync from destroying data. A "guarded" replica logs in with an
  * ACL user of its own. A server "admits" the replica by enabling that user, which a restart disables again.
  */
+
 import type { Effect, EffectOf } from '../action.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { worded } from '../facts/wording.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -28,10 +30,12 @@ function atRisk(group: GroupFacts, node: NodeFacts, source: NodeFacts): Preserva
   return preserveStep(group, node, source.name);
 }
 
-export const comparingFinding = (node: NodeFacts, source: NodeFacts): Finding => ({
-  reason: Reason.ComparingData,
-  message: `The controller compares the keys of ${node.name} with those of ${source.name}, since their histories do not show whether ${node.name} has data of its own.`,
-});
+export const comparingFinding = (node: NodeFacts, source: NodeFacts): Finding =>
+  worded({
+    reason: Reason.ComparingData,
+    fact: `The controller compares the keys of ${node.name} with those of ${source.name}.`,
+    why: `Their histories do not show whether ${node.name} has data of its own.`,
+  });
 
 /** Whether the group has had a guard, and can have it again. */
 export const canRestoreGuard = ({ nodes, status }: GroupFacts): boolean =>

@@ -6,6 +6,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { confirmOff } from '../facts/operator-command.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import {
   cannotBeClosed,
   hasWatchdog,
@@ -89,9 +90,14 @@ function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everyt
 }
 
 function noProofFinding(group: GroupFacts, from: NodeFacts): Finding {
-  const why = whyUnproved(group, from);
-  const advice = say`${from.name} may still be running, and ${why}. Power it off, then run: ${confirmOff(group, from.name)}\nAfter a long wait, you may also have to give up the writes that ${from.name} may have accepted meanwhile.`;
-  return { reason: Reason.FencingMissing, ...advice };
+  const { name } = from;
+  const cost = `After a long wait, you may also have to give up the writes that ${name} may have accepted meanwhile.`;
+  return worded({
+    reason: Reason.FencingMissing,
+    fact: `${name} may still be running.`,
+    step: say`Power it off, then run: ${confirmOff(group, name)}`,
+    more: paragraph(`The failover waits for ${name}, because ${whyUnproved(group, from)}.`, cost),
+  });
 }
 
 function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
@@ -127,6 +133,10 @@ function msUntilRefusal({ nodes, now }: GroupFacts, from: NodeFacts): number | u
 function waitsForLease(group: GroupFacts, from: NodeFacts, retryInMs: number): Finding {
   const { name } = from;
   const end = stampSecond(group.wall, group.now + retryInMs);
-  const advice = say`${name} may still take writes. The failover goes on at about ${end}, when it no longer can. To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`;
-  return { reason: Reason.WaitingForLease, ...advice, retryInMs };
+  return worded({
+    reason: Reason.WaitingForLease,
+    fact: `The failover goes on at about ${end}, when ${name} can no longer take writes.`,
+    step: say`To fail over sooner, power ${name} off and run: ${confirmOff(group, name)}`,
+    retryInMs,
+  });
 }

@@ -2,6 +2,7 @@
  * Plans the REPLICAOF commands (`repoint`) that make the other nodes replicas of the primary without losing
  * their data.
  */
+
 import type { Status } from '../../crd/status.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -9,6 +10,7 @@ import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/
 import type { PrimaryView } from '../facts/observation.ts';
 import { closedData, copyHolding } from '../facts/replication/kept-copies.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { worded } from '../facts/wording.ts';
 import { changesOf } from '../lineage/expiry.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
@@ -202,6 +204,7 @@ function isHalfDemoted(status: Status, { name, memory }: NodeFacts, primary: str
 export function refusedRole({ name, memory }: NodeFacts): Finding | undefined {
   const { roleRefusal } = memory;
   if (roleRefusal === undefined) return undefined;
-  const message = `${name} refuses to change its role: ${roleRefusal.trim()}. Fix this on ${name}; the controller then goes on by itself.`;
-  return { reason: Reason.RoleChangeRefused, message };
+  const fact = `${name} refuses to change its role: ${roleRefusal.trim()}.`;
+  const step = `Fix this on ${name}; the controller then goes on by itself.`;
+  return worded({ reason: Reason.RoleChangeRefused, fact, step });
 }

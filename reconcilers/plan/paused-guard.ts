@@ -2,11 +2,13 @@
  * Keeps the resync guard working in a paused group: a replica is admitted only if a resync would lose no
  * data.
  */
+
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { admissibleNodes, guardActions, releaseGuard, whyNotAdmitted } from './admission.ts';
 import type { Plan } from './plan.ts';
@@ -88,9 +90,11 @@ function notAdmittedFinding(group: GroupFacts, node: NodeFacts): (Finding & { su
   if (finding === undefined) return undefined;
   // The comparison may still show that there is nothing to lose.
   if (finding.reason === Reason.ComparingData) return { ...finding, subject: node.name };
-  return {
+  return worded({
     reason: Reason.ResyncHeldBack,
     subject: node.name,
-    ...say`${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating. One of the two data sets can stay, and the other moves to a snapshot. To have the controller do that, run: ${understudy(group, 'resume')}`,
-  };
+    fact: `${node.name} has data that ${source.name} may lack, so the resync guard keeps it from replicating.`,
+    why: 'One of the two data sets can stay, and the other moves to a snapshot.',
+    step: say`To have the controller do that, run: ${understudy(group, 'resume')}`,
+  });
 }

@@ -1,13 +1,13 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { Effect, EffectOf } from '../action.ts';
 import { blockedBy } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
 import { hasWriteFence, isClosedSinceStart } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { wantedPrograms } from '../facts/programs/held-units.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
+import { withoutWording, worded, wordingOf } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import type { Analysis } from '../primary/analysis.ts';
 import type { PrimaryVerdict } from '../primary/decide-primary.ts';
@@ -175,7 +175,7 @@ function preserveAndResync(group: GroupFacts, primary: NodeFacts, refusal: Findi
   const [first] = preservations;
   if (first === undefined) return { actions };
   const { finding, retryInMs } = first;
-  const blocked = { ...finding, ...say`${refusal}\n${finding}` };
+  const blocked = { ...withoutWording(finding), ...worded(wordingOf(refusal), finding) };
   return { actions, blocked, ...(retryInMs === undefined ? {} : { retryInMs }) };
 }
 

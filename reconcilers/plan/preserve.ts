@@ -3,6 +3,7 @@
  * Redis writes it (`save`) and the host copies it (`copy`), or the controller fetches it (`pull`). `hold`
  * keeps writes paused.
  */
+
 import { plural } from '../../crd/plural.ts';
 import type { Status } from '../../crd/status.ts';
 import type { EffectOf } from '../action.ts';
@@ -18,6 +19,7 @@ import { isExpendable, isSidelined } from '../facts/replication/restoring.ts';
 import { cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf } from '../facts/situation.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
+import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { compare, extraBytesOf } from '../lineage/compare.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { dataOffer } from '../primary/stale-primary.ts';
@@ -129,18 +131,24 @@ function nextStep(
  */
 export const isUnlinked = (view: ServerView): boolean => view.role === 'replica' && view.link === 'down';
 
-function whyNoCopy(node: NodeFacts, view: ServerView, progress: Preserving | undefined): string | undefined {
+function whyNoCopy(node: NodeFacts, view: ServerView, progress: Preserving | undefined): Wording | undefined {
   const { name, host } = node;
   const disk = diskFor(node);
   if (disk === undefined)
     return host.state === 'none'
-      ? 'there is no place for a snapshot of it. Set spec.backup.to, or spec.divergedData.'
-      : `${hostProblem(name, host)}, so its data cannot be copied there. Bring that host back.`;
+      ? { why: 'There is no place for a snapshot of it.', step: 'Set spec.backup.to, or spec.divergedData.' }
+      : {
+          why: `${hostProblem(name, host)}, so its data cannot be copied there.`,
+          step: 'Bring that host back.',
+        };
   if (lacksRoom(disk, view))
-    return `${host.state === 'none' ? 'the disk with its snapshots' : "its host's disk"} has no room for a copy. Free space there (df -h), or dismiss its older snapshots.`;
+    return {
+      why: `${host.state === 'none' ? 'The disk with its snapshots' : "Its host's disk"} has no room for a copy.`,
+      step: 'Free space there (df -h), or dismiss its older snapshots.',
+    };
   return progress === undefined || progress.failures === 0
     ? undefined
-    : `copying it aside failed: ${progress.message}`;
+    : { why: `Copying it aside failed: ${progress.message}` };
 }
 
 function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerView): boolean {
@@ -177,20 +185,39 @@ export function mayBePaused({ name, memory }: NodeFacts, status: Status): boolea
   return status.preserved?.some((copy) => copy.node === name && copy.epoch === epochOf(status)) === true;
 }
 
-const copying = ({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, primary: string): Finding => ({
-  reason: Reason.PreservingData,
-  message: `${node} has data that ${primary} does not have. ${whyIdle === undefined ? `The controller copies that data ${host.state === 'none' ? 'into a snapshot' : `on ${node}'s host`}, then makes ${node} a replica of ${primary}.` : `Nobody copies it: ${whyIdle}.`}`,
-});
+function copying({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, primary: string): Finding {
+  const place = host.state === 'none' ? 'into a snapshot' : `on ${node}'s host`;
+  const why =
+    whyIdle === undefined
+      ? `The controller copies that data ${place}, then makes ${node} a replica of ${primary}.`
+      : `Nobody copies it: ${whyIdle}.`;
+  return worded({
+    reason: Reason.PreservingData,
+    fact: `${node} has data that ${primary} does not have.`,
+    why,
+  });
+}
 
-function notCopiedFinding(group: GroupFacts, node: NodeFacts, primary: string, why: string): Finding {
+function notCopiedFinding(group: GroupFacts, node: NodeFacts, primary: string, obstacle: Wording): Finding {
   const { name } = node;
   const offer = dataOffer(group, node, primary);
   const others = nodesInQuestion(group, primary).filter((other) => other !== name);
   const otherNodesText = others.map((other) => ` and that of ${other}`).join('');
+  const giveUp = acceptDataOf(group, primary);
   const choices =
     offer === undefined
-      ? say`${otherNodesText === '' ? 'To give that data up' : `To give up that data${otherNodesText}`} instead, run: ${acceptDataOf(group, primary)}`
-      : say`There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.\nTo make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}\nTo give up the data of ${name}${otherNodesText}, run: ${acceptDataOf(group, primary)}`;
-  const advice = say`${name} has data that ${primary} does not have, and ${why} The controller tries again. ${choices}`;
-  return { reason: Reason.PreserveImpossible, ...advice, asksForData: true, uncopied: name };
+      ? say`${otherNodesText === '' ? 'To give that data up' : `To give up that data${otherNodesText}`} instead, run: ${giveUp}`
+      : paragraph(
+          `There are two data sets: ${name} has ${plural(offer.keys, 'key')}, and ${primary} had ${offer.primaryKeys} when that was found.`,
+          say`To make ${name} the primary, and then be asked about the data of ${primary}, run: ${acceptDataOf(group, name)}`,
+          say`To give up the data of ${name}${otherNodesText}, run: ${giveUp}`,
+        );
+  return worded({
+    reason: Reason.PreserveImpossible,
+    fact: `${name} has data that ${primary} does not have.`,
+    ...obstacle,
+    more: paragraph('The controller tries again.', choices),
+    asksForData: true,
+    uncopied: name,
+  });
 }

@@ -2,6 +2,7 @@
  * Detects actions that keep succeeding without effect, as when another tool undoes them. They back off and
  * are reported.
  */
+
 import type { Action, Effect, Outcome } from '../action.ts';
 import { backoffMs } from '../backoff.ts';
 import { say } from '../facts/advice.ts';
@@ -9,6 +10,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory, Repetition } from '../facts/memory.ts';
 import { redisCommand } from '../facts/redis-command.ts';
+import { worded } from '../facts/wording.ts';
 import { powerOffBackoffMs } from '../fencing/fence-commands.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -149,9 +151,11 @@ export const ineffectiveActions = (group: GroupFacts): Finding[] =>
     )
     .map(({ kind, node, purpose }) => {
       const clients = redisCommand(group.spec, nodeOf(group, node), ['CLIENT', 'LIST']);
-      return {
+      return worded({
         reason: Reason.ActionIneffective,
         subject: `${node}/${kind}`,
-        ...say`The controller's command to ${purpose} on ${node} keeps succeeding, but is needed again each time, so it is now repeated with backoff. Look for a script, a timer or another tool that undoes it. To see who is connected, run on ${node}: ${clients}`,
-      };
+        fact: `The controller's command to ${purpose} on ${node} keeps succeeding, but is needed again each time, so it is now repeated with backoff.`,
+        step: 'Look for a script, a timer or another tool that undoes it.',
+        more: say`To see who is connected, run on ${node}: ${clients}`,
+      });
     });

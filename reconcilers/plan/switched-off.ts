@@ -2,12 +2,14 @@
  * Powers machines on again after power fencing (STONITH) has switched them off, and reports those that stay
  * off.
  */
+
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say, theController } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { shellWord } from '../facts/shell-word.ts';
 import { pastInstantOf } from '../facts/time/wall-clock.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /** How long (ms) a node may take to boot before it is switched on once more. */
@@ -40,12 +42,12 @@ export function powerOnText({ memory, powerFence }: NodeFacts): string | undefin
   return memory.switchedOnAt === undefined ? undefined : 'The controller has switched it on again.';
 }
 
-function nextStepAdvice(node: NodeFacts, fence: FenceSpec): Advice | string {
+function nextStepAdvice(node: NodeFacts, fence: FenceSpec): Advice {
   const attemptText = powerOnText(node);
-  if (attemptText !== undefined) return attemptText;
-  if (!wantsPowerOn(fence)) return say`It stays off. ${powerOnAdvice(fence)}`;
+  if (attemptText !== undefined) return { message: attemptText };
+  if (!wantsPowerOn(fence)) return worded({ why: 'It stays off.', step: powerOnAdvice(fence) });
   const byItself = 'The controller switches it on again by itself.';
-  return fence.ssh === undefined ? byItself : say`${byItself} ${powerOnAdvice(fence)}`;
+  return worded({ why: byItself, step: fence.ssh && powerOnAdvice(fence) });
 }
 
 const isBooting = (node: NodeFacts): boolean =>
@@ -55,8 +57,15 @@ const isBooting = (node: NodeFacts): boolean =>
   !powerOnFailed(node);
 
 function foundOffFinding({ name }: NodeFacts, fence: FenceSpec): Finding {
-  const advice = say`${name} was found off. It stays off, since nothing shows that the controller powered it off. If it is a saved (hibernated) VM, discard the saved state first, or what ran there resumes. ${powerOnAdvice(fence)}`;
-  return { reason: Reason.NodeFoundOff, ...advice };
+  return worded({
+    reason: Reason.NodeFoundOff,
+    fact: `${name} was found off.`,
+    why: paragraph(
+      'It stays off, since nothing shows that the controller powered it off.',
+      'If it is a saved (hibernated) VM, discard the saved state first, or what ran there resumes.',
+    ),
+    step: powerOnAdvice(fence),
+  });
 }
 
 /**
@@ -70,8 +79,11 @@ export function poweredOffFinding(node: NodeFacts): Finding | undefined {
   if (!isSwitchedOff(node) && !isBooting(node)) return undefined;
   const state =
     node.memory.switchedOnAt === undefined || powerOnFailed(node) ? 'is off' : 'does not answer yet';
-  const advice = say`${node.name} ${state}: the controller switched it off to make sure that nothing runs there. ${nextStepAdvice(node, fence)}`;
-  return { reason: Reason.NodeSwitchedOff, ...advice };
+  const why = 'The controller switched it off to make sure that nothing runs there.';
+  return worded(
+    { reason: Reason.NodeSwitchedOff, fact: `${node.name} ${state}.`, why },
+    nextStepAdvice(node, fence),
+  );
 }
 
 const backoffMs = 20_000;

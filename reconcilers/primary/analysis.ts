@@ -1,7 +1,8 @@
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { maxProbeGapMs } from '../facts/memory.ts';
 import { unheardAfterSeconds } from '../facts/replication/replication-link.ts';
-import { type Advice, Reason } from '../reasons.ts';
+import { Reason } from '../reasons.ts';
+import type { AnalysisText } from './analysis-wording.ts';
 import type { Evidence } from './evidence.ts';
 
 /** How the old primary must be fenced before another node may accept writes. */
@@ -47,11 +48,8 @@ export interface Row {
   /** The row stops matching once the port has been down for about the time of this setting. */
   readonly until?: 'unreachableAfterSeconds';
   readonly fence?: FenceNeed;
-  /**
-   * Placeholders: `{node}`, `{trouble}` (Redis's fault), `{failedSave}` (why saves fail), or a command like
-   * `{PING}`.
-   */
-  readonly message: string;
+  /** Its entry in analysis-wording.ts. */
+  readonly says: AnalysisText;
 }
 
 const closedPort = ['refused'] as const;
@@ -71,7 +69,7 @@ export const analysisTable: readonly Row[] = [
     links: 'any',
     only: 'unverified',
     verdict: 'wait',
-    message: '{node} has restarted, and a replica may have newer data.',
+    says: 'unverified',
   },
   {
     reason: Reason.PrimaryRestartedStale,
@@ -81,8 +79,7 @@ export const analysisTable: readonly Row[] = [
     only: 'stale',
     verdict: 'dead',
     fence: 'none',
-    message:
-      '{node} restarted without data that its replica still has. Copying from {node} now would destroy that data.',
+    says: 'restartedStale',
   },
   {
     reason: Reason.PrimaryDiskFailing,
@@ -91,7 +88,7 @@ export const analysisTable: readonly Row[] = [
     links: 'any',
     only: 'diskFailing',
     verdict: 'alive',
-    message: '{node} answers, but cannot save its data. {failedSave}',
+    says: 'diskFailing',
   },
   {
     reason: Reason.PrimaryAlive,
@@ -99,7 +96,7 @@ export const analysisTable: readonly Row[] = [
     host: 'any',
     links: 'any',
     verdict: 'alive',
-    message: '{node} answers as the primary.',
+    says: 'alive',
   },
   {
     reason: Reason.PrimaryDemoted,
@@ -108,7 +105,7 @@ export const analysisTable: readonly Row[] = [
     links: 'any',
     verdict: 'dead',
     fence: 'none',
-    message: '{node} answers as a replica, and no node answers as the primary.',
+    says: 'demoted',
   },
   {
     reason: Reason.PrimaryLoading,
@@ -119,7 +116,7 @@ export const analysisTable: readonly Row[] = [
     after: 'halfOfBlockedAfterSeconds',
     afterRequest: 'unreachableAfterSeconds',
     fence: 'units',
-    message: '{node} is loading its data from disk and serves no client until that is done.',
+    says: 'loading',
   },
   {
     reason: Reason.PrimaryBlocked,
@@ -129,7 +126,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead' /* safeguard: endless-script */,
     after: 'halfOfBlockedAfterSeconds',
     fence: 'stopRedis',
-    message: 'A script has been running on {node} for too long: Redis there answers every client with BUSY.',
+    says: 'busyScript',
   },
   {
     reason: Reason.PrimaryBlocked,
@@ -139,8 +136,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'halfOfBlockedAfterSeconds',
     fence: 'everything',
-    message:
-      "A script has been running on {node} for too long: Redis there answers every client with BUSY. To end it, run '{SCRIPT KILL}' on {node}, or, if the script has already written data, '{SHUTDOWN NOSAVE}'.",
+    says: 'busyScriptWithoutHost',
   },
   {
     reason: Reason.PrimaryUnauthorised,
@@ -148,8 +144,7 @@ export const analysisTable: readonly Row[] = [
     host: 'any',
     links: 'any',
     verdict: 'wait',
-    message:
-      "{node} refuses the group's password. Fix spec.redis.auth, or requirepass on {node}. This does not trigger a failover.",
+    says: 'unauthorised',
   },
   {
     reason: Reason.PrimaryHostDown,
@@ -160,7 +155,7 @@ export const analysisTable: readonly Row[] = [
     // Redis may be restarting behind a tunnel, or running behind a broken one.
     after: 'longerOfUnreachableAndGrace',
     fence: 'everything',
-    message: 'The Redis port of {node} closes each connection at once, and its replicas have lost contact.',
+    says: 'dropsConnections',
   },
   {
     reason: Reason.PrimaryUnusable,
@@ -168,7 +163,7 @@ export const analysisTable: readonly Row[] = [
     host: 'any',
     links: 'any',
     verdict: 'wait',
-    message: 'Redis on {node} {trouble}. This does not trigger a failover.',
+    says: 'unusable',
   },
   {
     reason: Reason.PrimaryNotAnswering,
@@ -177,8 +172,7 @@ export const analysisTable: readonly Row[] = [
     links: ['up'],
     until: 'unreachableAfterSeconds' /* safeguard: heard-limit */,
     verdict: 'wait' /* safeguard: heard-is-alive */,
-    message:
-      '{node} does not answer, though its replicas heard from it a moment ago. The controller waits a little to see whether it is down.',
+    says: 'justLost',
   },
   {
     reason: Reason.PrimaryIsolatedFromController,
@@ -186,8 +180,7 @@ export const analysisTable: readonly Row[] = [
     host: 'any',
     links: ['up'],
     verdict: 'wait',
-    message:
-      '{node} is alive, but the controller cannot reach it: a replica still hears from it. Fix the network between the controller and {node}. A CLIENT PAUSE ALL there looks the same, and lasts until its timeout.',
+    says: 'isolatedFromController',
   },
   {
     reason: Reason.PrimaryProcessDead,
@@ -196,7 +189,7 @@ export const analysisTable: readonly Row[] = [
     links: ['down'],
     verdict: 'dead',
     fence: 'none' /* safeguard: no-needless-fence */,
-    message: 'Redis on {node} has crashed: its host and its replicas confirm it.',
+    says: 'crashed',
   },
   {
     reason: Reason.PrimaryStopped,
@@ -206,7 +199,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'stoppedGraceSeconds',
     fence: 'none',
-    message: 'Redis on {node} was stopped cleanly, perhaps to restart it.',
+    says: 'stopped',
   },
   {
     reason: Reason.PrimaryStopped,
@@ -217,7 +210,7 @@ export const analysisTable: readonly Row[] = [
     after: 'stoppedGraceSeconds',
     // A Redis that cannot save its data does not stop after all, and accepts writes again.
     fence: 'stopRedis',
-    message: 'Redis on {node} was told to stop, and is still saving its data.',
+    says: 'stopping',
   },
   {
     reason: Reason.PrimaryProcessDead,
@@ -228,7 +221,7 @@ export const analysisTable: readonly Row[] = [
     // Without the host's report, a crash cannot be distinguished from a restart.
     after: 'stoppedGraceSeconds' /* safeguard: restart-grace */,
     fence: 'units',
-    message: 'Redis on {node} has ended: its port is closed, and its replicas have lost contact.',
+    says: 'exited',
   },
   {
     reason: Reason.PrimaryPortClosed,
@@ -238,7 +231,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'unreachableAfterSeconds',
     fence: 'stopRedis',
-    message: 'Redis on {node} accepts no connections, though its process is running.',
+    says: 'portClosed',
   },
   {
     reason: Reason.PrimaryBlocked,
@@ -248,7 +241,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'blockedAfterSeconds',
     fence: 'stopRedis',
-    message: 'Redis on {node} has been busy with one command for too long and answers nobody.',
+    says: 'busyCommand',
   },
   {
     reason: Reason.PrimaryHung,
@@ -258,7 +251,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'unreachableAfterSeconds',
     fence: 'stopRedis' /* safeguard: stop-hung */,
-    message: 'Redis on {node} is running, but answers neither the controller nor its replicas.',
+    says: 'hung',
   },
   {
     reason: Reason.PrimaryHostDown,
@@ -268,7 +261,7 @@ export const analysisTable: readonly Row[] = [
     verdict: 'dead',
     after: 'unreachableAfterSeconds',
     fence: 'everything',
-    message: "Neither {node}'s Redis nor its host answers, and no replica hears from it.",
+    says: 'hostDown',
   },
   {
     reason: Reason.PrimaryUnreachable,
@@ -276,11 +269,11 @@ export const analysisTable: readonly Row[] = [
     host: 'any',
     links: ['unknown'],
     verdict: 'wait',
-    message: '{node} does not answer, and no replica of it does that could confirm this or take over.',
+    says: 'allUnreachable',
   },
 ];
 
-export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
+export interface Analysis extends Pick<Row, 'reason' | 'verdict'> {
   readonly fence: FenceNeed;
   /** How long (ms) the evidence must still last before the verdict turns to dead. */
   readonly decidesInMs?: number;
@@ -290,16 +283,16 @@ export interface Analysis extends Advice, Pick<Row, 'reason' | 'verdict'> {
  * Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would
  * promote.
  */
-export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis {
+export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis & Pick<Row, 'says'> {
   const row = analysisTable.find((candidate) => rowMatches(candidate, evidence, policy));
   if (row === undefined) throw new Error(`no row of the analysis table fits ${JSON.stringify(evidence)}`);
-  const { reason, message } = row;
+  const { reason, says } = row;
   const fence = row.fence ?? 'none';
   const after = (isAsked ? row.afterRequest : undefined) ?? row.after;
   const waitMs = after === undefined ? 0 : timeouts[after](policy) * 1000 - lastedMs(row, evidence);
   if (row.verdict === 'dead' && waitMs > 0)
-    return { reason, verdict: 'wait', fence, message, decidesInMs: waitMs };
-  return { reason, verdict: row.verdict, fence, message };
+    return { reason, verdict: 'wait', fence, says, decidesInMs: waitMs };
+  return { reason, verdict: row.verdict, fence, says };
 }
 
 /**

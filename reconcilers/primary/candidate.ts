@@ -1,23 +1,15 @@
 /** Decides whether a node is eligible for promotion. `whyNotTakeOver` runs the list of `checks`. */
-import { plural } from '../../crd/plural.ts';
+
 import { type Check, firstFinding } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
 import { failedRewrite, failedSave } from '../facts/causes/failed-save.ts';
-import { whyNoResync } from '../facts/causes/resync-wait.ts';
 import { sharedName } from '../facts/causes/shared-name.ts';
-import { howToUndrain } from '../facts/drained-nodes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
-import { settingCommand } from '../facts/redis-command.ts';
-import { otherAddresses } from '../facts/replication/node-addresses.ts';
-import { addressText } from '../facts/replication/replication-addresses.ts';
 import { isSidelined } from '../facts/replication/restoring.ts';
-import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
-import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { whyNotSetUp } from '../fencing/units-set-up.ts';
 import { historyOf } from '../lineage/history.ts';
@@ -25,26 +17,33 @@ import { canRescue, hasLostLeast } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { positionHandedTo, promotionOf } from '../transition/progress.ts';
+import type { Candidacy, Succession } from './candidacy.ts';
+import {
+  drainedNode,
+  lacksLostData,
+  linkDown,
+  neverInSync,
+  notReplica,
+  priorityZero,
+  sidelinedNode,
+  stillSyncing,
+  stoppingNode,
+  tooSmall,
+  unreachableNode,
+  unusableHost,
+} from './candidate-wording.ts';
 import { hasSavedWrites } from './clean-stop.ts';
 import {
   appliedEveryWrite,
-  type Candidacy,
   hadRecentContact,
   isCloseBehind,
-  type Succession,
   wasNotEmptied,
   withGiveUpAdvice,
 } from './enough-data.ts';
-import { howToReach, howToStart, standbyAdvice } from './remedy.ts';
 import { branchedOff, followsOlderData, isStale } from './stale-primary.ts';
 
-const mayBePromoted: Check<Candidacy> = ({ group, node }) =>
-  node.isNeverPromoted
-    ? {
-        reason: Reason.CandidatePriorityZero,
-        ...say`${node.name} has replica-priority 0, so it never becomes primary. To allow it, run on ${node.name}: ${settingCommand(group.spec, node, 'replica-priority', '100')}`,
-      }
-    : undefined;
+const mayBePromoted: Check<Candidacy> = (candidacy) =>
+  candidacy.node.isNeverPromoted ? priorityZero(candidacy) : undefined;
 
 /** Clients find the primary by its host name, so they would write to both. */
 const hasNoPrimaryTwin: Check<Candidacy> = ({ node, data }) =>
@@ -81,10 +80,7 @@ const followsPrimary: Check<Candidacy> = (candidacy) => {
   // A switchover needs a replica, even if an operator has accepted the node's data.
   if ((accepted && !planned) || node.name === from.name || node.follows === from.name) return undefined;
   if (!planned && continuesFrom(group, data, from)) return undefined;
-  const finding = {
-    reason: Reason.CandidateNotReplica,
-    message: `${node.name} is not a replica of ${from.name}.`,
-  };
+  const finding = notReplica(candidacy);
   // If the old primary is known to be off, offer `accept-data-of` to continue with this node's data.
   return !planned && from.off !== undefined && data.keys > 0 ? withGiveUpAdvice(candidacy, finding) : finding;
 };
@@ -103,21 +99,13 @@ function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: 
 }
 
 /** If the primary has lost data in a restart, rejects a node that does not have that data either. */
-const holdsWhatWasLost: Check<Candidacy> = ({ node, from, planned, isStale: lost, rescues }) => {
-  if (planned || !lost || rescues) return undefined;
-  return {
-    reason: Reason.CandidateHistoryUnknown,
-    message: `${node.name} has none of the data that ${from.name} lost.`,
-  };
+const holdsWhatWasLost: Check<Candidacy> = (candidacy) => {
+  const { planned, isStale: lost, rescues } = candidacy;
+  return planned || !lost || rescues ? undefined : lacksLostData(candidacy);
 };
 
 const isNotSyncing: Check<Candidacy> = ({ node, data, rescues }) =>
-  data.role === 'replica' && data.link === 'syncing' && !rescues
-    ? {
-        reason: Reason.CandidateSyncing,
-        message: `${node.name} is still copying the data from its primary. It can take over when the copy is complete.`,
-      }
-    : undefined;
+  data.role === 'replica' && data.link === 'syncing' && !rescues ? stillSyncing(node) : undefined;
 
 /**
  * Rejects a replica that was never in sync, because it may have half a data set. A primary always has a whole
@@ -130,36 +118,18 @@ const wasInSync: Check<Candidacy> = (candidacy) => {
   if (node.recorded?.inSync !== undefined || rescues) return undefined;
   // A replica takes its primary's replication ID only after a complete sync.
   if (data.replicationId === lastSeenOf(group.status, from)?.replicationId) return undefined;
-  const finding = {
-    reason: Reason.CandidateNeverInSync,
-    message: `${node.name} has not been in sync with ${from.name} yet.`,
-  };
+  const finding = neverInSync(candidacy);
   return planned || data.keys === 0 ? finding : withGiveUpAdvice(candidacy, finding);
 };
 
-const linkIsUp: Check<Candidacy> = ({ group, node, from, planned, data }) => {
+const linkIsUp: Check<Candidacy> = (candidacy) => {
+  const { group, from, planned, data } = candidacy;
   if (!planned || data.role !== 'replica' || data.link !== 'down') return undefined;
   // A primary that cannot save answers MISCONF to writes, and to the PING of a replica that reconnects.
-  if (from.primary?.diskFailing === true) {
-    if (verdictOn(ledgerOf(group), data, historyOf(from.primary)).kind === 'whole') return undefined;
-    const instead = from.primary.isAofFailing
-      ? ''
-      : '\nTo go on without snapshots, set spec.redis.config.stop-writes-on-bgsave-error to "no".';
-    const advice = say`${node.name} is behind and disconnected: ${from.name} cannot save its data, and may refuse replicas (MISCONF). ${failedSave(group.spec, from)}${instead}`;
-    return { reason: Reason.CandidateLinkDown, ...advice };
-  }
-  if (from.data !== undefined && isGuarded(node) && !admittedBy(from).includes(node.name)) {
-    const message = `The resync guard keeps ${node.name} from connecting to ${from.name} until a controller has compared their data. ${node.name} may have data that ${from.name} has lost: do not restart it or change its replication login.`;
-    return { reason: Reason.CandidateLinkDown, message };
-  }
-  const wait = whyNoResync(group, node, from);
-  if (wait !== undefined) return { reason: Reason.CandidateLinkDown, ...wait };
-  const tried = otherAddresses(group, node)?.map(addressText).join(' or ');
-  const message =
-    tried !== undefined
-      ? `${node.name} is connecting to its primary at ${tried}, which it tries in turn. If this lasts, give the nodes addresses in spec.nodes at which they reach each other.`
-      : `${node.name} is connecting to its primary. That takes a few seconds after a start. If it lasts, look at the log of its Redis: masterauth or the address may be wrong, or it may be an older Redis than the primary's.`;
-  return { reason: Reason.CandidateLinkDown, message };
+  const lacksNothing =
+    from.primary?.diskFailing === true &&
+    verdictOn(ledgerOf(group), data, historyOf(from.primary)).kind === 'whole';
+  return lacksNothing ? undefined : linkDown(candidacy);
 };
 
 /**
@@ -194,29 +164,11 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   // A rollback may return to a drained node: if programs fail on the new primary, the previous one is better
   // than none.
   const isFallback = name === from.name || group.status.failedAttempt?.back === name;
-  if (node.isDrained && !isFallback && succession.despiteDrain !== true)
-    return {
-      reason: Reason.NodeDrained,
-      ...say`${name} is drained: it may be switched off, so it does not take over. ${howToUndrain(group, name)}`,
-    };
+  if (node.isDrained && !isFallback && succession.despiteDrain !== true) return drainedNode(succession);
   if (isSidelined(group.status, name) && ['answers', 'loading'].includes(node.redis.state))
-    return {
-      reason:
-        group.status.restores?.open === undefined ? Reason.CandidateHistoryUnknown : Reason.RestoreInProgress,
-      message: `Because of a restore, ${name} has other data than ${from.name}, and cannot take over.`,
-    };
-  if (data === undefined) {
-    const problem = `${name} ${redisProblem(node.redis)}.`;
-    const remedy =
-      from.primary === undefined ? howToStart(node) : (standbyAdvice(group, node) ?? howToReach(node, from));
-    const advice = remedy === undefined ? { message: problem } : say`${problem} ${remedy}`;
-    return { reason: Reason.CandidateUnreachable, ...advice };
-  }
-  if (node.isLeaving && name !== from.name)
-    return {
-      reason: Reason.NodeStopping,
-      message: `${name} is shutting down, or its Redis is about to stop. It can take over when it is back.`,
-    };
+    return sidelinedNode(succession);
+  if (data === undefined) return unreachableNode(succession);
+  if (node.isLeaving && name !== from.name) return stoppingNode(node);
   const accepted = isDataAccepted(group, name);
   const lost = isStale(group, from) ? from.primary : undefined;
   const holdsLostWrites = lost !== undefined && canRescue(pastOf(group), node, lost);
@@ -235,14 +187,10 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
  * first.
  */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
-  const { name, host, data } = node;
+  const { host, data } = node;
   const units = group.spec.units.map((unit) => unit.name);
   if (units.length === 0 || data === undefined) return undefined;
-  if (host.state !== 'answers')
-    return {
-      reason: Reason.CandidateHostSilent,
-      message: `${hostProblem(name, host)}, so its units can neither be started nor checked.`,
-    };
+  if (host.state !== 'answers') return unusableHost(node);
   return whyNotSetUp(group, node) ?? missingUnit(units, node);
 }
 
@@ -256,19 +204,13 @@ const recoveryShare = 0.95;
  * Reports a node whose data exceeds its `maxmemory`. A replica ignores the limit, but evicts or refuses once
  * promoted.
  */
-export function tooSmallFor(
-  node: NodeFacts,
-  { name: from, data: present }: NodeFacts,
-  { status }: GroupFacts,
-): Finding | undefined {
-  const { name, data } = node;
+export function tooSmallFor(node: NodeFacts, from: NodeFacts, group: GroupFacts): Finding | undefined {
+  const [{ name, data }, { data: present }] = [node, from];
   const limit = data?.maxMemoryBytes;
   if (limit === undefined || present === undefined) return undefined;
   // A cache that is full on both nodes, with equal limits, loses nothing by the change.
   if (limit >= (present.maxMemoryBytes ?? Number.POSITIVE_INFINITY)) return undefined;
-  const wasTooSmall = faultOn(status, name, Reason.CandidateTooSmall) !== undefined;
+  const wasTooSmall = faultOn(group.status, name, Reason.CandidateTooSmall) !== undefined;
   if ((data?.usedMemoryBytes ?? 0) <= limit * (wasTooSmall ? recoveryShare : 1)) return undefined;
-  const wanted = present.maxMemoryBytes ?? 0;
-  const message = `${name}'s data takes more memory than its maxmemory allows (${plural(limit, 'byte')}; ${from} has ${wanted === 0 ? 'no limit' : wanted}): as the primary it would evict keys or refuse writes. If its machine has the memory, set spec.redis.config.maxmemory to ${wanted}.`;
-  return { reason: Reason.CandidateTooSmall, message };
+  return tooSmall(node, from, limit);
 }

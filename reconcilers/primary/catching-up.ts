@@ -1,5 +1,6 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isInSync, isStalled, lagBytes } from '../facts/replication/replication-link.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /** Writes that are at most this old (ms) count as in flight. */
@@ -24,9 +25,7 @@ export function catchingUp({ spec, now }: GroupFacts, from: NodeFacts, to: NodeF
   // Go ahead if the replica has reached the primary's previous sampled offset: it lacks only writes in
   // flight.
   if (isRecent && lagBytes(replica, { ...primary, offset: earlier.offset }) === 0) return undefined;
-  return {
-    reason: Reason.WaitingForCatchUp,
-    message: `${to.name} is catching up with ${from.name}. The switchover begins when it lacks only the latest writes.`,
-    retryInMs: 500,
-  };
+  const fact = `${to.name} is catching up with ${from.name}.`;
+  const why = 'The switchover begins when it lacks only the latest writes.';
+  return worded({ reason: Reason.WaitingForCatchUp, fact, why, retryInMs: 500 });
 }

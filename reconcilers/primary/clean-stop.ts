@@ -3,25 +3,23 @@
  * (docs/design/failover.md).
  */
 
-import { plural } from '../../crd/plural.ts';
 import type { CleanStop } from '../../crd/status/internal-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 import type { Check } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { lastSeenOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
 import { processEvidence } from '../facts/process-evidence.ts';
 import { journalOf } from '../facts/replication/node-journal.ts';
 import { isPersistent } from '../facts/replication/server-abilities.ts';
 import { heardSinceLastProbe } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, isOnlyProtocol } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
-import { Reason } from '../reasons.ts';
-import { type Candidacy, hasWholeAof } from './enough-data.ts';
+import type { Candidacy } from './candidacy.ts';
+import { lacksSavedWrites } from './data-wording.ts';
+import { hasWholeAof } from './enough-data.ts';
 
 /**
  * Computes `status.internal.cleanStop`, the offset saved at a clean stop. A stop that fenced Redis does not
@@ -119,14 +117,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
   const lacksWrites = !isOnlyProtocol(bytes, 1);
   const isEndKnown = stop.isComplete === true || heardSinceLastProbe(node, from, group);
   if (isEndKnown && !lacksWrites) return undefined;
-  const fact = lacksWrites
-    ? `${name} lacks about ${plural(bytes, 'byte')} of writes that ${from.name} saved when it stopped`
-    : `${name} was not connected when ${from.name} stopped, so it may lack the last writes that ${from.name} saved`;
-  return {
-    reason: lacksWrites ? Reason.CandidateTooFarBehind : Reason.CandidateStalenessUnknown,
-    ...say`${fact}. The controller waits for ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
-    asksForData: true,
-  };
+  return lacksSavedWrites({ group, node, from }, lacksWrites ? bytes : undefined);
 };
 
 /**

@@ -2,6 +2,7 @@ import { say } from '../facts/advice.ts';
 import { gapTexts, userGaps } from '../facts/clients/locked-out.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -15,6 +16,12 @@ export function lockedOutClients({ spec }: GroupFacts, from: NodeFacts, to: Node
   if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
   const gaps = userGaps(from.data, to.data).filter(({ user }) => connected.includes(user));
   if (gaps.length === 0) return undefined;
-  const advice = say`Clients of ${from.name} would be locked out: ${gapTexts(gaps, to.name).join('; ')}. Redis does not replicate users, so set them on ${to.name} with ACL SETUSER. To see their rules, run on ${from.name}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`;
-  return { reason: Reason.ClientsLockedOut, subject: to.name, ...advice };
+  return worded({
+    reason: Reason.ClientsLockedOut,
+    subject: to.name,
+    fact: `Clients of ${from.name} would be locked out: ${gapTexts(gaps, to.name).join('; ')}.`,
+    why: `Redis does not replicate users, so set them on ${to.name} with ACL SETUSER.`,
+    step: say`To see their rules, run on ${from.name}: ${redisCommand(spec, from, ['ACL', 'LIST'])}`,
+    more: keepInAcl,
+  });
 }

@@ -1,5 +1,6 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { pastInstantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { isOfDrill } from '../transition/drill.ts';
 import { isWatchdogStop } from '../transition/history.ts';
@@ -28,8 +29,10 @@ export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | u
 export function cooldownFindings(group: GroupFacts): Finding[] {
   const end = cooldownEnd(group);
   if (end === undefined) return [];
-  const message = `After the last failover, the group cools down until ${stampSecond(group.wall, end)} (failover.cooldownSeconds). A crashed primary is still replaced at once, and an unresponsive one after twice the usual wait.`;
-  return [{ reason: Reason.CoolingDown, message }];
+  const fact = `After the last failover, the group cools down until ${stampSecond(group.wall, end)} (failover.cooldownSeconds).`;
+  const why =
+    'A crashed primary is still replaced at once, and an unresponsive one after twice the usual wait.';
+  return [worded({ reason: Reason.CoolingDown, fact, why })];
 }
 
 /**
@@ -50,10 +53,7 @@ export function cooldownWait(group: GroupFacts, primary: NodeFacts): Finding | u
   });
   // safeguard: dead-in-cooldown
   if (decidesInMs === 0) return undefined;
-  return {
-    reason: Reason.CoolingDown,
-    message:
-      'It may recover, and the last failover was a short while ago, so the controller waits twice as long as usual (failover.cooldownSeconds).',
-    retryInMs: Math.min(decidesInMs, end - group.now),
-  };
+  const fact = 'The controller waits twice as long as usual (failover.cooldownSeconds).';
+  const why = 'The primary may recover, and the last failover was a short while ago.';
+  return worded({ reason: Reason.CoolingDown, fact, why, retryInMs: Math.min(decidesInMs, end - group.now) });
 }

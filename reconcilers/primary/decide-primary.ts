@@ -1,15 +1,9 @@
-import { joined, say } from '../facts/advice.ts';
-import { failedSave } from '../facts/causes/failed-save.ts';
-import { dropsConnections } from '../facts/clients/open-port.ts';
 import { isStoppedByWatchdog } from '../facts/clients/turned-away.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isRemoved } from '../facts/members.ts';
-import type { HostView } from '../facts/observation.ts';
-import { confirmOff } from '../facts/operator-command.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
-import { redisCommand } from '../facts/redis-command.ts';
-import { redisProblem } from '../facts/why-unusable.ts';
+import { worded, wordingOf } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { blocker } from '../requests/exclusions.ts';
@@ -17,6 +11,7 @@ import { type Change, isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import { type Analysis, analyse } from './analysis.ts';
+import { analysisWording } from './analysis-wording.ts';
 import { requestForRefusedWrites } from './blocked-writes.ts';
 import { chooseSuccessor, successorsOf } from './choose-successor.ts';
 import { evidenceOf } from './evidence.ts';
@@ -41,6 +36,14 @@ import {
 } from './request.ts';
 import { waitForSnapshot } from './snapshot-wait.ts';
 import { whyUnverified } from './stale-primary.ts';
+import {
+  adviceIfExited,
+  busyScriptFinding,
+  isolatedPrimary,
+  noCandidate,
+  unreachableAdvice,
+  watchedBySentinel,
+} from './verdict-wording.ts';
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
@@ -51,7 +54,7 @@ export interface PrimaryVerdict {
   readonly current?: string;
   /** True if `current` is alive and answers as the primary, so programs and replicas can be pointed at it. */
   readonly settled: boolean;
-  readonly analysis?: Analysis;
+  readonly analysis?: Analysis & Advice;
   readonly change?: Change;
   /** Why a needed or requested change is not made now. */
   readonly blocked?: Finding;
@@ -70,9 +73,8 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;
   const sentinelNode = group.nodes.find(({ data }) => data?.otherAgent === true);
   if (sentinelNode !== undefined) {
-    const message = `A Sentinel watches ${sentinelNode.name}, too, so Understudy changes nothing: the two would undo each other's work. It continues by itself once no Sentinel does. Its clients and other groups may depend on it, so stop it as docs/migrating-from-sentinel.md says.`;
     const known = status.currentPrimary === undefined ? {} : { current: status.currentPrimary };
-    return { ...known, settled: false, blocked: { reason: Reason.OtherFailoverAgent, message } };
+    return { ...known, settled: false, blocked: watchedBySentinel(sentinelNode) };
   }
   const expected = expectedPrimary(group);
   if (expected.kind === 'none')
@@ -83,7 +85,8 @@ export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const current = nodeOf(group, expected.node);
   // A primary that is loading its data gets another timeout if an operator has requested its successor.
   const isAsked = wouldFailOverToRequestedNode(group, current);
-  const analysis = withMessage(group, current, analyse(evidenceOf(group, current), spec.failover, isAsked));
+  const { says, ...result } = analyse(evidenceOf(group, current), spec.failover, isAsked);
+  const analysis = { ...result, ...analysisWording(says, current, group) };
   const base = withFields<PrimaryVerdict>(
     { current: current.name, analysis, settled: false },
     { adopted: expected.adopted },
@@ -100,95 +103,37 @@ const blockedBy = ({ retryInMs, ...blocked }: Finding): VerdictPart =>
   withFields<VerdictPart>({ blocked }, { decidesInMs: retryInMs });
 
 /**
- * Fills in the placeholders of the analysis's message, or replaces it if it would wrongly call the host
- * unreachable.
+ * How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again.
  */
-function withMessage({ spec }: GroupFacts, node: NodeFacts, analysis: Analysis): Analysis {
-  const { name, host } = node;
-  const isUnreachable = analysis.reason === Reason.PrimaryHostDown && !dropsConnections(node.redis);
-  const why = isUnreachable ? whyNoHostEvidence(host) : undefined;
-  if (why !== undefined) {
-    const message = `Redis on ${name} does not answer, and its replicas have lost contact. ${why}`;
-    return { ...analysis, message };
-  }
-  const fillPlaceholder = (field: string) => {
-    if (field === 'node') return name;
-    if (field === 'trouble') return redisProblem(node.redis);
-    return field === 'failedSave' ? failedSave(spec, node) : redisCommand(spec, node, field.split(' '));
-  };
-  const { message: template } = analysis;
-  return {
-    ...analysis,
-    ...joined(template.split(/[{}]/).map((part, at) => (at % 2 === 0 ? part : fillPlaceholder(part)))),
-  };
-}
-
-function whyNoHostEvidence(host: HostView): string | undefined {
-  if (host.state === 'unusable') return `Its host answers, but cannot be used: ${host.detail}`;
-  if (host.state === 'none') return 'It has no ssh in the spec, so its machine was not checked.';
-  return host.state === 'answers'
-    ? 'Its host answers, but does not know whether Redis runs: spec.redis.unit names no unit that runs it.'
-    : undefined;
-}
-
-/** How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again. */
 const localAnswerMs = 5_000;
 
 /** Blocks the failover if the primary's host has just found that Redis still answers locally. */
 function blockIfIsolated({ name, memory }: NodeFacts, now: number): VerdictPart | undefined {
   const remainingMs = (memory.aliveThereAt ?? Number.NEGATIVE_INFINITY) + localAnswerMs - now;
   if (remainingMs <= 0) return undefined;
-  const message = `Redis on ${name} runs, but neither the controller nor a replica can reach it. Check the firewall and the network of ${name}.`;
-  return { blocked: { reason: Reason.PrimaryIsolated, message }, decidesInMs: remainingMs };
+  return { blocked: isolatedPrimary(name), decidesInMs: remainingMs };
 }
 
 /**
  * For a primary that is neither usable nor proved dead: says what the controller waits for, and picks a
  * remedy.
  */
-function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis): VerdictPart {
+function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis & Advice): VerdictPart {
   const { reason } = analysis;
+  const blockedWith = (advice?: Advice): Finding => worded({ reason, ...wordingOf(analysis) }, advice);
   const unverified = whyUnverified(group, current);
-  if (unverified !== undefined) return { blocked: { reason, ...say`${analysis} ${unverified}` } };
+  if (unverified !== undefined) return { blocked: blockedWith(unverified) };
   // A Redis that its own watchdog stopped comes back with all its writes, so it is started below without a
   // grace period.
-  if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current))
-    return withFields<VerdictPart>(
-      { blocked: { reason, ...say`${analysis}${adviceIfExited(group, current, analysis)}` } },
-      { remedy: maxclientsRemedy(current) },
-    );
+  if (reason !== Reason.PrimaryUnreachable && !isStoppedByWatchdog(current)) {
+    const advice = reason === Reason.PrimaryUnusable ? adviceIfExited(group, current) : undefined;
+    return withFields<VerdictPart>({ blocked: blockedWith(advice) }, { remedy: maxclientsRemedy(current) });
+  }
   const remedy = redisToStart(group, current);
-  const nextStep =
+  const advice =
     startAdvice(group, current, remedy) ??
-    (isStoppedByWatchdog(current) ? '' : unreachableAdvice(group, current));
-  const blocked = { reason, ...say`${analysis}${nextStep}` };
-  return { blocked, ...(remedy === undefined ? {} : { remedy }) };
-}
-
-/**
- * Advises on a primary that drops connections. Only an operator can tell an exited Redis from one at
- * maxclients.
- */
-function adviceIfExited(
-  group: GroupFacts,
-  { name, redis, host, memory }: NodeFacts,
-  { reason }: Analysis,
-): Advice | string {
-  const isInDoubt = dropsConnections(redis) && host.state !== 'answers' && memory.lostSince !== undefined;
-  return isInDoubt && reason === Reason.PrimaryUnusable
-    ? say` If its Redis has exited, start it, or power ${name} off and run: ${confirmOff(group, name)}`
-    : '';
-}
-
-function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice | string {
-  // Another node may have data without being a replica, as when a new primary dies at once and the old one is
-  // back.
-  const nodeWithData = othersThan(group.nodes, { name }).find(
-    ({ data }) => data !== undefined && data.keys > 0,
-  );
-  if (nodeWithData === undefined || host.state !== 'silent')
-    return ` Start ${name} or its replica, or repair the network.`;
-  return say` Start ${name}. To continue with the data of ${nodeWithData.name} instead, power ${name} off and run: ${confirmOff(group, name)}`;
+    (isStoppedByWatchdog(current) ? undefined : unreachableAdvice(group, current));
+  return withFields<VerdictPart>({ blocked: blockedWith(advice) }, { remedy });
 }
 
 /**
@@ -244,11 +189,15 @@ function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): bo
  * For a primary that is dead, demoted or has lost data in a restart: returns the promotion, or what blocks
  * it.
  */
-function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis): VerdictPart {
+function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis & Advice): VerdictPart {
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: busyScriptFinding(group, from.name), remedy: script };
   const best = successor(group, from);
-  if ('refusals' in best) return noCandidate(group, from, analysis, best.refusals);
+  if ('refusals' in best) {
+    const remedy = redisToStart(group, from);
+    const blocked = noCandidate(analysis, best.refusals, startAdvice(group, from, remedy));
+    return withFields<VerdictPart>({ blocked }, { remedy });
+  }
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
   // If the old primary dies during a planned change, before it was demoted, the change is a failover: data
@@ -284,24 +233,6 @@ function wouldFailOverToRequestedNode(group: GroupFacts, from: NodeFacts): boole
   if (asked === undefined) return false;
   const best = successor(group, from);
   return 'name' in best && best.name === asked;
-}
-
-const busyScriptFinding = ({ whyIdle }: GroupFacts, from: string): Finding => ({
-  reason: Reason.PrimaryBlocked,
-  message: `A script has been running on ${from} for too long: Redis there answers every client with BUSY. ${whyIdle === undefined ? 'The controller ends the script (SCRIPT KILL).' : `Nobody ends the script: ${whyIdle}.`}`,
-});
-
-function noCandidate(
-  group: GroupFacts,
-  from: NodeFacts,
-  analysis: Analysis,
-  refusals: readonly Finding[],
-): VerdictPart {
-  const why = joined(refusals, '\n');
-  const remedy = redisToStart(group, from);
-  const advice = say`${analysis} No node can take over. ${why}${startAdvice(group, from, remedy) ?? ''}`;
-  const blocked = { reason: Reason.NoEligibleCandidate, ...advice };
-  return remedy === undefined ? { blocked } : { blocked, remedy };
 }
 
 export function extraPrimaries(nodes: readonly NodeFacts[], current: string): NodeFacts[] {

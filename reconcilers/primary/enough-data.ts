@@ -1,48 +1,25 @@
 import type { Check } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOf, pastOf } from '../facts/last-seen.ts';
 import type { ServerView } from '../facts/observation.ts';
-import { acceptDataOf } from '../facts/operator-command.ts';
-import { redisCommands } from '../facts/redis-command.ts';
-import { resyncObstacle } from '../facts/replication/full-resync.ts';
-import { isOlder, missingModules } from '../facts/replication/server-abilities.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { unreplicatedMs, writesEndByLinks } from '../fencing/unreplicated-writes.ts';
 import { hasOnlyItsDisk, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lacksMostOf } from '../lineage/ranking.ts';
 import { type Verdict, verdictOn } from '../lineage/verdict.ts';
-import { type Advice, type Finding, Reason } from '../reasons.ts';
+import type { Finding } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { latestObservation } from '../transition/progress.ts';
-
-/** One node that might become primary, and the primary that it would replace. */
-export interface Succession {
-  readonly group: GroupFacts;
-  readonly node: NodeFacts;
-  readonly from: NodeFacts;
-  /** True for a switchover, in which `from` is alive. False for a failover. */
-  readonly planned: boolean;
-  /** True if the switchover will wait for the node to catch up, so that its present lag is no obstacle. */
-  readonly catchesUp?: boolean;
-  readonly despiteDrain?: boolean;
-}
-
-/**
- * The input of the checks that decide whether a node has enough data to be promoted. A failed check returns a
- * finding.
- */
-export interface Candidacy extends Succession {
-  readonly data: ServerView;
-  /** True if the operator has run `accept-data-of` for this node. */
-  readonly accepted: boolean;
-  /** True if the old primary has restarted without data that its replicas still have. */
-  readonly isStale: boolean;
-  /**
-   * True if this node has the best data left after such a restart. It may then take over even in mid-sync.
-   */
-  readonly rescues: boolean;
-}
+import type { Candidacy } from './candidacy.ts';
+import {
+  askForData,
+  emptiedNode,
+  incompleteData,
+  lostContact,
+  restartedWithout,
+  tooFarBehind,
+  unrelatedData,
+} from './data-wording.ts';
 
 /**
  * Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a
@@ -81,17 +58,11 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
     // Allow it in a failover if `from` still answers, as after a demotion by hand, and the node has most of
     // its keys.
     if (fromData !== undefined && !planned && !lacksMostOf(pastOf(group), data, fromData)) return undefined;
-    return withGiveUpAdvice(candidacy, {
-      reason: Reason.CandidateHistoryUnknown,
-      message: `Nothing shows that ${node.name} has the writes of ${from.name}: its data may be an older copy, or unrelated.`,
-    });
+    return withGiveUpAdvice(candidacy, unrelatedData(candidacy));
   }
   // safeguard: max-lag
   if (verdict.bytes <= maxLagBytes) return undefined;
-  return withGiveUpAdvice(candidacy, {
-    reason: Reason.CandidateTooFarBehind,
-    message: `${node.name} lacks more of ${from.name}'s writes than failover.maxLagBytes allows.`,
-  });
+  return withGiveUpAdvice(candidacy, tooFarBehind(candidacy));
 };
 
 /**
@@ -127,12 +98,7 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   const lostHandover = lastSeen !== ownLastSeen && hasMoreKeys(lastSeen, data, 2);
   const isAsBefore = hasWholeAof(verdict, data) || dataIfNotReplaced(group, node) !== undefined;
   if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
-  const missing = data.keys === 0 ? 'any data' : lacks ? 'many of its last writes' : 'its last writes';
-  return {
-    reason: lacks ? Reason.CandidateTooFarBehind : Reason.CandidateHistoryUnknown,
-    ...say`${name} restarted without ${missing}. To give that up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
-    asksForData: true,
-  };
+  return restartedWithout(group, node, lacks);
 }
 
 /**
@@ -158,14 +124,8 @@ const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
  * catch up.
  */
 export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
-  const { group, node, from } = candidacy;
-  if (dataIfNotReplaced(group, from) !== undefined && !candidacy.isStale) return finding;
-  const command = acceptDataOf(group, node.name);
-  const advice =
-    from.data === undefined
-      ? say`Start ${from.name} with its data. To give that data up instead, run: ${command}`
-      : say`To continue with the data of ${node.name}, and give up what it lacks, run: ${command}`;
-  return { ...finding, ...say`${finding} ${advice}`, asksForData: true };
+  const { group, from, isStale } = candidacy;
+  return dataIfNotReplaced(group, from) !== undefined && !isStale ? finding : askForData(finding, candidacy);
 }
 
 /**
@@ -179,11 +139,7 @@ export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted
   const tolerated = toleratedMs(group.spec) + (group.spec.failover.waitForReplicaSeconds ?? 0) * 1000;
   // safeguard: unreplicated-time
   if (unreplicatedMs(node, from, group, writesEndByLinks(group, from)) <= tolerated) return undefined;
-  return {
-    reason: Reason.CandidateStalenessUnknown,
-    ...say`${name} may be missing recent writes: ${from.name} may have taken some after ${name} lost contact with it. Start ${from.name}. To give those writes up and continue with ${name}, run: ${acceptDataOf(group, name)}`,
-    asksForData: true,
-  };
+  return lostContact({ group, node, from });
 };
 
 /**
@@ -196,10 +152,7 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   // It passes only if the primary answers and has no keys to lose. A dead one may have been filled since its
   // last probe.
   if (from.data !== undefined && !lacksMostOf(pastOf(group), data, from.data)) return undefined;
-  return withGiveUpAdvice(candidacy, {
-    reason: Reason.CandidateDataIncomplete,
-    message: `${node.name} is empty: it dropped its data for a full resync that has not completed.${likelyCauses(candidacy)} Check the log of its Redis.`,
-  });
+  return withGiveUpAdvice(candidacy, emptiedNode(candidacy));
 };
 
 /**
@@ -212,52 +165,5 @@ export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   if (fault === undefined || node.name === from.name || (accepted && !planned)) return undefined;
   // An incomplete replica is still better than a primary that came back with even less.
   if (rescues && hasMoreKeys(data, from.data)) return undefined;
-  const advice = say`${whatItLacks(node)}${likelyCauses(candidacy)}${howToResync(candidacy)}`;
-  return withGiveUpAdvice(candidacy, { reason: Reason.CandidateDataIncomplete, ...advice });
+  return withGiveUpAdvice(candidacy, incompleteData(candidacy));
 };
-
-function whatItLacks({ name, integrity }: NodeFacts): string {
-  if (integrity?.fault === 'Unverified')
-    return `${name} may lack data: before its restart it could drop writes of its primary, as an older Redis does, and the restart has reset the counters that would show it.`;
-  if (integrity?.fault === 'RejectedWrites')
-    return `${name} rejected writes from its primary, so it lacks data. The log of its Redis names the commands; check its modules, version and rename-command.`;
-  return integrity?.evictedAs === 'replica'
-    ? `${name} evicted keys that its primary still has, so it lacks data. Set replica-ignore-maxmemory to yes there.`
-    : `${name} has fewer keys than its primary at the same replication offset, so it lacks data.`;
-}
-
-/** Likely causes, as sentences with a leading space. */
-function likelyCauses({ node, data, from }: Candidacy): string {
-  const modules = missingModules(data, from.data).map((name) => ` ${node.name} lacks the module ${name}.`);
-  const version = from.data?.version ?? data.version;
-  const versions =
-    version === data.version ? '' : ` ${node.name} runs ${data.version}, ${from.name} ${version}.`;
-  return `${modules.join('')}${versions}`;
-}
-
-/**
- * Advice on a full resync. A promotion forces one by changing the replication ID; MULTI keeps clients from
- * writing.
- */
-function howToResync({ group, node, data, from, isStale }: Candidacy): Advice | string {
-  if (from.primary === undefined || from.spec === undefined || isStale) return '';
-  const obstacle = resyncObstacle(group, node, from);
-  if (obstacle === undefined) return ' The controller gives it a full resync.';
-  if (obstacle === 'primaryDisk')
-    return ` It needs a full resync, which waits until ${from.name} can write a snapshot.`;
-  if (obstacle === 'cannotLoad') {
-    const fix = isOlder(data, from.primary)
-      ? `Install ${from.primary.version}`
-      : `Set the modules and databases of ${from.name}`;
-    return ` ${fix} on ${node.name}: it needs a full resync, and may not be able to load the data before that.`;
-  }
-  if (node.replica !== undefined && node.replica.link !== 'up') return '';
-  const { host, port } = from.spec.redis;
-  const resync = redisCommands(group.spec, node, [
-    'MULTI',
-    'REPLICAOF NO ONE',
-    `REPLICAOF ${host} ${port}`,
-    'EXEC',
-  ]);
-  return say` Fix the cause. Then, to force a full resync${resync}`;
-}

@@ -1,5 +1,4 @@
 import type { Transition } from '../../crd/status.ts';
-import { joined, say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites, refusesAll, refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import {
@@ -13,20 +12,17 @@ import {
 } from '../facts/group-facts.ts';
 import { pastOf } from '../facts/last-seen.ts';
 import type { ReplicaView } from '../facts/observation.ts';
-import { acceptDataOf, understudy } from '../facts/operator-command.ts';
-import { podNamedBy } from '../facts/pods.ts';
-import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { journaledStart } from '../facts/replication/node-journal.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
 import { epochOf, isDataAccepted } from '../facts/situation.ts';
-import { redisFix, redisProblem } from '../facts/why-unusable.ts';
 import { hasOnlyItsDisk } from '../lineage/history.ts';
 import { hasOutlasted, isAheadOf, lacksMostOf, writersSince } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import type { Finding } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { assignedEpoch, assignedPrimary, runsPrograms } from './assigned-primary.ts';
 import { byPreference } from './choose-successor.ts';
+import { followsUnknownServer, promotedMeanwhile, undecidedSplit, waitForAll } from './no-primary-wording.ts';
 import { followsOlderData } from './stale-primary.ts';
 
 /**
@@ -83,8 +79,7 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   // operator.
   if (writers === 'branch' && second === undefined)
     return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
-  const message = `${node} was promoted while ${name} was away. The controller checks whether ${name} has accepted writes since.`;
-  const finding = writers === 'pending' ? { reason: Reason.PrimaryUnverified, message } : splitBrain(group);
+  const finding = writers === 'pending' ? promotedMeanwhile(node, name) : undecidedSplit(group);
   return operatorChoice(group) ?? { kind: 'none', finding };
 }
 
@@ -190,37 +185,6 @@ function upstreamOf(
 }
 
 /**
- * Reports a node that replicates from outside the group. A promotion here would cut the group off from that
- * server.
- */
-function followsUnknownServer(group: GroupFacts, name: string, replica: ReplicaView): Finding {
-  const { host, port } = replica.of;
-  const fact = `${name} replicates from ${host}:${port}, which is not in spec.nodes, so no node here is promoted.`;
-  const advice = say`${fact} ${detachAdvice(nodeOf(group, name), replica)}: ${acceptDataOf(group, name)}`;
-  return { reason: Reason.FollowsUnknownServer, ...advice, asksForData: true };
-}
-
-/**
- * The operator's choices. A copy of another group's disk replicates from that group's primary, which must be
- * spared.
- */
-function detachAdvice({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
-  const detach = `leave that server alone. To detach ${name} and continue with the data that it has, run`;
-  const [own, other] = [podNamedBy(spec?.redis.host ?? ''), podNamedBy(of.host)];
-  if (
-    own !== undefined &&
-    other !== undefined &&
-    (own.namespace !== other.namespace || own.service !== other.service)
-  )
-    return `That is a pod of another group, from which the volume of ${name} was probably copied, so ${detach}`;
-  const move = "If it is this group's primary, add it to spec.nodes, switch over, then remove it.";
-  if (link !== 'up') return `${move} If it is gone for good, give up what only it had, and run`;
-  if (own !== undefined) return `${move} If it belongs to another group, ${detach}`;
-  // The programs of a node that was taken out of the spec still run there, and nobody here can stop them.
-  return `If that server belongs to another group, leave it alone: the command below only detaches ${name}. ${move} To give it up instead, first stop the programs and Redis there, then run`;
-}
-
-/**
  * Returns the node that the operator has chosen with `accept-data-of` in the current epoch, if it answers.
  */
 function operatorChoice(group: GroupFacts): ExpectedPrimary | undefined {
@@ -265,7 +229,7 @@ function primaryWithoutStatus(group: GroupFacts): ExpectedPrimary {
   const unreachable = nodes.filter(({ data }) => data === undefined);
   return {
     kind: 'none',
-    finding: unreachable.length > 0 ? waitForAll(group, unreachable) : splitBrain(group),
+    finding: unreachable.length > 0 ? waitForAll(group, unreachable) : undecidedSplit(group),
   };
 }
 
@@ -323,31 +287,6 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
   if (primary === undefined) return false;
   const start = journaledStart(host, primary);
   return start === undefined ? !isClosedSinceStart(primary) : start.isClean || start.role === 'replica';
-}
-
-function waitForAll(group: GroupFacts, unreachable: readonly NodeFacts[]): Finding {
-  const mark = markOfMovedNodes(group);
-  const problems = unreachable.map(({ name, redis }) =>
-    `${name} ${redisProblem(redis)}. ${redisFix(redis)}`.trim(),
-  );
-  const advice =
-    mark === undefined
-      ? say`No primary is recorded yet, and none can be chosen until every node answers: ${problems.join(' ')}`
-      : say`No primary is recorded yet. All nodes carry the mark of one group, which knew them under other addresses. If they are this group's servers, and no other controller manages them, run: ${understudy(group, 'accept-mark', mark)}`;
-  return { reason: Reason.NoPrimaryKnown, ...advice };
-}
-
-function splitBrain(group: GroupFacts): Finding {
-  const choices = group.nodes.map(
-    ({ name }) => say`\nTo keep the data of ${name}, run: ${acceptDataOf(group, name)}`,
-  );
-  const closed = group.nodes
-    .filter(({ primary }) => primary !== undefined && isClosedToWrites(primary))
-    .map(({ name }) => ` ${name} refuses writes until you decide.`);
-  const fate =
-    group.spec.divergedData?.policy === 'Discard' ? 'discarded (divergedData.policy)' : 'copied aside first';
-  const advice = say`Several nodes have data, and none has all of it. Choose the node whose data to keep, with accept-data-of; the data of the others is ${fate}.${closed.join('')}${joined(choices)}`;
-  return { reason: Reason.SplitBrainUndecided, ...advice, asksForData: true };
 }
 
 /**

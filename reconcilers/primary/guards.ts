@@ -1,14 +1,12 @@
 /** Lists the guards: the checks that can block or delay a failover or a switchover. */
+
 import { type Check, firstFinding } from '../checklist.ts';
-import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
-import { understudy } from '../facts/operator-command.ts';
 import { awaitsPowerOff } from '../facts/power-fence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { epochOf } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
-import { instantOf, isInFuture, stampSecond } from '../facts/time/wall-clock.ts';
-import { hostProblem } from '../facts/why-unusable.ts';
+import { instantOf, isInFuture } from '../facts/time/wall-clock.ts';
 import { proofOfFence } from '../fencing/proofs.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { maxRetryMs } from '../transition/failed-attempt.ts';
@@ -19,6 +17,16 @@ import { cooldownWait } from './cooldown.ts';
 import { requestedPrimary } from './request.ts';
 import { isStale } from './stale-primary.ts';
 import { type Move, whyNotReady } from './standby-readiness.ts';
+import {
+  checksFailed,
+  failoverHeldUp,
+  manualMode,
+  retryingLater,
+  unprovedStop,
+  waitingForHost,
+  waitingForReplica,
+  writableReplica,
+} from './verdict-wording.ts';
 
 /** A failover to check. `from` is undefined if no primary is known. */
 export interface Failover {
@@ -37,11 +45,7 @@ const modeAllows: Check<Failover> = (failover) => {
   // safeguard: manual-mode
   if (group.spec.failover.mode === 'Automatic' || isRequested(failover)) return undefined;
   // An operator promoted it already.
-  if (to?.primary !== undefined) return undefined;
-  return {
-    reason: Reason.FailoverIsManual,
-    message: 'failover.mode is Manual, so a failover waits until a person asks for it.',
-  };
+  return to?.primary === undefined ? manualMode : undefined;
 };
 
 /**
@@ -79,24 +83,16 @@ export function whyNotFailOver(
   // data.
   if (isStale(group, from)) return undefined;
   const finding = firstFinding([...policyGuards, ...temporaryGuards], failover);
-  if (finding === undefined) return undefined;
-  const command = understudy(group, 'switchover', to.name);
-  return {
-    ...finding,
-    ...say`${from.name} is down. ${finding.message} To fail over now, run: ${command}`,
-  };
+  return finding && failoverHeldUp(group, finding, to);
 }
 
-const backoffHasEnded: Check<Move> = ({ group: { status, now, wall }, to }) => {
+const backoffHasEnded: Check<Move> = ({ group, to }) => {
+  const { status, now, wall } = group;
   const failed = status.failedAttempt;
   if (failed === undefined || failed.to !== to.name) return undefined;
   const retryInMs = instantOf(wall, failed.retryTime) - now;
-  if (retryInMs <= 0 || retryInMs > maxRetryMs || isInFuture({ now, wall }, failed.time)) return undefined;
-  return {
-    reason: Reason.RetryingLater,
-    message: `The controller tries again at ${stampSecond(wall, instantOf(wall, failed.retryTime))}. The last attempt was rolled back: ${failed.message}`,
-    retryInMs,
-  };
+  if (retryInMs <= 0 || retryInMs > maxRetryMs || isInFuture(group, failed.time)) return undefined;
+  return { ...retryingLater(group, failed), retryInMs };
 };
 
 const targetCanTakeOver: Check<Move> = ({ group, from, to }) => {
@@ -109,9 +105,7 @@ const unitsCanBeStopped: Check<Move> = ({ group, to }) => {
   const unreachable = othersThan(group.nodes, to).find(
     (node) => node.activeUnits === undefined && proofOfFence(node, group.now) === undefined,
   );
-  if (unreachable === undefined) return undefined;
-  const message = `${hostProblem(unreachable.name, unreachable.host)}, so nothing proves that its units are stopped.`;
-  return { reason: Reason.OldPrimaryHostSilent, subject: unreachable.name, message };
+  return unreachable && unprovedStop(unreachable);
 };
 
 /**
@@ -120,9 +114,7 @@ const unitsCanBeStopped: Check<Move> = ({ group, to }) => {
 const oldPrimaryWillRefuseWrites: Check<Move> = ({ from }) => {
   const { name, data } = from;
   // safeguard: read-only-replica
-  if (data?.config['replica-read-only'] !== 'no') return undefined;
-  const message = `${name} has replica-read-only no: as a replica it would accept writes and then drop them. The controller sets it to yes first. If this lasts, allow the controller's Redis user CONFIG SET on ${name}.`;
-  return { reason: Reason.ReplicaWritable, message };
+  return data?.config['replica-read-only'] === 'no' ? writableReplica(name) : undefined;
 };
 
 /**
@@ -132,8 +124,7 @@ const oldPrimaryWillRefuseWrites: Check<Move> = ({ from }) => {
 const checksPass: Check<Move> = ({ group, from, to }) => {
   const failed = failedChecks(group, to);
   if (failed.length === 0 || from.isLeaving || group.status.failedAttempt?.back === to.name) return undefined;
-  const advice = say`${failed.join(', ')} failed on ${to.name}, so the programs would not run there. Fix the cause, then run: ${understudy(group, 'rehearse')}`;
-  return { reason: Reason.CheckFailed, ...advice };
+  return checksFailed(group, failed, to);
 };
 
 /** Holds up a switchover until the standby is ready. One that ends or prevents an outage goes ahead. */
@@ -194,12 +185,9 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
   const absent = nodes.find(
     ({ name, data, recorded }) => name !== from.name && data === undefined && recorded?.inSync !== undefined,
   );
-  if (absent === undefined || retryInMs <= 0) return undefined;
-  return {
-    reason: Reason.WaitingForReplica,
-    message: `${absent.name} is unreachable and may have writes that the other replicas lack. The failover waits up to ${seconds} s for it (failover.waitForReplicaSeconds).`,
-    retryInMs,
-  };
+  return absent === undefined || retryInMs <= 0
+    ? undefined
+    : { ...waitingForReplica(absent, seconds), retryInMs };
 }
 
 /**
@@ -215,7 +203,5 @@ export function briefHostTimeout(group: GroupFacts): Finding | undefined {
     const since = memory.hostUnreachableSince ?? Number.NEGATIVE_INFINITY;
     return host.state === 'silent' && observedMs(group, since) < toleratedMs;
   });
-  if (timedOut === undefined || spec.units.length === 0) return undefined;
-  const message = `The switchover waits for the host of ${timedOut.name}, which has just stopped answering.`;
-  return { reason: Reason.OldPrimaryHostSilent, message };
+  return timedOut === undefined || spec.units.length === 0 ? undefined : waitingForHost(timedOut);
 }

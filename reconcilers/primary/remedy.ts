@@ -16,6 +16,7 @@ import { recordFile } from '../facts/programs/unit-folders.ts';
 import { failedRepairs, isRepairOn, recentRepair } from '../facts/repairs.ts';
 import { journalOf } from '../facts/replication/node-journal.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { worded } from '../facts/wording.ts';
 import type { Advice } from '../reasons.ts';
 
 export interface Remedy {
@@ -83,18 +84,27 @@ export const willRestart = (group: GroupFacts, node: NodeFacts): boolean =>
 export function standbyAdvice(group: GroupFacts, node: NodeFacts): Advice | undefined {
   if (group.whyIdle !== undefined || !willRestart(group, node)) return manualStartAdvice(group, node);
   if (failedRepairs(group, { kind: 'crashedRedis', node: node.name }) < 2)
-    return say`It has crashed, and the controller starts it again.`;
-  return say`It does not stay up, and the controller keeps starting it. ${redisLog(group.spec, node)}`;
+    return worded({ why: 'It has crashed, and the controller starts it again.' });
+  return worded(
+    { why: 'It does not stay up, and the controller keeps starting it.' },
+    redisLog(group.spec, node),
+  );
 }
 
 function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advice | undefined {
   if (node.spec?.local === undefined) return howToStart(node);
   if (status.stoppedRedis?.includes(node.name)) return undefined;
   if (node.redis.state === 'refused' && node.host.state === 'answers' && node.host.redisUnit === undefined)
-    return say`The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}. Start it yourself.`;
+    return worded({
+      why: `The controller cannot start it, because ${node.spec.local.directory} has no ${spec.redis.unit}.`,
+      step: 'Start it yourself.',
+    });
   const start = howToStart(node);
   if (start === undefined || hasUnitFailed(node)) return start;
-  return say`It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped. ${start}`;
+  return worded(
+    { why: 'It was stopped cleanly (SHUTDOWN or SIGTERM), so the controller leaves it stopped.' },
+    start,
+  );
 }
 
 /**
@@ -169,16 +179,16 @@ export function startAdvice(
   const isRisky = mayWipeReplica(status, primary, others);
   const { redisStarts, redisHeardAt = 0 } = primary.memory;
   if (willAct && !isRisky && hasUnitFailed(primary) && (redisStarts?.at ?? 0) > redisHeardAt)
-    return say`\nRedis on ${primary.name} does not stay up, and the controller keeps starting it. ${redisLog(spec, primary)}`;
+    return worded(
+      { why: `Redis on ${primary.name} does not stay up, and the controller keeps starting it.` },
+      redisLog(spec, primary),
+    );
   const error = lastingError(primary, 'startRedis', now);
-  if (willAct && error !== undefined) return say`\nThe start of Redis keeps failing: ${error}`;
-  if (willAct && remedy !== undefined) return say`\nThe controller starts Redis on ${remedy.node} again.`;
+  if (willAct && error !== undefined) return worded({ why: `The start of Redis keeps failing: ${error}` });
+  if (willAct && remedy !== undefined) return say`The controller starts Redis on ${remedy.node} again.`;
   const start = howToStart(primary);
-  const risk =
-    isRisky && hasUnitFailed(primary)
-      ? `A start may give up the writes since its last snapshot, because a replica may copy its data. `
-      : '';
-  return start && say`\n${risk}${start}`;
+  const why = 'A start may give up the writes since its last snapshot, because a replica may copy its data.';
+  return start && isRisky && hasUnitFailed(primary) ? worded({ why }, start) : start;
 }
 
 /**
@@ -193,11 +203,9 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   // starts it.
   if (spec?.local !== undefined)
     return say`To have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
-  const timeout =
-    unit.result === 'timeout'
-      ? `${unit.name} timed out. If it was loading its data, raise its TimeoutStartSec first. `
-      : '';
-  return say`${timeout}To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
+  const why = `${unit.name} timed out. If it was loading its data, raise its TimeoutStartSec first.`;
+  const step = say`To start Redis on ${name} with the data on its disk, run there: ${runOn(name, 'systemctl', 'start', unit.name)}`;
+  return unit.result === 'timeout' ? worded({ why, step }) : step;
 }
 
 /**
@@ -223,9 +231,13 @@ export function howToReach(
   const unit = redisUnitOn(host);
   if (unit?.state !== 'running' || spec?.local !== undefined) return undefined;
   if (redis.state === 'refused')
-    return say`Yet ${unit.name} is active there. If this lasts, check bind, port and the firewall.`;
+    return worded({
+      why: `Yet ${unit.name} is active there.`,
+      step: 'If this lasts, check bind, port and the firewall.',
+    });
   if (redis.state !== 'silent' || redis.detail !== undefined) return undefined;
-  return say`Its machine answers, so Redis hangs or a firewall drops its packets. If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
+  const step = say`If it hangs, run there: ${runOn(name, 'systemctl', 'restart', unit.name)}`;
+  return worded({ why: 'Its machine answers, so Redis hangs or a firewall drops its packets.', step });
 }
 
 /**

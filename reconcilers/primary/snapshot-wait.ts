@@ -1,4 +1,5 @@
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import type { Request } from './request.ts';
@@ -20,9 +21,7 @@ export function waitForSnapshot(
   // Before Redis 7.2 the child process holds the clients' sockets, so they would not notice CLIENT KILL and
   // reconnect.
   if ((data?.childHasSocketsSeconds ?? maxChildSeconds) >= maxChildSeconds) return undefined;
-  return {
-    reason: Reason.WaitingForSnapshot,
-    message: `Redis on ${name} is writing a snapshot or rewriting its AOF, and cannot disconnect its clients until that ends. The switchover waits up to ${maxChildSeconds / 60} minutes for it.`,
-    retryInMs: 200,
-  };
+  const fact = `Redis on ${name} is writing a snapshot or rewriting its AOF, and cannot disconnect its clients until that ends.`;
+  const why = `The switchover waits up to ${maxChildSeconds / 60} minutes for it.`;
+  return worded({ reason: Reason.WaitingForSnapshot, fact, why, retryInMs: 200 });
 }

@@ -2,6 +2,7 @@
  * Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses
  * it too.
  */
+
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
@@ -15,6 +16,7 @@ import { isStartPending } from '../facts/replication/node-journal.ts';
 import { admittedBy, cannotAdmit, isGuarded } from '../facts/replication/resync-guard.ts';
 import { isDataAccepted } from '../facts/situation.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
+import { worded } from '../facts/wording.ts';
 import { endOfHistory, hasOnlyItsDisk } from '../lineage/history.ts';
 import {
   hasBranchedOff,
@@ -135,7 +137,11 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const waitFor = (awaited: NodeFacts, data: ServerView): Advice | undefined => {
     const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
     if (waitedMs >= seconds * 1000) return undefined;
-    return say`The controller waits up to ${String(seconds)} s for ${awaited.name}, which was in sync and may have newer data. To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`;
+    const why = `The controller waits up to ${seconds} s for ${awaited.name}, which was in sync and may have newer data.`;
+    return worded({
+      why,
+      more: say`To give that up and continue with ${name} now, run: ${acceptDataOf(group, name)}`,
+    });
   };
   const others = othersThan(group.nodes, node);
   // A restarted pod starts as a replica of itself. Skip a standby whose Redis is down: that too has only its

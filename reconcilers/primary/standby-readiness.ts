@@ -2,6 +2,7 @@
  * Answers whether a standby is ready for a move that can wait: a switchover, drain, failback, rollout or
  * drill. Status and `rehearse` report the same answer. A failover, and a move that ends an outage, never ask.
  */
+
 import { forCount } from '../../crd/plural.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
@@ -13,6 +14,7 @@ import { outdatedPrograms } from '../facts/programs/outdated-code.ts';
 import type { FileMemory } from '../facts/programs/rehearsal.ts';
 import { isLoaded, programsExcept } from '../facts/programs/rolling-out.ts';
 import { onWall, pastInstantOf } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { hasExpired } from '../requests/accept.ts';
 import { lockedOutClients } from './client-access.ts';
@@ -33,8 +35,9 @@ const clocksAgree: Check<Move> = ({ from, to }) => {
   const ahead = (to.data?.clockAheadSeconds ?? 0) - (from.data?.clockAheadSeconds ?? 0);
   if (from.data === undefined || Math.abs(ahead) <= maxSkewSeconds) return undefined;
   const [side, effect] = ahead > 0 ? ['ahead of', 'early'] : ['behind', 'late'];
-  const message = `The clock of ${to.name} is over ${maxSkewSeconds} s ${side} that of ${from.name}, so locks, sessions and other keys would expire too ${effect} there. Synchronise both machines' clocks.`;
-  return { reason: Reason.ClocksDiffer, subject: to.name, message };
+  const fact = `The clock of ${to.name} is over ${maxSkewSeconds} s ${side} that of ${from.name}, so locks, sessions and other keys would expire too ${effect} there.`;
+  const step = "Synchronise both machines' clocks.";
+  return worded({ reason: Reason.ClocksDiffer, subject: to.name, fact, step });
 };
 
 /** The causes by which an operator may mean to put new code to work. The others return, or are automatic. */
@@ -60,8 +63,9 @@ const filesMatch: Check<Move> = ({ group, from, to, cause }) =>
       const [here, there] = [from, to].map(({ memory }) => memory.rehearsal?.files[path]);
       if (here === undefined || there === undefined || here.digest === there.digest) return undefined;
       if (deliberateCauses.includes(cause) && isNewer(there, here)) return undefined;
-      const message = `${path} on ${to.name} is not what ${from.name} has (units[].sameFiles). Deploy the same version to both.`;
-      return { reason: Reason.FilesDiffer, subject: `${to.name}/${path}`, message };
+      const fact = `${path} on ${to.name} is not what ${from.name} has (units[].sameFiles).`;
+      const step = 'Deploy the same version to both.';
+      return worded({ reason: Reason.FilesDiffer, subject: `${to.name}/${path}`, fact, step });
     },
   );
 
@@ -100,7 +104,7 @@ const nothingDiffers: Check<Move> = (move) => {
     (cause === Reason.Drill && group.status.drills?.open !== undefined) ||
     (cause === Reason.Rollout && group.status.rollouts?.open !== undefined);
   const finding = isUnderWay || isForced(group) ? undefined : firstFinding(differences, move);
-  return finding && { ...finding, ...say`${finding} To go on regardless, ${howToForce(move)}` };
+  return finding && worded({ ...finding, more: say`To go on regardless, ${howToForce(move)}` });
 };
 
 /**
@@ -110,8 +114,9 @@ const programsHaveLoaded: Check<Move> = ({ group, to, cause }) => {
   const isRollout = cause === Reason.Rollout;
   const names = isRollout ? programsExcept(group, to, isLoaded) : loadingPrograms(group, to);
   if (names.length === 0 || (!isRollout && cause !== undefined && isForced(group))) return undefined;
-  const message = `${names.join(', ')} ${forCount(names.length, 'is', 'are')} still loading on ${to.name}. A planned move waits for that.`;
-  return { reason: Reason.WaitingForPrograms, subject: to.name, message };
+  const fact = `${names.join(', ')} ${forCount(names.length, 'is', 'are')} still loading on ${to.name}.`;
+  const why = 'A planned move waits for that.';
+  return worded({ reason: Reason.WaitingForPrograms, subject: to.name, fact, why });
 };
 
 /** What needs an operator comes first, so that it is not found only after a wait. */

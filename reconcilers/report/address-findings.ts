@@ -1,4 +1,5 @@
 /** Reports what keeps clients from reaching Redis at the group's virtual IP (`spec.address`). */
+
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { forCount } from '../../crd/plural.ts';
 import { installedAddress, ipsOf } from '../../crd/spec/address-spec.ts';
@@ -7,6 +8,7 @@ import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { installNode, setupOf } from '../facts/operator-command.ts';
 import { settingCommand } from '../facts/redis-command.ts';
+import { worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 
@@ -43,8 +45,8 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
   const missing = ipsOf(spec.address).filter((ip) =>
     unbound.some((node) => unboundIps(node, spec).includes(ip)),
   );
-  const advice = say`Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.\n${joined(howToListen(group), '\n')}`;
-  return { reason: Reason.AddressNotServed, ...advice };
+  const fact = `Redis on ${names} does not listen on ${missing.join(' and ')}, so clients find nobody there.`;
+  return worded({ reason: Reason.AddressNotServed, fact, more: paragraph(...howToListen(group)) });
 };
 
 /**
@@ -67,16 +69,22 @@ export const outdatedAddress: Check<{ readonly group: GroupFacts }> = ({ group }
     ? [say`To tell the nodes, run: ${setup}`]
     : inOrder.map(({ name }) => say`To tell ${name}, run: ${installNode(group, name)}`);
   const names = inOrder.map(({ name }) => name).join(' and ');
-  const advice = say`spec.address has changed, and ${names} ${forCount(outdated.length, 'does', 'do')} not know it yet. Once the primary's host knows it, clients no longer reach Redis at the old address. In this order:\n${joined([...howToListen(group), ...commands], '\n')}`;
-  return { reason: Reason.AddressNotServed, ...advice };
+  return worded({
+    reason: Reason.AddressNotServed,
+    fact: `spec.address has changed, and ${names} ${forCount(outdated.length, 'does', 'do')} not know it yet.`,
+    why: "Once the primary's host knows it, clients no longer reach Redis at the old address.",
+    more: joined(['In this order:', ...howToListen(group), ...commands], '\n'),
+  });
 };
 
 /** Finds an IP conflict: another machine answers for the virtual IP, so some clients reach that one. */
 export const ipConflict: Check<Place> = ({ node: { name, host } }) => {
   if (host.state !== 'answers' || host.addressTaken === undefined) return undefined;
   const [ip, machine] = host.addressTaken.split(' ');
-  const message = `Another machine (${machine}) answers for ${ip}, the address of the primary: some clients reach that one. Take the address away from it, or choose another for spec.address.`;
-  return { reason: Reason.AddressTaken, subject: name, message };
+  const fact = `Another machine (${machine}) answers for ${ip}, the address of the primary.`;
+  const why = 'Some clients reach that one.';
+  const step = 'Take the address away from it, or choose another for spec.address.';
+  return worded({ reason: Reason.AddressTaken, subject: name, fact, why, step });
 };
 
 /**

@@ -2,6 +2,7 @@
  * The checks behind the FailoverReady condition. Each finds an obstacle to a failover away from the primary,
  * `from`.
  */
+
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { type Check, firstAmong } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -17,6 +18,7 @@ import { grantCommand, groupUser, keepInAcl, redisCommand } from '../facts/redis
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
+import { worded } from '../facts/wording.ts';
 import { pendingPowerOff } from '../fencing/fence-commands.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { withoutRedundant } from '../findings/causes.ts';
@@ -68,10 +70,11 @@ const eachUnit =
 
 const checkPause: Check<Failover> = ({ group }) =>
   group.spec.paused
-    ? {
+    ? worded({
         reason: Reason.Paused,
-        ...say`The group is paused, so no failover would happen. To resume it, run: ${understudy(group, 'resume')}`,
-      }
+        fact: 'The group is paused, so no failover would happen.',
+        step: say`To resume it, run: ${understudy(group, 'resume')}`,
+      })
     : undefined;
 
 const noSuccessor: Checks<Failover> = ({ group, from }) => {
@@ -105,8 +108,8 @@ const sentinelPresent: Check<Place> = ({ node: { name, data } }) => {
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data?.diskFailing !== true) return failedRewrite(group.spec, node);
-  const advice = say`${name} may refuse writes as a primary. ${failedSave(group.spec, node)}`;
-  return { reason: Reason.CandidateDiskFailing, ...advice };
+  const fact = `${name} may refuse writes as a primary.`;
+  return worded({ reason: Reason.CandidateDiskFailing, fact }, failedSave(group.spec, node));
 };
 
 /**
@@ -116,8 +119,11 @@ const failingDisk: Check<Place> = ({ group, node }) => {
 const unseenWatchdog: Check<Place> = ({ group: { spec }, node: { name, host, powerFence } }) => {
   if (host.state === 'answers' || host.state === 'none' || leaseSecondsOf(spec) === 0) return undefined;
   if (isDependable(powerFence) || spec.failover.fencing === 'BestEffort') return undefined;
-  const message = `${hostProblem(name, host)}, so nothing shows that its watchdog runs. If its machine failed, the failover might wait for an operator.`;
-  return { reason: Reason.OldPrimaryHostSilent, message };
+  return worded({
+    reason: Reason.OldPrimaryHostSilent,
+    fact: `${hostProblem(name, host)}, so nothing shows that its watchdog runs.`,
+    why: 'If its machine failed, the failover might wait for an operator.',
+  });
 };
 
 const unreachableHost: Check<Place> = ({ group, node }) => {
@@ -135,11 +141,14 @@ const unreachableHost: Check<Place> = ({ group, node }) => {
 const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
   if (host.state !== 'unusable') return undefined;
   const remedy =
-    host.refusesKey === true ? ' Or, to set the login up again' : ' To install the present version there';
+    host.refusesKey === true ? 'To set the login up again' : 'To install the present version there';
   const isByInstall = host.refusesKey === true || host.isOutdated === true;
-  const command = isByInstall ? say`${remedy}, run: ${installNode(group, name)}` : '';
-  const advice = say`${name}'s host cannot be used: ${host.detail}${command}`;
-  return { reason: Reason.HostUnusable, ...advice };
+  return worded({
+    reason: Reason.HostUnusable,
+    fact: `${name}'s host cannot be used.`,
+    why: `The reason: ${host.detail}`,
+    step: isByInstall ? say`${remedy}, run: ${installNode(group, name)}` : undefined,
+  });
 };
 
 /**
@@ -148,16 +157,19 @@ const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
  */
 const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   if (redis.state === 'unauthorised') {
-    const message = `Redis on ${name} refuses the group's password. Fix spec.redis.auth, or requirepass on ${name}.`;
-    return { reason: Reason.LoginWrong, message };
+    const fact = `Redis on ${name} refuses the group's password.`;
+    const step = `Fix spec.redis.auth, or requirepass on ${name}.`;
+    return worded({ reason: Reason.LoginWrong, fact, step });
   }
   if (redis.state !== 'answers' || redis.replicationLogin !== 'wrong') return undefined;
   const { passwordRotation } = group.status;
   // During a rotation, all nodes accept the old password until each of them uses the new one.
   if (redis.password === 'former') return undefined;
   if (passwordRotation !== undefined && passwordRotation.formerUntil === undefined) return undefined;
-  const message = `${name} has a missing or wrong masterauth or masteruser and could not replicate from another primary. The controller sets the right one. If this lasts, allow the controller's Redis user CONFIG SET on ${name}.`;
-  return { reason: Reason.LoginWrong, message };
+  const fact = `${name} has a missing or wrong masterauth or masteruser and could not replicate from another primary.`;
+  const why = 'The controller sets the right one.';
+  const step = `If this lasts, allow the controller's Redis user CONFIG SET on ${name}.`;
+  return worded({ reason: Reason.LoginWrong, fact, why, step });
 };
 
 /**
@@ -169,13 +181,17 @@ function missingCommand({ group: { spec }, node }: Place): Finding | undefined {
   const { deniedCommands = [], renamedCommands = [] } = data ?? {};
   const reason = Reason.CommandDenied;
   if (renamedCommands.length > 0) {
-    const message = `${name}'s redis.conf renames ${renamedCommands.join(', ')}: a failover would fail there. Remove those rename-command lines and restart Redis.`;
-    return { reason, message };
+    const fact = `${name}'s redis.conf renames ${renamedCommands.join(', ')}: a failover would fail there.`;
+    const step = 'Remove those rename-command lines and restart Redis.';
+    return worded({ reason, fact, step });
   }
   if (deniedCommands.length === 0) return undefined;
   const command = grantCommand(spec, node, deniedCommands);
-  const advice = say`The Redis user ${groupUser(spec)} may not run ${deniedCommands.join(', ')} on ${name}: a failover would fail there. To allow it, run on ${name}: ${command}\n${keepInAcl}`;
-  return { reason, ...advice };
+  const fact = `The Redis user ${groupUser(spec)} may not run ${deniedCommands.join(', ')} on ${name}.`;
+  const why = 'A failover would fail there.';
+  const step = say`To allow it, run on ${name}: ${command}`;
+  const more = keepInAcl;
+  return worded({ reason, fact, why, step, more });
 }
 
 /** A missing unit is a finding per unit; the other reasons concern the whole node. */
@@ -196,18 +212,26 @@ const programsFail: Check<Place> = ({ group, node: { name } }) => {
   // `recoveredMs` old.
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
-  const advice = say`The programs would not all run on ${name}: the last switchover there was rolled back. ${attempt}\nTo show that they do, run: ${understudy(group, 'switchover', name)}`;
-  return { reason: Reason.UnitsNotRunning, ...advice };
+  return worded({
+    reason: Reason.UnitsNotRunning,
+    fact: `The programs would not all run on ${name}: the last switchover there was rolled back.`,
+    why: attempt,
+    step: say`To show that they do, run: ${understudy(group, 'switchover', name)}`,
+  });
 };
 
 const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
   const enabled = host.state === 'answers' ? host.units.filter((seen) => seen.enabledAtBoot) : [];
   if (enabled.length === 0) return undefined;
-  return enabled.map((unit) => ({
-    reason: Reason.UnitEnabledAtBoot,
-    subject: `${name}/${unit.name}`,
-    ...say`${unit.name} is enabled at boot on ${name}: after a reboot, systemd would try to start it even on a standby. Run there: ${runOn(name, 'systemctl', 'disable', unit.name)}`,
-  }));
+  return enabled.map((unit) =>
+    worded({
+      reason: Reason.UnitEnabledAtBoot,
+      subject: `${name}/${unit.name}`,
+      fact: `${unit.name} is enabled at boot on ${name}.`,
+      why: 'After a reboot, systemd would try to start it even on a standby.',
+      step: say`Run there: ${runOn(name, 'systemctl', 'disable', unit.name)}`,
+    }),
+  );
 };
 
 /**
@@ -218,30 +242,39 @@ const lacksDiskSpace: Check<Place> = ({ node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.freeDiskBytes === undefined || data === undefined) return undefined;
   if (host.freeDiskBytes >= data.usedMemoryBytes) return undefined;
   // The message has no figures: they change all the time, and status would be written each time.
-  const message = `${name} has less disk free than its data takes in memory: after a failover its diverged data could not be copied aside. Free space there.`;
-  return { reason: Reason.NoRoomForCopy, message };
+  const fact = `${name} has less disk free than its data takes in memory.`;
+  const why = 'After a failover its diverged data could not be copied aside.';
+  const step = 'Free space there.';
+  return worded({ reason: Reason.NoRoomForCopy, fact, why, step });
 };
 
 const fullRun: Check<Place> = ({ node: { name, host } }) => {
   if (host.state !== 'answers' || host.isRunFull !== true) return undefined;
-  const message = `/run on ${name} is out of space or inodes. systemd may fail to start programs there, and a shutdown would not wait for a switchover. Free space in /run, or drain ${name} and reboot it.`;
-  return { reason: Reason.RunDirectoryFull, message };
+  const fact = `/run on ${name} is out of space or inodes.`;
+  const why = 'systemd may fail to start programs there, and a shutdown would not wait for a switchover.';
+  const step = `Free space in /run, or drain ${name} and reboot it.`;
+  return worded({ reason: Reason.RunDirectoryFull, fact, why, step });
 };
 
 const cannotPreserve: Check<Place> = ({ group, node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.dataNotSetUp === undefined) return undefined;
   // A Redis that is starting has not changed to its data folder yet.
   if (data === undefined || host.redisUnit?.state === 'starting') return undefined;
-  const advice = say`${name} keeps its data in ${host.dataNotSetUp}, which is not set up: after a failover its diverged data could not be copied aside, and it could not become a replica. To set it up, run: ${installNode(group, name)}`;
-  return { reason: Reason.PreserveImpossible, ...advice };
+  const fact = `${name} keeps its data in ${host.dataNotSetUp}, which is not set up.`;
+  const why =
+    'After a failover its diverged data could not be copied aside, and it could not become a replica.';
+  const step = say`To set it up, run: ${installNode(group, name)}`;
+  return worded({ reason: Reason.PreserveImpossible, fact, why, step });
 };
 
 /** Finds a Redis that systemd restarts. Without the resync guard, that restart races against the failover. */
 const restartsItself: Check<Place> = ({ group, node: { name, host } }) => {
   const unit = host.state === 'answers' ? host.redisUnit : undefined;
   if (unit?.restartsItself !== true || !group.nodes.some(cannotAdmit)) return undefined;
-  const message = `${unit.name} on ${name} restarts by itself: after a crash it may come back with an old snapshot before another node takes over. Set Restart=no for it, or grant the permissions that the condition ResyncGuarded names.`;
-  return { reason: Reason.RedisRestartsItself, message };
+  const fact = `${unit.name} on ${name} restarts by itself.`;
+  const why = 'After a crash it may come back with an old snapshot before another node takes over.';
+  const step = 'Set Restart=no for it, or grant the permissions that the condition ResyncGuarded names.';
+  return worded({ reason: Reason.RedisRestartsItself, fact, why, step });
 };
 
 const outsideUnit: Check<Place> = ({ group, node }) => {
@@ -256,13 +289,19 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
     // Advise a restart only for a standby in sync. Any other node may hold the only copy of some data.
     const remedy =
       node.inSyncWith === undefined
-        ? ' Restart it only while it is a standby in sync.'
-        : say` To have the controller restart it, run: ${restart}`;
-    const advice = say`Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}: the controller cannot tell whether it has ended, or stop it when it hangs.${remedy}`;
-    return { reason: Reason.RedisOutsideUnit, ...advice };
+        ? 'Restart it only while it is a standby in sync.'
+        : say`To have the controller restart it, run: ${restart}`;
+    const fact = `Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}.`;
+    const why = 'The controller cannot tell whether it has ended, or stop it when it hangs.';
+    return worded({ reason: Reason.RedisOutsideUnit, fact, why, step: remedy });
   }
-  const advice = say`Redis on ${name} runs, but not as ${unit}: its host cannot tell whether it has ended, or stop it when it hangs. Name the unit that runs it in spec.redis.unit. Or pause the group, stop that Redis, and run there: ${runOn(name, 'systemctl', 'start', unit)}`;
-  return { reason: Reason.RedisOutsideUnit, ...advice };
+  return worded({
+    reason: Reason.RedisOutsideUnit,
+    fact: `Redis on ${name} runs, but not as ${unit}.`,
+    why: 'Its host cannot tell whether it has ended, or stop it when it hangs.',
+    step: 'Name the unit that runs it in spec.redis.unit.',
+    more: say`Or pause the group, stop that Redis, and run there: ${runOn(name, 'systemctl', 'start', unit)}`,
+  });
 };
 
 /**

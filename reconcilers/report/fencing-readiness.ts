@@ -2,6 +2,7 @@
  * Checks for FailoverReady: if a machine were lost, could a power fence or an expired lease prove that it has
  * stopped?
  */
+
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Check } from '../checklist.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -11,13 +12,14 @@ import { areOthersDrained } from '../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { confirmOff, installNode } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
+import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import { isWriteFenceUseful } from '../fencing/isolated-writes.ts';
 import { hasWatchdog, mayWriteAfterExpiry } from '../fencing/lease.ts';
 import { proofOfStop } from '../fencing/proofs.ts';
 import { bestEffortMissingNode, missingNode } from '../fencing/replica-contact.ts';
 import { refusalByLeaseMs } from '../fencing/watchdog-times.ts';
 import { fenceFault } from '../findings/power-fences.ts';
-import { type Advice, type Finding, Reason } from '../reasons.ts';
+import { type Finding, Reason } from '../reasons.ts';
 
 export interface Place {
   readonly group: GroupFacts;
@@ -47,8 +49,9 @@ export const missingFencing: Check<Place> = ({ group, node }) => {
 function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
   const unreachable = nodes.length > 2 ? bestEffortMissingNode(othersThan(nodes, node)) : undefined;
   if (unreachable === undefined) return undefined;
-  const message = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${unreachable} does not answer and might still be its replica. Bring ${unreachable} back, or remove it from spec.nodes.`;
-  return { reason: Reason.FencingMissing, subject: unreachable, message };
+  const fact = `If ${node.name}'s machine fell silent, the failover would wait for an operator: ${unreachable} does not answer and might still be its replica.`;
+  const step = `Bring ${unreachable} back, or remove it from spec.nodes.`;
+  return worded({ reason: Reason.FencingMissing, subject: unreachable, fact, step });
 }
 
 /**
@@ -69,26 +72,45 @@ function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefi
       : 'A crash of Redis still fails over.';
   const fact =
     units.length === 0
-      ? `${name} has no working fence or lease, so the failover waits for an operator if its machine fails or is cut off: nothing would prove that ${name} has stopped accepting writes.`
-      : `If ${name}'s machine fails, its units cannot start on another node, because nothing would prove that they have stopped on ${name}.`;
-  // The step follows the fact, so that the headline has both.
-  const advice = say`${fact} ${howToGetLease(group, node)}`;
-  return { reason: Reason.FencingMissing, ...(units.length === 0 ? say`${advice}\n${crash}` : advice) };
+      ? `${name} has no working fence or lease.`
+      : `If ${name}'s machine fails, its units cannot start on another node.`;
+  const why =
+    units.length === 0
+      ? `The failover waits for an operator if its machine fails or is cut off: nothing would prove that ${name} has stopped accepting writes.`
+      : `Nothing would prove that they have stopped on ${name}.`;
+  const more = units.length === 0 ? crash : undefined;
+  return worded({ reason: Reason.FencingMissing, fact, why, more }, worded(howToGetLease(group, node)));
 }
 
-function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Advice | string {
+function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Wording {
   const { units, failover } = group.spec;
   const howToAcknowledge = 'To keep it as it is, add FencingMissing to spec.acknowledge.';
   if (spec?.ssh === undefined)
-    return `Set spec.nodes[].fence, or use a lease. A lease needs spec.nodes[].ssh and spec.failover.lease: Always. Or accept two primaries during a partition with spec.failover.fencing: BestEffort. ${howToAcknowledge}`;
+    return {
+      step: 'Set spec.nodes[].fence, or use a lease.',
+      more: paragraph(
+        'A lease needs spec.nodes[].ssh and spec.failover.lease: Always.',
+        'Or accept two primaries during a partition with spec.failover.fencing: BestEffort.',
+        howToAcknowledge,
+      ),
+    };
   if (leaseSecondsOf(group.spec) > 0)
     return units.length === 0 && host.state === 'answers' && host.isOutdated === true
-      ? say`Its node script may be too old for a lease without programs. To update it, run: ${installNode(group, name)}`
-      : say`Its watchdog is not running yet; the controller starts it. If this lasts, run on ${name}: ${runOn(name, 'systemctl', 'status', 'understudy-lease-*')}`;
+      ? {
+          why: 'Its node script may be too old for a lease without programs.',
+          step: say`To update it, run: ${installNode(group, name)}`,
+        }
+      : {
+          why: 'Its watchdog is not running yet; the controller starts it.',
+          step: say`If this lasts, run on ${name}: ${runOn(name, 'systemctl', 'status', 'understudy-lease-*')}`,
+        };
   if (units.length > 0 || failover.lease === 'Always')
-    return 'Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.';
-  const more = failover.leaseSeconds === 0 ? ', and remove leaseSeconds: 0' : '';
-  return `Add the line "lease: Always" under spec.failover${more}. The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`;
+    return { step: 'Give it spec.nodes[].fence, or set spec.failover.leaseSeconds.' };
+  const also = failover.leaseSeconds === 0 ? ', and remove leaseSeconds: 0' : '';
+  return {
+    step: `Add the line "lease: Always" under spec.failover${also}.`,
+    more: `The primary then refuses writes while it has neither the controller nor a standby. ${howToAcknowledge}`,
+  };
 }
 
 /**
@@ -99,19 +121,27 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   const { name } = node;
   const unreachable = missingNode(othersThan(group.nodes, node));
   if (unreachable !== undefined) {
-    const message = `If ${name}'s machine became unreachable, its watchdog might not stop it: ${unreachable} does not answer, and as its replica might keep its lease alive. Bring ${unreachable} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`;
-    return { reason: Reason.FencingMissing, subject: unreachable, message };
+    return worded({
+      reason: Reason.FencingMissing,
+      subject: unreachable,
+      fact: `If ${name}'s machine became unreachable, its watchdog might not stop it: ${unreachable} does not answer, and as its replica might keep its lease alive.`,
+      step: `Bring ${unreachable} back, or remove it from spec.nodes, or give ${name} a spec.nodes[].fence.`,
+    });
   }
   // Even a Redis known to be stopped blocks the programs: `unitsEndedInMs` (fencing/lease.ts) needs every
   // other to answer.
   const stopped = othersThan(group.nodes, node).find(({ data }) => data === undefined)?.name;
   if (stopped !== undefined && group.spec.units.length > 0) {
-    const message = `If ${name}'s machine failed, its programs would wait for an operator: its lease proves that they have stopped only while Redis answers on every other node. Start Redis on ${stopped}, or remove ${stopped} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
-    return { reason: Reason.FencingMissing, subject: stopped, message };
+    const fact = `If ${name}'s machine failed, its programs would wait for an operator.`;
+    const why = 'Its lease proves that they have stopped only while Redis answers on every other node.';
+    const step = `Start Redis on ${stopped}, or remove ${stopped} from spec.nodes, or give ${name} a spec.nodes[].fence.`;
+    return worded({ reason: Reason.FencingMissing, subject: stopped, fact, why, step });
   }
   if (!mayWriteAfterExpiry(node)) return undefined;
-  const advice = say`${name} has a replica that is not in spec.nodes. If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over. Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
-  return { reason: Reason.FencingMissing, ...advice };
+  const fact = `${name} has a replica that is not in spec.nodes.`;
+  const why = `If ${name} were cut off together with it, ${name} would go on taking writes, and nobody could fail over.`;
+  const step = say`Add that replica to spec.nodes, or detach it, or give ${name} a spec.nodes[].fence, or update the script there by running: ${installNode(group, name)}`;
+  return worded({ reason: Reason.FencingMissing, fact, why, step });
 }
 
 /**
@@ -134,13 +164,13 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const reason = Reason.WriteFenceUnproven;
   if (closing === 'byStop') {
     const seconds = Math.ceil(refusalByLeaseMs({ ...lease, closing }) / 1000);
-    const message = `${fact} If ${name}'s machine failed or were cut off, writes would wait about ${seconds} s for its lease. ${remedy}`;
-    return { reason, subject: name, message };
+    const why = `If ${name}'s machine failed or were cut off, writes would wait about ${seconds} s for its lease.`;
+    return worded({ reason, subject: name, fact, why, step: remedy });
   }
-  const update =
-    host.isOutdated === true ? say` To update its node script, run: ${installNode(group, name)}` : '';
-  const advice = say`${fact} Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator. ${remedy}${update}`;
-  return { reason, subject: name, ...advice };
+  const why = `Its watchdog cannot stop that Redis either. If ${name}'s machine failed or were cut off, the failover would wait for an operator.`;
+  const more =
+    host.isOutdated === true ? say`To update its node script, run: ${installNode(group, name)}` : undefined;
+  return worded({ reason, subject: name, fact, why, step: remedy, more });
 };
 
 /**
@@ -151,8 +181,11 @@ export const lostStandby: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
   if (data !== undefined || !needsStopProof(group.spec) || proofOfStop(node, group) !== undefined)
     return undefined;
-  const advice = say`After a failover the programs would wait, because nothing proves that they have stopped on ${name}. Bring ${name} back, or power it off and run: ${confirmOff(group, name)}`;
-  return { reason: Reason.FencingMissing, ...advice };
+  return worded({
+    reason: Reason.FencingMissing,
+    fact: `After a failover the programs would wait, because nothing proves that they have stopped on ${name}.`,
+    step: say`Bring ${name} back, or power it off and run: ${confirmOff(group, name)}`,
+  });
 };
 
 /**
@@ -160,8 +193,12 @@ export const lostStandby: Check<Place> = ({ group, node }) => {
  */
 function controllerOnPrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
   if (!primary.hasController || nodes.every(({ hasController }) => hasController)) return undefined;
-  const message = `The controller runs on ${primary.name}'s own machine: it can switch over and handle a crash of Redis, but when that machine dies, nothing fails over. Run it on a third machine, or one on each node with a database.`;
-  return { reason: Reason.ControllerBesidePrimary, message };
+  return worded({
+    reason: Reason.ControllerBesidePrimary,
+    fact: `The controller runs on ${primary.name}'s own machine.`,
+    why: 'It can switch over and handle a crash of Redis, but when that machine dies, nothing fails over.',
+    step: 'Run it on a third machine, or one on each node with a database.',
+  });
 }
 
 /**
@@ -177,6 +214,8 @@ export const controllerOnStandby: Check<Place> = ({ group, node }) => {
   const stopsPrograms = hasWatchdog(node) && group.spec.units.length > 0;
   const units = stopsPrograms ? ` and its programs stop after ${group.spec.failover.leaseSeconds} s` : '';
   const names = standbys.map((standby) => standby.name).join(', ');
-  const message = `The controller runs on the machine of the standby ${names}. When that machine dies, ${name} refuses writes${units}, though ${name} is healthy. Run the controller on a third machine, or one on each node with a database.`;
-  return { reason: Reason.ControllerBesideStandby, message };
+  const fact = `The controller runs on the machine of the standby ${names}.`;
+  const why = `When that machine dies, ${name} refuses writes${units}, though ${name} is healthy.`;
+  const step = 'Run the controller on a third machine, or one on each node with a database.';
+  return worded({ reason: Reason.ControllerBesideStandby, fact, why, step });
 };

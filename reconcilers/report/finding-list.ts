@@ -1,10 +1,10 @@
-import { say } from '../facts/advice.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { isHeld, unitsToRun } from '../facts/programs/held-units.ts';
 import { missingUnit } from '../facts/programs/missing-unit.ts';
 import { openOutage } from '../facts/situation.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
+import { worded, wordingOf } from '../facts/wording.ts';
 import { backedUpWrites } from '../findings/backed-up-writes.ts';
 import { withCauses } from '../findings/causes.ts';
 import { discardedData, preservedSnapshots } from '../findings/diverged-data.ts';
@@ -165,10 +165,12 @@ function primaryFaults(pass: Pass): Found | Found[] {
     return { reason: Reason.NoPrimaryKnown, message: 'No primary is known.', ...blocked, isUncertain: true };
   const { reason } = analysis;
   const isUncertain = reason === Reason.PrimaryIsolatedFromController;
-  const fault = { reason, subject: primary.name, isUncertain, ...say`${analysis}` };
-  if (blocked === undefined || blocked.reason === reason) return { ...fault, ...blocked };
+  const fault = worded({ reason, subject: primary.name, isUncertain, ...wordingOf(analysis) });
+  if (blocked === undefined || blocked.reason === reason)
+    return { subject: primary.name, isUncertain, ...(blocked ?? fault) };
   if (blocked.reason !== Reason.NoEligibleCandidate) return [fault, { ...blocked, isUncertain }];
-  const summary = say`No node can take over from ${primary.name}.${startAdvice(group, primary, verdict.remedy) ?? ''}`;
+  const fact = `No node can take over from ${primary.name}.`;
+  const summary = worded({ fact }, startAdvice(group, primary, verdict.remedy));
   return [fault, { ...blocked, summary }];
 }
 

@@ -2,10 +2,12 @@
  * Checks the resync guard: ACL users that keep replicas from syncing with a restarted primary until it is
  * verified.
  */
+
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { grantCommand } from '../facts/redis-command.ts';
 import { cannotAdmit, guardUserPrefix } from '../facts/replication/resync-guard.ts';
+import { worded } from '../facts/wording.ts';
 import { carriedOver } from '../findings/reported.ts';
 import { whyNotWritten } from '../findings/settings.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
@@ -29,11 +31,13 @@ const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
     .filter((node) => node.data?.guard !== undefined && cannotAdmit(node))
     .map((node) => {
       const grant = grantCommand(spec, node, ['acl|list', 'acl|setuser', 'acl|save']);
-      return {
+      return worded({
         reason: Reason.ResyncGuardUnavailable,
         subject: node.name,
-        ...say`The resync guard is off, because the controller's Redis user cannot manage ACL users. A primary that restarts without its data can wipe its replicas before the controller reacts.\nTo grant the permissions, run on ${node.name}: ${grant}`,
-      };
+        fact: "The resync guard is off, because the controller's Redis user cannot manage ACL users.",
+        why: 'A primary that restarts without its data can wipe its replicas before the controller reacts.',
+        step: say`To grant the permissions, run on ${node.name}: ${grant}`,
+      });
     });
 
 /**
@@ -57,12 +61,14 @@ function bypassingFile({ status }: GroupFacts, node: NodeFacts): Finding | undef
       : undefined;
   }
   // ACL LOAD would disconnect clients, and undo every change of users that the file lacks.
-  const end = file === aclFile ? ' This report ends when that Redis next starts.' : '';
-  return {
+  return worded({
     reason,
     subject: name,
-    message: `${file} on ${name} enables a user of the resync guard. If Redis restarts there without its data, it can wipe its replicas. Delete the users ${guardUserPrefix}* from that file.${end}`,
-  };
+    fact: `${file} on ${name} enables a user of the resync guard.`,
+    why: 'If Redis restarts there without its data, it can wipe its replicas.',
+    step: `Delete the users ${guardUserPrefix}* from that file.`,
+    more: file === aclFile ? 'This report ends when that Redis next starts.' : undefined,
+  });
 }
 
 function whyUnverified(group: GroupFacts, node: NodeFacts): string | undefined {

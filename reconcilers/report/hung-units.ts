@@ -2,6 +2,7 @@
  * Reports on programs that run but send no heartbeat ("hung"), and records the restarts and switchovers made
  * for them.
  */
+
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
@@ -12,6 +13,7 @@ import { isHeld } from '../facts/programs/held-units.ts';
 import { recoveredMs, unitLog } from '../facts/programs/unit-failures.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, stamp, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import type { Found } from '../findings/reported.ts';
 import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hung-programs.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -123,8 +125,8 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
     wait: `The controller ${(record?.restarts ?? 0) === 0 ? 'restarts it' : 'does more'} if that lasts.`,
     report: `Restarts did not help${record?.moved === true ? ', nor did a switchover' : ''}, so the controller does nothing more.`,
   };
-  const step = whyIdle === undefined ? (steps[next] ?? '') : `Nobody restarts it: ${whyIdle}.`;
-  return { reason: Reason.ProgramHung, subject: name, ...say`${fact} ${step} ${unitLog(primary, name)}` };
+  const why = whyIdle === undefined ? steps[next] : `Nobody restarts it: ${whyIdle}.`;
+  return worded({ reason: Reason.ProgramHung, subject: name, fact, why, step: unitLog(primary, name) });
 }
 
 /** Reports hung programs that were restarted or moved, until a new heartbeat shows that it helped. */
@@ -140,11 +142,15 @@ function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
       !isHeld(group, name) &&
       (memory.heartbeats?.[name]?.beatenAt ?? 0) < instantOf(wall, lastStep),
   );
-  return (wasAlive ? [] : restartedUnits).map(({ name }) => ({
-    reason: Reason.ProgramHung,
-    subject: name,
-    ...say`${name} hung and was restarted. It has given no sign of life since. ${unitLog(primary, name)}`,
-  }));
+  return (wasAlive ? [] : restartedUnits).map(({ name }) =>
+    worded({
+      reason: Reason.ProgramHung,
+      subject: name,
+      fact: `${name} hung and was restarted.`,
+      why: 'It has given no sign of life since.',
+      step: unitLog(primary, name),
+    }),
+  );
 }
 
 /**
@@ -163,17 +169,27 @@ function secondCopies(
     const startedAt = node.unitRuns?.[name]?.upSince ?? now;
     if (elsewhere.at < startedAt + staleMs || now - elsewhere.at > 2 * staleMs) return [];
     const isLocal = spec.nodes.some((one) => one.name === elsewhere.node && one.local !== undefined);
-    const find = say` To find it, run on ${elsewhere.node}: ${runOn(elsewhere.node, 'systemctl', 'status', name)}`;
-    const advice = say`A second copy of ${name} runs on ${elsewhere.node}: its heartbeat comes from there, though ${primary} is the primary. Stop it there.${isLocal ? '' : find}`;
-    return { reason: Reason.RunsElsewhere, subject: name, ...advice };
+    return worded({
+      reason: Reason.RunsElsewhere,
+      subject: name,
+      fact: `A second copy of ${name} runs on ${elsewhere.node}.`,
+      why: `Its heartbeat comes from there, though ${primary} is the primary.`,
+      step: 'Stop it there.',
+      more: isLocal
+        ? undefined
+        : say`To find it, run on ${elsewhere.node}: ${runOn(elsewhere.node, 'systemctl', 'status', name)}`,
+    });
   });
 }
 
-const neverSeenFinding = ({ name }: HungProgram): Finding => ({
-  reason: Reason.HeartbeatUnreadable,
-  subject: name,
-  message: `The heartbeat of ${name} has never shown a sign of life, so it is not known whether ${name} works. Nothing is done because of that. Check units[].heartbeat, and whether the program writes it.`,
-});
+const neverSeenFinding = ({ name }: HungProgram): Finding =>
+  worded({
+    reason: Reason.HeartbeatUnreadable,
+    subject: name,
+    fact: `The heartbeat of ${name} has never shown a sign of life, so it is not known whether ${name} works.`,
+    why: 'Nothing is done because of that.',
+    step: 'Check units[].heartbeat, and whether the program writes it.',
+  });
 
 function unreadableHeartbeats(group: GroupFacts): Finding[] {
   const { spec, memory } = group;
@@ -182,9 +198,9 @@ function unreadableHeartbeats(group: GroupFacts): Finding[] {
     if (heartbeat === undefined || beatMemory === undefined || isHeld(group, name)) return [];
     if (!isUnreadable(beatMemory, heartbeat, beatMemory.goodAt + observedMs(group, beatMemory.goodAt)))
       return [];
-    const why = beatMemory.problem ?? 'its source does not answer.';
-    const message = `It is not known whether ${name} works, and nothing is done because of that: ${why}`;
-    return { reason: Reason.HeartbeatUnreadable, subject: name, message };
+    const fact = `It is not known whether ${name} works, and nothing is done because of that.`;
+    const why = `The reason: ${beatMemory.problem ?? 'its source does not answer.'}`;
+    return worded({ reason: Reason.HeartbeatUnreadable, subject: name, fact, why });
   });
 }
 

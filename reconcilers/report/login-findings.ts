@@ -2,11 +2,13 @@
  * Reports Redis and SSH logins that would fail now, although the open connection works. No decision depends
  * on them.
  */
+
 import { say } from '../facts/advice.ts';
 import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
+import { asSentence, worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const reason = Reason.NewLoginFails;
@@ -16,17 +18,24 @@ export function loginFindings(group: GroupFacts): Finding[] {
     const findings: Finding[] = [];
     if (redis !== undefined) {
       const problem = redis.state === 'refused' ? 'refuses connections to its port' : redisProblem(redis);
-      const message = `The open connection to Redis on ${name} works, but a new one would not: ${name} ${problem}. Fix that before Redis or the controller restarts.`;
-      findings.push({ reason, subject: `${name}/redis`, message });
+      const fact = `The open connection to Redis on ${name} works, but a new one would not.`;
+      const step = 'Fix that before Redis or the controller restarts.';
+      findings.push(worded({ reason, subject: `${name}/redis`, fact, why: `${name} ${problem}.`, step }));
     }
     if (host !== undefined) {
-      const command =
-        host.state === 'unusable' && (host.refusesKey === true || host.isOutdated === true)
-          ? say` If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
-          : '';
-      const why = host.detail ?? hostProblem(name, host);
-      const advice = say`The open SSH connection to ${name} works, but a new one would not: ${why.replace(/\.$/, '')}. Fix that before ${name} or the controller restarts.${command}`;
-      findings.push({ reason, subject: `${name}/ssh`, ...advice });
+      const isByInstall = host.state === 'unusable' && (host.refusesKey === true || host.isOutdated === true);
+      findings.push(
+        worded({
+          reason,
+          subject: `${name}/ssh`,
+          fact: `The open SSH connection to ${name} works, but a new one would not.`,
+          why: `The reason: ${asSentence(host.detail ?? hostProblem(name, host))}`,
+          step: `Fix that before ${name} or the controller restarts.`,
+          more: isByInstall
+            ? say`If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
+            : undefined,
+        }),
+      );
     }
     return findings;
   });

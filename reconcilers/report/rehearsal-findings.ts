@@ -1,6 +1,7 @@
 import { say } from '../facts/advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -11,23 +12,28 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
   const { rehearsal } = node.memory;
   if (rehearsal === undefined) return undefined;
   const { checks, problem } = rehearsal;
-  if (problem !== undefined)
-    return {
-      reason: Reason.CheckNotRun,
-      subject: node.name,
-      message: `The checks on ${node.name} cannot be run: ${problem}`,
-    };
+  if (problem !== undefined) {
+    const fact = `The checks on ${node.name} cannot be run.`;
+    return worded({ reason: Reason.CheckNotRun, subject: node.name, fact, why: `The reason: ${problem}` });
+  }
   for (const { name, check } of group.spec.units) {
     const lastRun = check === undefined ? undefined : checks[check];
     if (lastRun?.state === 'missing') {
-      const message = `${check} is not installed on ${node.name}, so nobody knows whether ${name} could run there. Install it there, or remove units[].check.`;
-      return { reason: Reason.CheckNotRun, message };
+      return worded({
+        reason: Reason.CheckNotRun,
+        fact: `${check} is not installed on ${node.name}, so nobody knows whether ${name} could run there.`,
+        step: 'Install it there, or remove units[].check.',
+      });
     }
     if (lastRun?.state !== 'failed') continue;
-    const log =
-      lastRun.log === undefined || lastRun.log.trim() === '' ? '' : ` Its last words: ${lastRun.log}`;
-    const advice = say`${name} could not run on ${node.name}: ${check ?? ''} failed there.${log}\nTo run it again, run: ${understudy(group, 'rehearse')}`;
-    return { reason: Reason.CheckFailed, ...advice };
+    const why = lastRun.log?.trim() ? `Its last words: ${lastRun.log}` : undefined;
+    const fact = `${name} could not run on ${node.name}: ${check ?? ''} failed there.`;
+    return worded({
+      reason: Reason.CheckFailed,
+      fact,
+      why,
+      step: say`To run it again, run: ${understudy(group, 'rehearse')}`,
+    });
   }
   return undefined;
 }

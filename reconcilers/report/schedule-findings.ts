@@ -5,6 +5,7 @@ import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { overdueSince, scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
@@ -29,26 +30,39 @@ export function whyNoBackup(group: GroupFacts): Finding | undefined {
   const { last, lastGoodTime, since } = group.status.backups ?? {};
   const command = understudy(group, 'backup');
   if (last?.problem !== undefined) {
-    const advice = say`The backup of ${formatTime(last.time)} is not good: ${last.problem} To make one now, run: ${command}`;
-    return { reason: Reason.BackupFailed, ...advice };
+    const fact = `The backup of ${formatTime(last.time)} is not good.`;
+    return worded({
+      reason: Reason.BackupFailed,
+      fact,
+      why: last.problem,
+      step: say`To make one now, run: ${command}`,
+    });
   }
   const from = overdueSince(group, lastGoodTime ?? since, group.reports.backupDue);
   if (from === undefined) return undefined;
-  const advice = say`There was no good backup since ${formatTime(from)}. To make one now, run: ${command}`;
-  return { reason: Reason.BackupOverdue, ...advice };
+  return worded({
+    reason: Reason.BackupOverdue,
+    fact: `There was no good backup since ${formatTime(from)}.`,
+    step: say`To make one now, run: ${command}`,
+  });
 }
 
 export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   const { last, lastPassTime, since } = group.status.drills ?? {};
   const command = understudy(group, 'drill', 'switchover');
   if (last?.outcome === 'Failed') {
-    const advice = say`The drill of ${formatTime(last.startTime)} failed: ${last.message} The schedule waits until one has passed. To hold one, run: ${command}`;
-    return { reason: Reason.DrillFailed, ...advice };
+    const fact = `The drill of ${formatTime(last.startTime)} failed.`;
+    const why = paragraph(last.message, 'The schedule waits until one has passed.');
+    return worded({ reason: Reason.DrillFailed, fact, why, step: say`To hold one, run: ${command}` });
   }
   const from = overdueSince(group, lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
-  const advice = say`No drill has passed since ${formatTime(from)}. One of the schedule begins only while the group is healthy and FailoverReady. To hold one now, run: ${command}`;
-  return { reason: Reason.DrillOverdue, ...advice };
+  return worded({
+    reason: Reason.DrillOverdue,
+    fact: `No drill has passed since ${formatTime(from)}.`,
+    why: 'One of the schedule begins only while the group is healthy and FailoverReady.',
+    step: say`To hold one now, run: ${command}`,
+  });
 }
 
 export const scheduleWarnings = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] =>

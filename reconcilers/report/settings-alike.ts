@@ -7,6 +7,7 @@ import { isSame } from '../facts/is-same.ts';
 import type { ServerView } from '../facts/observation.ts';
 import { groupUser, keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { missingModules, releaseOf } from '../facts/replication/server-abilities.ts';
+import { worded } from '../facts/wording.ts';
 import { comparedSettings } from '../plan/settings/redis-config.ts';
 import { presentCost, specEdit } from '../plan/settings/setting-advice.ts';
 import { type Finding, Reason } from '../reasons.ts';
@@ -124,11 +125,9 @@ function configDifferences(pair: NodePair): Difference[] {
       return [];
     // Do not simply suggest the primary's value: the primary may just have moved to the node that lacks the
     // setting.
-    const remedy = howToAlign(pair, name, saferValue(name, one, other));
-    return {
-      subject: `${node}/${name}`,
-      message: `${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}. ${remedy}`,
-    };
+    const step = howToAlign(pair, name, saferValue(name, one, other));
+    const fact = `${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}.`;
+    return worded({ subject: `${node}/${name}`, fact, step });
   });
 }
 
@@ -180,18 +179,18 @@ function userDifferences({ spec, primary, node, wanted, shown, from, other }: No
     const isAlike = !lacking.includes(name) && isSame(ones[name]?.flags, theirs[name]?.flags);
     if (name === groupUser(spec) || isAlike) return [];
     const subject = `${node}/user/${name}`;
-    if (ones[name] === undefined)
-      return {
-        subject,
-        ...say`The ACL user ${name} is missing on ${primary}. Set it there with ACL SETUSER. To see its rules, run on ${node}: ${redisCommand(spec, other, ['ACL', 'LIST'])}\n${keepInAcl}`,
-      };
-    const what =
-      theirs[name] === undefined
-        ? `The ACL user ${name} is missing on ${node}. Set it there with ACL SETUSER, as on ${primary}.`
-        : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}. Give both the ones that its clients need, with ACL SETUSER.`;
-    return {
+    const [source, lacks] = ones[name] === undefined ? [other, primary] : [from, node];
+    const isMissing = ones[name] === undefined || theirs[name] === undefined;
+    return worded({
       subject,
-      ...say`${what} To see its rules, run on ${primary}: ${redisCommand(spec, from, ['ACL', 'LIST'])}\n${keepInAcl}`,
-    };
+      fact: isMissing
+        ? `The ACL user ${name} is missing on ${lacks}.`
+        : `The ACL user ${name} has other rules or passwords on ${node} than on ${primary}.`,
+      why: isMissing
+        ? `Set it there with ACL SETUSER, as on ${source.name}.`
+        : 'Give both the ones that its clients need, with ACL SETUSER.',
+      step: say`To see its rules, run on ${source.name}: ${redisCommand(spec, source, ['ACL', 'LIST'])}`,
+      more: keepInAcl,
+    });
   });
 }

@@ -1,6 +1,7 @@
 import type { Status } from '../../crd/status.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import type { Clocks } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { toReportedFinding } from '../findings/reported.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { asCondition } from './conditions.ts';
@@ -41,11 +42,17 @@ export function otherController(
   rival: { readonly group: string; readonly address: string },
 ): Finding {
   const host = rival.address.replace(/:\d+$/, '');
-  const message =
-    rival.group === group
-      ? `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing. Stop one of the controllers. If each has its own copy of the group, you can delete one copy instead.`
-      : `The group ${rival.group} (controller at ${host}) already manages a Redis server of this group, so this group changes nothing. Delete one of the groups, or correct spec.nodes.`;
-  return { reason: Reason.OtherController, message };
+  const reason = Reason.OtherController;
+  if (rival.group !== group) {
+    const fact = `The group ${rival.group} (controller at ${host}) already manages a Redis server of this group, so this group changes nothing.`;
+    return worded({ reason, fact, step: 'Delete one of the groups, or correct spec.nodes.' });
+  }
+  return worded({
+    reason,
+    fact: `Another controller, at ${host}, already manages these Redis servers as the group ${group}, so this one changes nothing.`,
+    step: 'Stop one of the controllers.',
+    more: 'If each has its own copy of the group, you can delete one copy instead.',
+  });
 }
 
 /**

@@ -2,6 +2,7 @@
  * Checks programs with `standby: Warm`. They start on a standby, load, and block at a gate until the node is
  * primary.
  */
+
 import { firstAmong } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
 import { lastingError } from '../facts/causes/failed-commands.ts';
@@ -13,6 +14,7 @@ import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { outdatedPrograms, type WhyKept } from '../facts/programs/outdated-code.ts';
 import { programsOf, warmUnitsOf } from '../facts/programs/rolling-out.ts';
 import { isCrashLooping, unitLog } from '../facts/programs/unit-failures.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const gateLine = `open(os.environ.get("UNDERSTUDY_GATE", os.devnull)).read()`;
@@ -26,17 +28,22 @@ function warmUnits({ spec }: GroupFacts, { host }: NodeFacts): UnitView[] {
 function gateFault(group: GroupFacts, { name, spec }: NodeFacts, unit: UnitView): Finding | undefined {
   if (unit.isGateUnreachable === true) {
     const cause = containerCause(spec ?? { name }, { unit: unit.name, kind: 'gateless' });
-    const message = `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only after a failover. ${cause} See ${containerGuide}.`;
-    return { reason: Reason.GateMissing, message };
+    return worded({
+      reason: Reason.GateMissing,
+      fact: `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only after a failover.`,
+      why: `${cause} See ${containerGuide}.`,
+    });
   }
   const install = say`run: ${installNode(group, name)}`;
   if (unit.gate === undefined) {
-    const advice = say`${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only after a failover. To set that up, ${install}`;
-    return { reason: Reason.GateMissing, ...advice };
+    const fact = `${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only after a failover.`;
+    const step = say`To set that up, ${install}`;
+    return worded({ reason: Reason.GateMissing, fact, step });
   }
   if (unit.gate !== 'ignored') return undefined;
-  const advice = say`${unit.name} did not wait at its gate on ${name}, so it was stopped there. Its program must do this before its work (in Python): ${gateLine}\nOnce it does, ${install}`;
-  return { reason: Reason.IgnoresItsGate, ...advice };
+  const fact = `${unit.name} did not wait at its gate on ${name}, so it was stopped there.`;
+  const more = say`Its program must do this before its work (in Python): ${gateLine}\nOnce it does, ${install}`;
+  return worded({ reason: Reason.IgnoresItsGate, fact, more });
 }
 
 function failingStart({ now }: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
@@ -48,8 +55,9 @@ function failingStart({ now }: GroupFacts, node: NodeFacts, unit: UnitView): Fin
 
 function crashLoop(node: NodeFacts, unit: UnitView): Finding | undefined {
   if (!isCrashLooping(node, unit.name) && !failedLoads(node).includes(unit.name)) return undefined;
-  const advice = say`${unit.name} should wait on ${node.name}, but keeps ending there soon after each start. ${unitLog(node, unit.name)}`;
-  return { reason: Reason.UnitsNotRunning, ...advice };
+  const fact = `${unit.name} should wait on ${node.name}, but keeps ending there soon after each start.`;
+  const step = unitLog(node, unit.name);
+  return worded({ reason: Reason.UnitsNotRunning, fact, step });
 }
 
 const whyNotRestarted: Readonly<Record<WhyKept, string>> = {
@@ -64,15 +72,19 @@ function oldCode(group: GroupFacts, node: NodeFacts, { name }: UnitView): Findin
   if (outdated === undefined) return undefined;
   const reason = Reason.ProgramOutdated;
   const fact = `${name} waits on ${node.name} with older code than its files (units[].sameFiles), and a failover would run that code.`;
-  const why = outdated.kept === undefined ? group.whyIdle : whyNotRestarted[outdated.kept];
-  if (why === undefined)
-    return { reason, message: `${fact} The controller restarts it once the files stop changing.` };
+  const obstacle = outdated.kept === undefined ? group.whyIdle : whyNotRestarted[outdated.kept];
+  if (obstacle === undefined)
+    return worded({ reason, fact, why: 'The controller restarts it once the files stop changing.' });
   const restart = programsOf(group.spec).every(({ standby }) => standby === 'Warm')
     ? say`run: ${understudy(group, 'rollout')}`
     : `stop the waiting copy on ${node.name}.`;
   return {
     reason,
-    ...say`${fact} It is not restarted: ${why}. To load the files once they are right, ${restart}`,
+    ...worded({
+      fact,
+      why: `It is not restarted: ${obstacle}.`,
+      step: say`To load the files once they are right, ${restart}`,
+    }),
   };
 }
 

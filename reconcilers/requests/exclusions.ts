@@ -1,9 +1,11 @@
 /** Decides whether new work, such as a restore, drill or backup, may start while other work is running. */
+
 import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { type Target, understudy } from '../facts/operator-command.ts';
 import type { Situation } from '../facts/situation.ts';
 import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
@@ -155,7 +157,12 @@ export function blocker(group: Recorded, wanted: Wanted, only?: 'refused'): Find
   const { name, reason, shownBy = ['status', '--watch'] }: Work = works[kind];
   const next = cells[kind] === no ? 'Try again when' : 'This has to wait until';
   const command = understudy(group, ...shownBy);
-  return { reason, ...say`${name} is running. ${next} it has finished. To check, run: ${command}` };
+  return worded({
+    reason,
+    fact: `${name} is running.`,
+    why: `${next} it has finished.`,
+    step: say`To check, run: ${command}`,
+  });
 }
 
 export const mayStart = (group: Recorded, wanted: Wanted): boolean => blocker(group, wanted) === undefined;

@@ -4,13 +4,15 @@
  * "only copy" is lost: a primary that the restore left without a replica. "Sidelined" nodes, on which it left
  * other data than the group's, cannot be chosen.
  */
+
 import type { Effect } from '../action.ts';
-import { joined, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { hasWriteFence } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { acceptDataOf, confirmOff } from '../facts/operator-command.ts';
 import { activeRestore, isLoadingAhead, isSidelined } from '../facts/replication/restoring.ts';
+import { paragraph, withoutWording, worded, wordingOf } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planFor } from '../plan/plan-for.ts';
@@ -43,18 +45,21 @@ function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerd
   if (data !== undefined || host.state === 'answers') return verdict;
   const choices = sidelinedNodes.map(
     ({ name }) =>
-      say`\nTo continue with whatever a restore has left on ${name}, run: ${acceptDataOf(group, name)}`,
+      say`To continue with whatever a restore has left on ${name}, run: ${acceptDataOf(group, name)}`,
   );
   const backup = group.status.internal?.onlyCopy?.backup;
-  const backupNote =
-    backup === undefined
-      ? ''
-      : `\nThe backup ${backup} has the data of ${current}, apart from its last writes.`;
-  const advice =
-    off === undefined
-      ? say`${blocked}${backupNote}\nIf ${current} is gone for good, power it off and run: ${confirmOff(group, current)}`
-      : { ...say`${blocked}${backupNote}${joined(choices)}`, asksForData: true };
-  return { ...verdict, blocked: { ...blocked, ...advice } };
+  const backupNote = backup && `The backup ${backup} has the data of ${current}, apart from its last writes.`;
+  const powerOff = say`If ${current} is gone for good, power it off and run: ${confirmOff(group, current)}`;
+  const more = paragraph(wordingOf(blocked).more, backupNote, ...(off === undefined ? [powerOff] : choices));
+  return {
+    ...verdict,
+    blocked: worded({
+      ...withoutWording(blocked),
+      ...wordingOf(blocked),
+      more,
+      ...(off && { asksForData: true }),
+    }),
+  };
 }
 
 export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {

@@ -1,6 +1,7 @@
 /**
  * Decides what the controller does while a restore from backup has stopped the group's writes and programs.
  */
+
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -8,6 +9,7 @@ import { closedToWrites, isClosedToWrites } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { acceptDataOf } from '../facts/operator-command.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import type { Plan } from '../plan/plan.ts';
 import { preserveStep } from '../plan/preserve.ts';
 import { endUnits } from '../plan/programs/unit-stop.ts';
@@ -47,17 +49,17 @@ export const restoreVerdict = (group: GroupFacts, restore: Restore): PrimaryVerd
 function progressFinding(group: GroupFacts, restore: Restore): Finding {
   const reason = Reason.RestoreInProgress;
   const state = group.whyIdle === undefined ? 'running' : `waiting, because ${group.whyIdle}`;
-  const message = `A restore is ${state} (${restoreStepText(restore)}). Programs and writes resume when it ends.`;
+  const fact = `A restore is ${state} (${restoreStepText(restore)}).`;
+  const why = 'Programs and writes resume when it ends.';
   const isStuck = group.whyIdle !== undefined || group.nodes.every((node) => isLongGone(node, group));
   const severity = isStuck || restore.failure?.kind === 'Failed' ? 'critical' : 'info';
-  if (restore.step !== 'Load' || restore.failure === undefined) return { reason, severity, message };
-  const why = (jobOf(group, restore)?.failure ?? restore.failure).message;
-  return {
-    reason,
-    severity: 'critical',
-    asksForData: true,
-    ...say`${message} ${why} If this keeps failing, give up the previous data and continue with whatever ${restore.to} has: ${acceptDataOf(group, restore.to)}`,
-  };
+  if (restore.step !== 'Load' || restore.failure === undefined)
+    return worded({ reason, severity, fact, why });
+  const more = paragraph(
+    (jobOf(group, restore)?.failure ?? restore.failure).message,
+    say`If this keeps failing, give up the previous data and continue with whatever ${restore.to} has: ${acceptDataOf(group, restore.to)}`,
+  );
+  return worded({ reason, severity: 'critical', asksForData: true, fact, why, more });
 }
 
 /** Returns the actions of the current step, in place of the ordinary plan. It never starts a program. */

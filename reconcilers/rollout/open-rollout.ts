@@ -2,12 +2,14 @@
  * Plans a rollout, which deploys new program code by switching over and back, and checks whether one may
  * begin.
  */
+
 import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
 import { conditionOf } from '../facts/condition-of.ts';
 import { recordedPrimary } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
+import { worded } from '../facts/wording.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
 import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
 import { successorsOf } from '../primary/choose-successor.ts';
@@ -55,8 +57,12 @@ const programsAreWarm: Check<GroupFacts> = ({ spec }) => {
     return { reason: Reason.NoUnits, message: 'The group has no services to restart (spec.units).' };
   const cold = programs.filter(({ standby }) => standby !== 'Warm').map(({ name }) => name);
   if (cold.length === 0) return undefined;
-  const message = `Every program needs standby: Warm, so that it can load before the running one stops. Cold: ${cold.join(', ')}. See "Warm standby" in docs/programs.md.`;
-  return { reason: Reason.UnitNotWarm, message };
+  return worded({
+    reason: Reason.UnitNotWarm,
+    fact: 'Every program needs standby: Warm, so that it can load before the running one stops.',
+    why: `Cold: ${cold.join(', ')}.`,
+    step: 'See "Warm standby" in docs/programs.md.',
+  });
 };
 
 const nothingIsHeld: Check<GroupFacts> = (group) =>

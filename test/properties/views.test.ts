@@ -19,8 +19,8 @@ import { examination } from '../../reconcilers/doctor/examine.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
+import { wordingOf } from '../../reconcilers/facts/wording.ts';
 import { recordedFindings } from '../../reconcilers/findings/current.ts';
-import { sentencesOf } from '../../reconcilers/notices/abridge.ts';
 import { headlineOf } from '../../reconcilers/notices/headline.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
 import { reconcile } from '../../reconcilers/reconcile.ts';
@@ -98,7 +98,10 @@ function assertCommandsAgree(groupView: GroupView): Findings {
   const headline = view.headlines.map(({ words }) => words.map((part) => part.text).join('')).join('\n');
   assert.partialDeepStrictEqual(document, { findings, headline, ready: code === 0 });
   assert.equal(code === 0, isTrue(account, 'Ready') && !isCritical(findings), 'exit code of status');
-  for (const part of [headline, ...findings.flatMap(sentencesOf)].flatMap((one) => one.split('\n')))
+  const parts = findings.flatMap((one) =>
+    Object.values(wordingOf(one)).flatMap((part) => part?.message ?? []),
+  );
+  for (const part of [headline, ...parts].flatMap((one) => one.split('\n')))
     assert.ok(text.includes(part.trim()), `status lacks: ${part}`);
 
   const { ailments, notes, acknowledged } = examination(findings);

@@ -1,4 +1,5 @@
 import type { FailoverGroup, FailoverGroupSpec, SecretSource } from '../../../crd/failover-group.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Secret } from '../../ports/secret.ts';
 import type { SecretPlace, SecretsPort, SecretValue } from '../../ports/secrets.ts';
@@ -83,6 +84,7 @@ export function passwordFindings(
 ): readonly Finding[] {
   const source = spec.redis.auth?.passwordFrom;
   if (source === undefined || secrets.differsInWhitespace?.(source, metadata.namespace) !== true) return [];
-  const message = `${field} differs from the password in use only in leading or trailing white space, so the password was not changed. Undo that edit, or save a different password.`;
-  return [{ reason: Reason.PasswordWhitespace, subject: field, message }];
+  const fact = `${field} differs from the password in use only in leading or trailing white space, so the password was not changed.`;
+  const step = 'Undo that edit, or save a different password.';
+  return [worded({ reason: Reason.PasswordWhitespace, subject: field, fact, step })];
 }

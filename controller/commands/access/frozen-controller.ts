@@ -1,4 +1,4 @@
-import { say } from '../../../reconcilers/facts/advice.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import type { ControllerAdvice, GroupAccess, ListedDocument } from '../../ports/group-access.ts';
 import { type ControllerConnection, expiredSeconds, isLive } from '../../ports/presence.ts';
 
@@ -29,7 +29,7 @@ export function adviceIfStuck(
 ): ControllerAdvice | undefined {
   const stuck = (symptom: string): ControllerAdvice => ({
     absent: `The controller is stuck (${symptom})`,
-    start: isRunning ? restart : say`Its machine may be down. ${start}`,
+    start: isRunning ? restart : worded({ why: 'Its machine may be down.' }, start),
     restart,
     isStuck: true,
   });

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { preferredStandby } from '../../../reconcilers/primary/choose-successor.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { Log } from '../../adapters/log/log.ts';
@@ -149,8 +150,9 @@ export async function openPort(
   log.write('error', `${what} not served as asked`, { detail: problem });
   const keepRetrying = async (): Promise<void> => {
     while (problem !== undefined) {
-      const message = `The controller on ${hostname()} tries to open a port every ${retryMs / 1000} s. ${problem}`;
-      unserved.set(what, { reason: Reason.PortNotServed, subject: what, message });
+      const fact = `The controller on ${hostname()} tries to open a port every ${retryMs / 1000} s.`;
+      const why = problem;
+      unserved.set(what, worded({ reason: Reason.PortNotServed, subject: what, fact, why }));
       await delay(retryMs, undefined, { signal: ending });
       problem = await attempt();
     }

@@ -1,4 +1,5 @@
 import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { passwordTextIn, withoutNewline } from '../../adapters/secrets/resolve-secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -52,11 +53,13 @@ function noPeerFinding({ others }: Peers): Finding {
           'Run a second controller with a database as store, and list both in --sentinel-peers and in the clients.',
         ]
       : [`no peer answers (${peerList})`, 'Start the controller there, with --sentinel.'];
-  return {
+  return worded({
     reason: 'single-sentinel',
     subject: '--sentinel',
-    message: `Sentinel clients depend on this controller alone, because ${why}. While it is stopped or its machine is down, they cannot open new connections to Redis. ${remedy}`,
-  };
+    fact: `Sentinel clients depend on this controller alone, because ${why}.`,
+    why: 'While it is stopped or its machine is down, they cannot open new connections to Redis.',
+    step: remedy,
+  });
 }
 
 export function sentinelSide(

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Validity } from '../../../reconcilers/facts/observation.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { chainFindings } from '../../../reconcilers/findings/certificate.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import { confirmingFailures, loginPauseMs, loginPauses } from '../../loop/pass/pollers/login-poller.ts';
@@ -54,8 +55,16 @@ export function startStoreLoginChecks(login: StoreLogin): () => readonly Finding
   void poll();
   return () => {
     if (failures < confirmingFailures) return expiryFindings();
-    const message = `The open connection to ${name} works, but a new one would not: ${why}. Fix that before ${name} or the controller restarts.`;
-    const finding = { reason: Reason.NewLoginFails, subject, message, condition: 'FailoverReady' };
+    const fact = `The open connection to ${name} works, but a new one would not.`;
+    const step = `Fix that before ${name} or the controller restarts.`;
+    const finding = worded({
+      reason: Reason.NewLoginFails,
+      subject,
+      fact,
+      why: `The reason: ${why}.`,
+      step,
+      condition: 'FailoverReady',
+    });
     return [finding, ...expiryFindings()];
   };
 }

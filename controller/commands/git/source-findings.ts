@@ -9,6 +9,7 @@ import {
 } from '../../../crd/git-source.ts';
 import { say } from '../../../reconcilers/facts/advice.ts';
 import { type Target, understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { worded, wordingOf } from '../../../reconcilers/facts/wording.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import type { GitSource } from './git-options.ts';
@@ -37,23 +38,29 @@ export function syncFinding(result: Exclude<SyncResult, { kind: 'applied' }>, ta
   const subject = 'git';
   switch (result.kind) {
     case 'invalid':
-      return {
+      return worded({
         reason: Reason.SourceInvalid,
         subject,
-        ...say`Commit ${commitText(result.head)} was rejected, so nothing has changed. ${result.detail}\nFix that, then run: ${understudy(target, 'sync')}`,
-      };
+        fact: `Commit ${commitText(result.head)} was rejected, so nothing has changed.`,
+        why: result.detail,
+        step: say`Fix that, then run: ${understudy(target, 'sync')}`,
+      });
     case 'rewritten':
-      return {
+      return worded({
         reason: Reason.SourceRewritten,
         subject,
-        ...say`Commit ${commitText(result.head)} was rejected, because a force-push has removed the commit in force (${shortId(result.lost)}) from the branch. Nothing has changed. To accept it, run: ${understudy(target, 'sync', '--force', '--commit', shortId(result.head.commit))}`,
-      };
+        fact: `Commit ${commitText(result.head)} was rejected, because a force-push has removed the commit in force (${shortId(result.lost)}) from the branch.`,
+        why: 'Nothing has changed.',
+        step: say`To accept it, run: ${understudy(target, 'sync', '--force', '--commit', shortId(result.head.commit))}`,
+      });
     case 'failed':
-      return {
+      return worded({
         reason: Reason.SourceStale,
         subject,
-        ...say`New commits cannot be taken from Git, so the spec stays as it is. ${result.detail}\nTo try again now, run: ${understudy(target, 'sync')}`,
-      };
+        fact: 'New commits cannot be taken from Git, so the spec stays as it is.',
+        why: result.detail,
+        step: say`To try again now, run: ${understudy(target, 'sync')}`,
+      });
   }
 }
 
@@ -101,7 +108,7 @@ function sourceFindings(
     verdict !== undefined ? [] : [...verdictReasons, ...(isStale ? [] : [Reason.SourceStale])];
   const recorded = carriedReasons.flatMap((reason): Finding[] => {
     const found = stored.status.findings?.find((one) => one.reason === reason);
-    return found === undefined ? [] : [{ reason, subject: found.subject, ...say`${found}` }];
+    return found === undefined ? [] : [worded({ reason, subject: found.subject, ...wordingOf(found) })];
   });
   return [
     ...(verdict === undefined ? [] : verdictFindings(verdict, stored, source)),
@@ -115,11 +122,14 @@ function verdictFindings(verdict: Verdict, stored: StoredGroup, { place }: GitSo
   return verdict.groups.includes(stored.key) ? [] : [missingGroup(stored.key, place.path)];
 }
 
-export const missingGroup = (name: string, path = 'the top level'): Finding => ({
-  reason: Reason.SourceMissing,
-  subject: 'git',
-  message: `The repository has no group ${name} at ${path}, so the group keeps its last spec. Commit its file there, or correct --git-path. To remove the group, use teardown.`,
-});
+export const missingGroup = (name: string, path = 'the top level'): Finding =>
+  worded({
+    reason: Reason.SourceMissing,
+    subject: 'git',
+    fact: `The repository has no group ${name} at ${path}, so the group keeps its last spec.`,
+    step: 'Commit its file there, or correct --git-path.',
+    more: 'To remove the group, use teardown.',
+  });
 
 function driftFindings(stored: StoredGroup, origin: Origin): Finding[] {
   const { committed } = origin;
@@ -127,11 +137,15 @@ function driftFindings(stored: StoredGroup, origin: Origin): Finding[] {
     primary: ['switchover', committed.primary],
     paused: [committed.paused ? 'pause' : 'resume'],
   };
-  return (Object.keys(commandEdits(stored.group, origin)) as (keyof typeof undo)[]).map((field) => ({
-    reason: Reason.DiffersFromGit,
-    subject: `git/${field}`,
-    ...say`spec.${field} is ${String(stored.group.spec[field])} by a command, but ${String(committed[field])} in Git. That holds until a commit changes the field. To return to Git's value, run: ${understudy(stored, ...undo[field])}`,
-  }));
+  return (Object.keys(commandEdits(stored.group, origin)) as (keyof typeof undo)[]).map((field) =>
+    worded({
+      reason: Reason.DiffersFromGit,
+      subject: `git/${field}`,
+      fact: `spec.${field} is ${String(stored.group.spec[field])} by a command, but ${String(committed[field])} in Git.`,
+      why: 'That holds until a commit changes the field.',
+      step: say`To return to Git's value, run: ${understudy(stored, ...undo[field])}`,
+    }),
+  );
 }
 
 function sourceStatusOf({ group }: StoredGroup, origin: Origin, { place }: GitSource): SourceStatus {

@@ -6,6 +6,7 @@ import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
 import { agreedWall, type Clocks } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { awaitsLift } from '../../../reconcilers/fencing/isolated-writes.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
@@ -487,8 +488,9 @@ function externalReports(
 function specFinding({ problem, unknownToCrd }: StoredGroup): Finding | undefined {
   if (problem !== undefined) return { reason: Reason.SpecInvalid, message: problem };
   if (unknownToCrd === undefined) return undefined;
-  const advice = say`The CRD in this cluster is older than the controller and drops ${unknownToCrd}. To update it, run in a clone of this version of Understudy: ${runOn(theController, 'kubectl', 'apply', '-f', 'deploy/kubernetes/base/failovergroups.understudy.dev.yaml')}`;
-  return { reason: Reason.CrdTooOld, ...advice };
+  const fact = `The CRD in this cluster is older than the controller and drops ${unknownToCrd}.`;
+  const step = say`To update it, run in a clone of this version of Understudy: ${runOn(theController, 'kubectl', 'apply', '-f', 'deploy/kubernetes/base/failovergroups.understudy.dev.yaml')}`;
+  return worded({ reason: Reason.CrdTooOld, fact, step });
 }
 
 const sinksField = (sinks: Observation['sinks'] = {}): Pick<Observation, 'sinks'> =>

@@ -1,4 +1,5 @@
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup, StorePort } from '../../ports/store.ts';
 
@@ -61,7 +62,8 @@ export class GroupNames {
     const nameOwners = shortNames.map((name) => ({ name, owner: this.ownerOf(name) ?? key }));
     const takenName = nameOwners.find(({ name, owner }) => name === masterNameOf(stored) && owner !== key);
     if (takenName === undefined) return { nameOwners, findings: [] };
-    const message = `The name ${takenName.name} is reserved for ${takenName.owner}, so Sentinel clients and HTTP checks that use it do not reach this group. Give them the name ${key}, or choose another spec.redis.masterName.`;
-    return { nameOwners, findings: [{ reason: Reason.MasterNameTaken, severity, message }] };
+    const fact = `The name ${takenName.name} is reserved for ${takenName.owner}, so Sentinel clients and HTTP checks that use it do not reach this group.`;
+    const step = `Give them the name ${key}, or choose another spec.redis.masterName.`;
+    return { nameOwners, findings: [worded({ reason: Reason.MasterNameTaken, severity, fact, step })] };
   }
 }

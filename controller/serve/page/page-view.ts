@@ -7,7 +7,6 @@ import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
-import { mainClause, sentencesOf } from '../../../reconcilers/notices/abridge.ts';
 import { findingsBelow } from '../../../reconcilers/notices/headline.ts';
 import { describeChange, downtimeFigure } from '../../../reconcilers/report/change-lines.ts';
 import { formatBytes, formatSeconds, formatTime } from '../../../reconcilers/report/quantities.ts';
@@ -116,7 +115,8 @@ function failoverReadiness(view: GroupView, health: GroupHealth, { details }: Ba
   const { status, reason, message = '' } = conditionOf(health, 'FailoverReady') ?? {};
   if (status === 'True') return { isReady: true, text: [message, ...downtimeText(view)].join(' ') };
   const isNamed = details.some((one) => one.reason === reason);
-  const why = isNamed ? '' : ` ${mainClause(sentencesOf({ message })[0] ?? '')}`;
+  const obstacle = isNamed ? undefined : health.findings.find((one) => one.condition === 'FailoverReady');
+  const why = obstacle === undefined ? '' : ` ${obstacle.fact ?? obstacle.message}`;
   return { isReady: false, text: `Not ready for a failover.${why}` };
 }
 

@@ -3,6 +3,7 @@ import type { Status } from '../../../crd/status.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { agreedWall, onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { currentStatus, recordedFindings } from '../../../reconcilers/findings/current.ts';
 import { sortedFindings, toReportedFinding } from '../../../reconcilers/findings/reported.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
@@ -57,14 +58,18 @@ const noFailover = (reason: Reason, advice: Advice, severity: Severity = 'critic
 const noController = ({ absent, start, isStuck }: LastRecord['controllerAdvice']): ReportedFinding =>
   noFailover(
     isStuck === true ? Reason.ControllerStuck : Reason.NoController,
-    say`${absent}, so there is no failover. ${start}`,
+    worded({ fact: `${absent}, so there is no failover.` }, start),
   );
 
 /** Returns a finding if no controller manages this document, or if several do. */
 export function controllerFindings(view: GroupView): ReportedFinding[] {
   const { controllerRunning, controllers, document, situation } = view;
   if (controllers.length > 1) {
-    const advice = say`Several controllers manage this group, from ${controllers.join(' and ')}. They work against each other. Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`;
+    const advice = worded({
+      fact: `Several controllers manage this group, from ${controllers.join(' and ')}.`,
+      why: 'They work against each other.',
+      step: say`Keep one, and stop the others with: ${runOn(theController, 'systemctl', 'stop', 'understudy')}`,
+    });
     return [noFailover(Reason.OtherController, advice)];
   }
   if (controllerRunning) return [];
@@ -73,14 +78,18 @@ export function controllerFindings(view: GroupView): ReportedFinding[] {
     return [noFailover(Reason.NoController, advice)];
   }
   if (controllers.length === 1) {
-    const message = `This group is managed by the controller at ${controllers[0]}, which uses another file. Run commands on that machine, with that file.`;
-    return [toReportedFinding({}, { reason: Reason.ControllerElsewhere, condition: 'Ready', message })];
+    const fact = `This group is managed by the controller at ${controllers[0]}, which uses another file.`;
+    const step = 'Run commands on that machine, with that file.';
+    return [
+      toReportedFinding({}, worded({ reason: Reason.ControllerElsewhere, condition: 'Ready', fact, step })),
+    ];
   }
   const { absent, start, isStuck } = document.controllerAdvice;
   // A controller on another machine is seen by its connections to Redis.
   if (isStuck === true || situation.observation.nodes.some(({ redis }) => redis.state === 'answers'))
     return [noController(document.controllerAdvice)];
-  const advice = say`${absent}. One may run elsewhere, but no Redis answers, so this command cannot tell. ${start}`;
+  const why = 'One may run elsewhere, but no Redis answers, so this command cannot tell.';
+  const advice = worded({ fact: `${absent}.`, why }, start);
   return [noFailover(Reason.NoController, advice)];
 }
 

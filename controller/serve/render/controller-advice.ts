@@ -1,6 +1,7 @@
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
 import { understudy } from '../../../reconcilers/facts/operator-command.ts';
 import { optionsOf } from '../../../reconcilers/facts/shell-word.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { optionsForFile } from '../../adapters/stores/file/options-for-file.ts';
 import type { ControllerAdvice, KubeChoice } from '../../ports/group-access.ts';
 
@@ -12,7 +13,10 @@ const restartService = say`To restart it, run: ${runOn(theController, 'systemctl
  */
 export const fileAdvice = (path: string): ControllerAdvice => ({
   absent: 'No controller is running on this machine',
-  start: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}\nIf it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,
+  start: worded({
+    step: say`To start it, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}`,
+    more: say`If it is not set up as a service, run: ${understudy({ commandOptions: optionsForFile(path) }, 'run')}`,
+  }),
   restart: restartService,
 });
 
@@ -39,6 +43,10 @@ export function clusterAdvice({ kubeconfig, context }: KubeChoice = {}): Control
 
 export const databaseAdvice = (group: string): ControllerAdvice => ({
   absent: 'No controller leads this group',
-  start: say`A leader needs the database. Check it, and on each node: ${runOn(theController, 'journalctl', '-n', '20', '-u', 'understudy')}\nIf a node is down too and you cannot wait, power that node off, then run on the other: ${runOn(theController, '/usr/local/lib/understudy/understudy-node', 'take-over', group)}`,
+  start: worded({
+    why: 'A leader needs the database.',
+    step: say`Check it, and on each node: ${runOn(theController, 'journalctl', '-n', '20', '-u', 'understudy')}`,
+    more: say`If a node is down too and you cannot wait, power that node off, then run on the other: ${runOn(theController, '/usr/local/lib/understudy/understudy-node', 'take-over', group)}`,
+  }),
   restart: say`Log in to the leader's machine. ${restartService}`,
 });

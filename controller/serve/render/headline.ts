@@ -1,7 +1,8 @@
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import { forCount, plural } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
-import { type Headline, headlineOf } from '../../../reconcilers/notices/headline.ts';
+import { headlineOf } from '../../../reconcilers/notices/headline.ts';
+import type { Headline } from '../../../reconcilers/notices/headline-layout.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { GroupHealth } from './conditions.ts';
 

@@ -3,7 +3,7 @@ import type { NodeStatus } from '../../../crd/status.ts';
 import { onWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { underCauses } from '../../../reconcilers/findings/reported.ts';
 import { findingsBelow } from '../../../reconcilers/notices/headline.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
+import { type ConditionType, Reason } from '../../../reconcilers/reasons.ts';
 import { type GroupHealth, healthOf, recordedHealth } from './conditions.ts';
 import { downtimeText } from './downtime.ts';
 import { fenceSections, fenceViewOf } from './fence-section.ts';
@@ -121,15 +121,30 @@ const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: 
     return [heading, ...wrap(finding, widthFor(reason, columns), margin + indent)];
   });
 
-/** The conditions that are not met, grouped by reason. The findings have the messages. */
-function conditionLines({ conditions = [] }: GroupHealth, { paint }: Page): string[] {
-  const unmet = conditions.filter(({ type, status }) => status !== 'True' && type !== 'Paused');
-  const groups = Map.groupBy(unmet, ({ status, reason }) => `${status} ${reason}`);
-  return [...groups.values()].map((all) => {
-    const types = all.map(({ type }) => type).join(', ');
-    return paint.dim(`${all[0]?.status === 'Unknown' ? 'Unknown' : 'Not'} ${types}: ${all[0]?.reason}`);
-  });
-}
+/** What it means that a condition is not met. */
+const unmetTexts: Readonly<Record<string, string>> = {
+  Ready: 'The group is not ready',
+  PrimaryAvailable: 'The primary is unavailable',
+  PrimaryAsRequested: 'The primary is not the requested node',
+  ReplicaInSync: 'A standby is not in sync',
+  UnitsPlaced: 'The programs do not run as they should',
+  ProgramsAlive: 'A heartbeat is missing',
+  FailoverReady: 'A failover is at risk',
+  SettingsAlike: 'The nodes are configured differently',
+  ResyncGuarded: 'The resync guard does not protect every node',
+  DrillsPass: 'No drill has passed lately',
+  BackupsGood: 'There is no recent good backup',
+  NotificationsDelivered: 'Some notifications do not arrive',
+} satisfies Record<Exclude<ConditionType, 'Paused'>, string>;
+
+/** The conditions that are not met, each with its name and reason. The findings have the messages. */
+const conditionLines = ({ conditions = [] }: GroupHealth, { paint }: Page): string[] =>
+  conditions
+    .filter(({ type, status }) => status !== 'True' && type !== 'Paused')
+    .map(({ type, status, reason }) => {
+      const text = status === 'Unknown' ? 'Cannot be checked now' : (unmetTexts[type] ?? 'Not met');
+      return paint.dim(`${text} (${type}: ${reason})`);
+    });
 
 const sectionLines = (sections: readonly Section[], { columns, paint }: Page): string[] =>
   sections.flatMap(({ title, lines }) => [

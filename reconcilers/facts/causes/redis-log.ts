@@ -3,6 +3,7 @@ import type { Advice } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import { unitLog } from '../programs/unit-failures.ts';
+import { worded } from '../wording.ts';
 
 export const logSettings: readonly string[] = ['logfile', 'dir'];
 
@@ -17,11 +18,13 @@ export function redisLogFile({ data, recorded }: NodeFacts): string | undefined 
   return logfile.startsWith('/') ? logfile : `${dir}/${logfile}`;
 }
 
-/** Advice on where to find the Redis log. It may end with a command, so it must come last in a message. */
+/** Advice on where to find the Redis log. It supplies the step of a message. */
 export function redisLog({ redis }: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
   const file = redisLogFile(node);
   const output =
     node.host.state === 'none' ? say`Read the output of its unit or container.` : unitLog(node, redis.unit);
-  if (file === undefined) return say`If redis.conf names a logfile, the cause is there. ${output}`;
-  return say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}\nIts unit may say more. ${output}`;
+  if (file === undefined)
+    return worded({ why: 'If redis.conf names a logfile, the cause is there.', step: output });
+  const step = say`To read its log, run on ${node.name}: ${runOn(node.name, 'tail', '-n', '50', file)}`;
+  return worded({ step, more: say`Its unit may say more. ${output}` });
 }

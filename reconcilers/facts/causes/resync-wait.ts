@@ -2,11 +2,13 @@
  * Explains a replica link that is down because a full resync is pending. Only the primary's INFO shows that
  * wait.
  */
+
 import type { Advice } from '../../reasons.ts';
 import { say } from '../advice.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../group-facts.ts';
 import type { AttachedReplica, ServerView } from '../observation.ts';
 import { redisCommand } from '../redis-command.ts';
+import { worded } from '../wording.ts';
 import { redisLog } from './redis-log.ts';
 
 /** A fork that has run for longer than this is unusual, so the message mentions its age. */
@@ -46,13 +48,31 @@ function runningFork({ isSaving, isModuleForking, isAofRewriting }: ServerView):
 export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFacts): Advice | undefined {
   const { data, name } = source;
   if (data === undefined || !awaitsResync(group, node, source))
-    return node.replica?.resyncFailed === true
-      ? say`${node.name} has reached its primary, but its full resync was cut short. It tries again. If this lasts, check its disk, and that its Redis is no older than the primary's. ${redisLog(group.spec, node)}`
-      : undefined;
-  const waits = `${node.name} is waiting for a full resync from ${name}.`;
+    return node.replica?.resyncFailed === true ? abortedResync(group, node) : undefined;
+  const fact = `${node.name} is waiting for a full resync from ${name}.`;
   const child = runningFork(data);
-  if (child === undefined)
-    return say`${waits} Check again in a few seconds: Redis delays its start, usually by 5 s. To see the repl-diskless-sync-delay, run on ${name}: ${redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay'])}`;
+  if (child === undefined) {
+    const command = redisCommand(group.spec, source, ['CONFIG', 'GET', 'repl-diskless-sync-delay']);
+    const more = say`To see the repl-diskless-sync-delay, run on ${name}: ${command}`;
+    return worded({
+      fact,
+      step: 'Check again in a few seconds: Redis delays its start, usually by 5 s.',
+      more,
+    });
+  }
   const age = (data.childSeconds ?? 0) > longForkSeconds ? ', which has run for over a minute' : '';
-  return say`${waits} Redis runs one fork at a time, and ${name} is busy with ${child}${age}. If that hangs, check the disk and the swap of ${name}. To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`;
+  return worded({
+    fact,
+    why: `Redis runs one fork at a time, and ${name} is busy with ${child}${age}.`,
+    step: `If that hangs, check the disk and the swap of ${name}.`,
+    more: say`To see its progress, run on ${name}: ${redisCommand(group.spec, source, ['INFO', 'persistence'])}`,
+  });
 }
+
+const abortedResync = ({ spec }: GroupFacts, node: NodeFacts): Advice =>
+  worded({
+    fact: `${node.name} has reached its primary, but its full resync was cut short.`,
+    why: 'It tries again.',
+    step: "If this lasts, check its disk, and that its Redis is no older than the primary's.",
+    more: redisLog(spec, node),
+  });

@@ -1,12 +1,13 @@
 /**
  * Keeps the group's programs (systemd units) running only on the primary's node, and reports when that fails.
  */
+
 import { forCount } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
-import { joined, say } from '../../facts/advice.ts';
+import { say } from '../../facts/advice.ts';
 import { lastingError } from '../../facts/causes/failed-commands.ts';
 import { howToUndrain, isVacated } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
@@ -23,6 +24,7 @@ import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { stampSecond } from '../../facts/time/wall-clock.ts';
 import { hostProblem } from '../../facts/why-unusable.ts';
+import { asSentence, paragraph, worded } from '../../facts/wording.ts';
 import { unitsEndedInMs } from '../../fencing/lease.ts';
 import { proofsElsewhere } from '../../fencing/proofs.ts';
 import { unitsOutOfReach } from '../../fencing/units-set-up.ts';
@@ -123,47 +125,67 @@ function missingProofFinding(group: GroupFacts, unproved: readonly NodeFacts[]):
   const retryInMs = Math.max(...waits);
   const names = unproved.map(({ name }) => name);
   const hasAddress = group.spec.units.some(({ name }) => isAddressUnit(name));
-  const who = hasAddress ? "The clients' address and the programs" : 'Units';
-  const where = `${who} are waiting because they may still be running on ${names.join(', ')}.`;
+  const who = hasAddress ? "The clients' address and the programs" : 'Programs';
+  const fact = `${who} are waiting because they may still be running on ${names.join(', ')}.`;
   const [first = '', ...others] = names.map(
     (name) => say`make sure that ${name} is off, and run: ${confirmOff(group, name)}`,
   );
-  const rest = joined(others.map((line) => say`\nAlso ${line}`));
+  const more = paragraph(...others.map((line) => say`Also ${line}`));
   if (Number.isFinite(retryInMs)) {
-    const end = stampSecond(group.wall, group.now + retryInMs);
-    const advice = say`${where} The lease there stops them by ${end} at the latest. To start them sooner, ${first}${rest}`;
-    return { reason: Reason.WaitingForLease, ...advice, retryInMs };
+    const why = `The lease there stops them by ${stampSecond(group.wall, group.now + retryInMs)} at the latest.`;
+    return worded({
+      reason: Reason.WaitingForLease,
+      fact,
+      why,
+      step: say`To start them sooner, ${first}`,
+      more,
+      retryInMs,
+    });
   }
-  const advice = say`${where} Bring ${forCount(names.length, 'that host', 'those hosts')} back. Or ${first}${rest}`;
-  return { reason: Reason.UnitsNotProvedStopped, ...advice };
+  const step = say`Bring ${forCount(names.length, 'that host', 'those hosts')} back. Or ${first}`;
+  return worded({ reason: Reason.UnitsNotProvedStopped, fact, step, more });
 }
 
 function failedStart(node: NodeFacts, units: readonly string[], refusal: string | undefined): Finding {
+  const [reason, retry] = [Reason.UnitsNotRunning, 'The controller tries again, less and less often.'];
+  const names = units.join(', ');
   if (refusal !== undefined)
-    return {
-      reason: Reason.UnitsNotRunning,
-      message: `${units.join(', ')} could not be started on ${node.name}: ${refusal.replace(/\.?$/, '.')} The controller tries again, less and less often.`,
-    };
-  const advice = say`${units.join(', ')} ended soon after its start on ${node.name}. The controller tries again, less and less often. ${unitLog(node, units[0] ?? '')}`;
-  return { reason: Reason.UnitsNotRunning, ...advice };
+    return worded({
+      reason,
+      fact: `${names} could not be started on ${node.name}.`,
+      why: `The reason: ${asSentence(refusal)}`,
+      more: retry,
+    });
+  const fact = `${names} ended soon after its start on ${node.name}.`;
+  return worded({ reason, fact, why: retry, step: unitLog(node, units[0] ?? '') });
 }
 
 function oneshotFinding(node: string, unit: string): Finding {
-  const message = `${unit} has Type=oneshot on ${node}: it runs once and ends, so Understudy does not start it. List a timer that starts it in spec.units instead, or, if its program keeps running, set Type=simple in the unit.`;
-  return { reason: Reason.UnitRunsOnce, message };
+  return worded({
+    reason: Reason.UnitRunsOnce,
+    fact: `${unit} has Type=oneshot on ${node}.`,
+    why: 'It runs once and ends, so Understudy does not start it.',
+    step: 'List a timer that starts it in spec.units instead, or, if its program keeps running, set Type=simple in the unit.',
+  });
 }
 
 function crashLoop(units: readonly string[], node: NodeFacts): Finding | undefined {
   const names = units.filter((name) => isCrashLooping(node, name));
   if (names.length === 0) return undefined;
-  const advice = say`${names.join(', ')} on ${node.name} ${forCount(names.length, 'keeps', 'keep')} ending soon after each start. ${unitLog(node, names[0] ?? '')}`;
-  return { reason: Reason.UnitsNotRunning, ...advice };
+  return worded({
+    reason: Reason.UnitsNotRunning,
+    fact: `${names.join(', ')} on ${node.name} ${forCount(names.length, 'keeps', 'keep')} ending soon after each start.`,
+    step: unitLog(node, names[0] ?? ''),
+  });
 }
 
-const endedByWatchdog = (node: NodeFacts, unit: string): Finding => ({
-  reason: Reason.ProgramHung,
-  ...say`${unit} hung on ${node.name}: it did not answer systemd's watchdog, which ended it. It is started again. ${unitLog(node, unit)}`,
-});
+const endedByWatchdog = (node: NodeFacts, unit: string): Finding =>
+  worded({
+    reason: Reason.ProgramHung,
+    fact: `${unit} hung on ${node.name}: it did not answer systemd's watchdog, which ended it.`,
+    why: 'It is started again.',
+    step: unitLog(node, unit),
+  });
 
 export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
   const loop = crashLoop([name], node);
@@ -177,22 +199,14 @@ export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView)
  */
 export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, host } = node;
-  const { whyIdle } = group;
+
   // The target of a switchover starts the virtual IP's unit early, but takes the IP only once it is primary.
   const isEarlyAddress = (other: string, unit: string): boolean =>
     isAddressUnit(unit) && group.status.transition?.to === other;
   const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
     activeUnits.some((unit) => !isEarlyAddress(other, unit)),
   );
-  const stopError = misplaced.map((other) => lastingError(other, 'stopUnits', group.now)).find(Boolean);
-  const stopping =
-    stopError === undefined ? 'They are being stopped.' : `Their stop keeps failing: ${stopError}`;
-  const next = whyIdle === undefined ? stopping : `Nobody stops them: ${whyIdle}.`;
-  if (misplaced.length > 0)
-    return {
-      reason: Reason.UnitsMisplaced,
-      message: `Units run on ${misplaced.map((other) => other.name).join(', ')}, though ${name} is the primary. ${next}`,
-    };
+  if (misplaced.length > 0) return misplacedFinding(group, node, misplaced);
   if (host.state !== 'answers')
     return {
       reason: Reason.UnitsNotRunning,
@@ -215,10 +229,11 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   if (idle.length === 0) return undefined;
   const startError = lastingError(node, 'startUnits', group.now);
   if (startError !== undefined) return failedStart(node, idle, startError);
-  const advice = isVacated(group, node)
-    ? say`${name} is drained, and is primary only until another node has copied its data. The programs then start there. If that fails and the work on ${name} is done, only its drain keeps them down. ${howToUndrain(group, name)}`
-    : { message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.` };
-  return { reason: Reason.UnitsNotRunning, ...advice };
+  if (isVacated(group, node)) return vacatedFinding(group, name);
+  return {
+    reason: Reason.UnitsNotRunning,
+    message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
+  };
 }
 
 type UnitFilter = (unit: string) => boolean;
@@ -262,3 +277,26 @@ export function addressAndPrograms(
   if (!group.spec.units.some(({ name }) => isAddressUnit(name))) return [undefined, group];
   return [filterGroupUnits(group, isAddressUnit), filterGroupUnits(group, (unit) => !isAddressUnit(unit))];
 }
+
+function misplacedFinding(
+  { whyIdle, now }: GroupFacts,
+  primary: NodeFacts,
+  nodes: readonly NodeFacts[],
+): Finding {
+  const stopError = nodes.map((node) => lastingError(node, 'stopUnits', now)).find(Boolean);
+  const stopping =
+    stopError === undefined ? 'They are being stopped.' : `Their stop keeps failing: ${stopError}`;
+  return worded({
+    reason: Reason.UnitsMisplaced,
+    fact: `Units run on ${nodes.map(({ name }) => name).join(', ')}, though ${primary.name} is the primary.`,
+    why: whyIdle === undefined ? stopping : `Nobody stops them: ${whyIdle}.`,
+  });
+}
+
+const vacatedFinding = (group: GroupFacts, name: string): Finding =>
+  worded({
+    reason: Reason.UnitsNotRunning,
+    fact: `The programs are down, because ${name} is drained.`,
+    why: 'It is primary only until another node has copied its data. The programs then start there.',
+    more: say`If that fails and the work on ${name} is done, only its drain keeps them down. ${howToUndrain(group, name)}`,
+  });

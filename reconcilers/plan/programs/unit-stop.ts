@@ -1,10 +1,12 @@
 /** Stops systemd units, and tracks how long a stop may still take. */
+
 import { forCount } from '../../../crd/plural.ts';
 import type { Effect, EffectOf } from '../../action.ts';
 import { runOn, say } from '../../facts/advice.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { type UnitView, unitsOn } from '../../facts/observation.ts';
 import { type Clocks, stampSecond } from '../../facts/time/wall-clock.ts';
+import { worded } from '../../facts/wording.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 
 export const isOrAre = (units: readonly unknown[]): string => forCount(units.length, 'is', 'are');
@@ -25,12 +27,16 @@ export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding |
   const time = stampSecond(wall, Math.max(...deadlines));
   // A timer has no processes of its own.
   const services = stopping.map((unit) => unit.job?.name ?? unit.name);
-  const kill =
-    node.spec?.local === undefined
-      ? say`systemd kills what still runs by ${time} at the latest (TimeoutStopSec). To do so now, run on ${name}: ${runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...services)}`
-      : `What still runs is killed by ${time} at the latest (TimeoutStopSec).`;
-  const advice = say`${active.join(', ')} ${isOrAre(active)} still stopping on ${name}. ${kill}`;
-  return { reason: Reason.UnitsStopping, subject: name, ...advice, retryInMs: 1_000 };
+  const isLocal = node.spec?.local !== undefined;
+  const kill = runOn(name, 'systemctl', 'kill', '-s', 'KILL', ...services);
+  return worded({
+    reason: Reason.UnitsStopping,
+    subject: name,
+    fact: `${active.join(', ')} ${isOrAre(active)} still stopping on ${name}.`,
+    why: `${isLocal ? 'What still runs is killed' : 'systemd kills what still runs'} by ${time} at the latest (TimeoutStopSec).`,
+    step: isLocal ? undefined : say`To do so now, run on ${name}: ${kill}`,
+    retryInMs: 1_000,
+  });
 }
 
 /** Plans to stop `units` on a node that is allowed to run them, so nothing has to wait for their exit. */

@@ -14,6 +14,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
 import { chartPodOf } from '../../facts/pods.ts';
 import { certificateSettings } from '../../facts/redis-command.ts';
+import { asSentence, type Wording, worded, wordingOf } from '../../facts/wording.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { backlogSize, bufferLimit, temporaryOn } from './earlier-settings.ts';
@@ -195,8 +196,8 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
   const finding = firstAmong(nodes, (node) => {
     const why = whyNotSet(node, spec.redis.config);
     if (why === undefined) return undefined;
-    const message = `Redis on ${node.name} refuses a setting of spec.redis.config: ${why}`;
-    return { reason: Reason.SettingRefused, message };
+    const fact = `Redis on ${node.name} refuses a setting of spec.redis.config.`;
+    return worded({ reason: Reason.SettingRefused, fact, ...why });
   });
   return finding ?? recordedRefusal(group);
 }
@@ -213,7 +214,10 @@ function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Findi
       memory.acceptedConfig === undefined &&
       Object.entries(spec.redis.config).some(([name, wanted]) => !isSame(data.config[name] ?? '', wanted)),
   );
-  return stillDiffers ? { reason: Reason.SettingRefused, message } : undefined;
+  const listed = status.findings?.find(({ reason }) => reason === Reason.SettingRefused);
+  return stillDiffers
+    ? worded({ reason: Reason.SettingRefused, ...wordingOf(listed ?? { fact: message }) })
+    : undefined;
 }
 
 /** Directives of a config file that CONFIG GET does not show. */
@@ -228,7 +232,7 @@ function startOnlyAdvice(node: NodeFacts, names: readonly string[]): string {
   return `Redis takes ${names.join(', ')} only at start. Move that from spec.redis.config to ${place}.`;
 }
 
-function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']): string | undefined {
+function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']): Wording | undefined {
   const { data: view, memory } = node;
   if (view === undefined) return undefined;
   const names = Object.keys(config);
@@ -236,19 +240,18 @@ function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']
   const rejected = names.filter((name) => refused?.settings[name] === config[name]);
   if (refused !== undefined && rejected.length > 0) {
     const startOnly = rejected.filter((name) => refused.startOnly?.includes(name));
-    const fix = `Fix ${startOnly.length === 0 ? 'that value' : 'any other value'}, or remove it. The controller tries again, less and less often.`;
-    return [
-      refused.message.replace(/\.?$/, '.'),
-      ...(startOnly.length === 0 ? [] : [startOnlyAdvice(node, startOnly)]),
-      ...(startOnly.length === rejected.length ? [] : [fix]),
-    ].join(' ');
+    const fix = `Fix ${startOnly.length === 0 ? 'that value' : 'any other value'}, or remove it.`;
+    const why = `It says: ${asSentence(refused.message)}`;
+    if (startOnly.length === rejected.length) return { why, step: startOnlyAdvice(node, startOnly) };
+    const step = startOnly.length === 0 ? fix : `${startOnlyAdvice(node, startOnly)} ${fix}`;
+    return { why, step, more: 'The controller tries again, less and less often.' };
   }
   // A server that shows no settings at all does not let the controller run CONFIG GET.
   const unknown = names.find((name) => view.config[name] === undefined);
   if (unknown === undefined || view.config[fenceSetting] === undefined) return undefined;
   return directives.includes(unknown)
-    ? startOnlyAdvice(node, [unknown])
-    : `it does not know ${unknown}. Fix that name, or remove it.`;
+    ? { step: startOnlyAdvice(node, [unknown]) }
+    : { why: `It does not know ${unknown}.`, step: 'Fix that name, or remove it.' };
 }
 
 /**

@@ -6,6 +6,7 @@
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { instantOf, stampSecond } from '../../facts/time/wall-clock.ts';
+import { worded } from '../../facts/wording.ts';
 import { withFields } from '../../fields.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { editOnRecord } from './costly-settings.ts';
@@ -76,11 +77,13 @@ export function leftOverSettings(group: GroupFacts): Finding[] {
           ? 'No earlier value is known.'
           : (presentCost(group, name, previous) ??
             `To restore the earlier value, ${specEdit(name, previous)}.`);
-      return {
+      return worded({
         reason: Reason.SettingLeftOver,
         subject: `${node.name}/${name}`,
-        message: `${name} has left spec.redis.config, but is still "${report.value}" on ${node.name}. To keep it, check that redis.conf has it; this report ends at ${report.until}. ${remedy}`,
-      };
+        fact: `${name} has left spec.redis.config, but is still "${report.value}" on ${node.name}.`,
+        step: `To keep it, check that redis.conf has it; this report ends at ${report.until}.`,
+        more: remedy,
+      });
     }),
   );
 }

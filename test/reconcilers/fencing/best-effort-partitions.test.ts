@@ -33,7 +33,7 @@ async function partitioned(): Promise<SimGroup> {
 
 test('no node is promoted while a silent third one may keep the old primary open', async () => {
   const group = await partitioned();
-  assert.match(group.condition('Ready')?.message ?? '', /c does not answer either.*confirm-off a/);
+  assert.match(group.condition('Ready')?.message ?? '', /confirm-off a\n.*c does not answer either/);
   await runLoop(group, 120);
   assert.deepEqual(writers(group), ['a']);
 });

@@ -4,6 +4,7 @@ import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { runOn, say } from '../../../reconcilers/facts/advice.ts';
 import { acceptDataOf, confirmOff, understudy } from '../../../reconcilers/facts/operator-command.ts';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { sortedFindings, toReportedFinding } from '../../../reconcilers/findings/reported.ts';
 import { headlineOf } from '../../../reconcilers/notices/headline.ts';
 import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
@@ -18,23 +19,31 @@ const headline = (findings: readonly ReportedFinding[], more: Status = {}) =>
   headlineOf({ currentPrimary: 'b', findings: sortedFindings(findings), ...more });
 
 const ofPrimary = { condition: 'PrimaryAvailable' };
-const hostDown = finding(Reason.PrimaryHostDown, say`b is gone, and no replica hears from it.`, {
-  ...ofPrimary,
-  subject: 'b',
-});
+const hostDown = finding(
+  Reason.PrimaryHostDown,
+  worded({ fact: 'b is gone.', why: 'No replica hears from it.' }),
+  {
+    ...ofPrimary,
+    subject: 'b',
+  },
+);
 const unfenced = finding(
   Reason.FencingMissing,
-  say`b may still run. Power it off, then run: ${confirmOff({}, 'b')}`,
+  worded({ fact: 'b may still run.', step: say`Power it off, then run: ${confirmOff({}, 'b')}` }),
   ofPrimary,
 );
-const paused = finding(Reason.Paused, say`It is paused. To resume it, run: ${understudy({}, 'resume')}`, {
-  condition: 'FailoverReady',
-});
-const standbyDown = finding(Reason.CandidateUnreachable, say`a is down. Start it.`, {
+const paused = finding(
+  Reason.Paused,
+  worded({ fact: 'It is paused.', step: say`To resume it, run: ${understudy({}, 'resume')}` }),
+  {
+    condition: 'FailoverReady',
+  },
+);
+const standbyDown = finding(Reason.CandidateUnreachable, worded({ fact: 'a is down.', step: 'Start it.' }), {
   condition: 'FailoverReady',
   subject: 'a',
 });
-const overlap = finding(Reason.ProgramsOverlapped, say`bot may have run on both. Check the logs.`, {
+const overlap = finding(Reason.ProgramsOverlapped, say`bot may have run on both.`, {
   until: '2026-01-01T00:00:00Z',
 });
 const noGate = finding(Reason.GateMissing, say`a has no gate.`, { condition: 'FailoverReady' });
@@ -58,27 +67,36 @@ test('notes and acknowledged warnings leave a group healthy, unless it is not re
 
 test('an outage gives its cause, and the step that lifts its obstacle', () => {
   assert.partialDeepStrictEqual(headline([hostDown, unfenced]), {
-    message: 'b is gone. b may still run. Power it off, then run: understudy confirm-off b',
+    message:
+      'Writes may be down. b is gone. b may still run. Power it off, then run: understudy confirm-off b',
     remedies: unfenced.remedies,
     short: 'PrimaryHostDown(b),FencingMissing',
   });
-  assert.match(headline([hostDown, unfenced, paused])?.message ?? '', /^b is gone\. .*understudy resume$/);
+  assert.match(
+    headline([hostDown, unfenced, paused])?.message ?? '',
+    /^Writes may be down\. b is gone\. .*understudy resume$/,
+  );
 });
 
 test('giving up data is not the next step while the message has a safer one', () => {
   const none = finding(Reason.NoEligibleCandidate, say`No node can take over from b.`, ofPrimary);
   const giveUp = say`To give those writes up, run: ${acceptDataOf({}, 'a')}`;
-  const stale = finding(Reason.CandidateStalenessUnknown, say`a may lack writes. Start b. ${giveUp}`, {
-    condition: 'FailoverReady',
-    subject: 'a',
-  });
+  const stale = finding(
+    Reason.CandidateStalenessUnknown,
+    worded({ fact: 'a may lack writes.', step: 'Start b.', more: giveUp }),
+    {
+      condition: 'FailoverReady',
+      subject: 'a',
+    },
+  );
   const { message, details } = headline([hostDown, none, stale]) ?? assert.fail();
-  assert.equal(message, 'b is gone. a may lack writes. Start b. More below.');
+  assert.equal(message, 'Writes may be down. b is gone. a may lack writes. Start b.');
   assert.equal(details[1]?.message, giveUp.message);
 });
 
 test('one of two answers is never shown alone', () => {
-  const advice = say`Both have data.\nTo keep a, run: ${acceptDataOf({}, 'a')}\nTo keep b, run: ${acceptDataOf({}, 'b')}`;
+  const [step, more] = ['a', 'b'].map((node) => say`To keep ${node}, run: ${acceptDataOf({}, node)}`);
+  const advice = worded({ fact: 'Both have data.', step, more });
   const { message } = headline([finding(Reason.SplitBrainUndecided, advice, ofPrimary)]) ?? assert.fail();
   assert.equal(message, 'Both have data. More below.');
 });
@@ -86,29 +104,48 @@ test('one of two answers is never shown alone', () => {
 const long = `It is so ${'very '.repeat(30)}long.`;
 
 test('an explanation is skipped to reach a safe command, but not to reach one that takes judgement', () => {
-  const advice = say`b fails. ${long} Fix that, then run: ${runOn('b', 'echo', 'One. Two.')}`;
+  const advice = worded({
+    fact: 'b fails.',
+    why: long,
+    step: say`Fix that, then run: ${runOn('b', 'echo', 'One. Two.')}`,
+  });
   const safe = headline([finding(Reason.PrimaryDiskFailing, advice, ofPrimary)]);
   assert.equal(safe?.message, "b fails. Fix that, then run: echo 'One. Two.'");
   assert.equal(safe?.details[0]?.message, long);
   assert.equal(
     headline([finding(Reason.PrimaryUnusable, advice, ofPrimary)])?.message,
-    'b fails. More below.',
+    'Writes may be down. b fails. More below.',
   );
 });
 
-test('a long fact loses only as many clauses as it must', () => {
-  const refused = finding(Reason.SettingRefused, say`b refuses a setting: maxmemory: ${long} Fix it.`);
-  assert.equal(headline([refused])?.message, 'b is primary. b refuses a setting: maxmemory. Fix it.');
+test('a fact that is too long gives way to its title, and stands whole below', () => {
+  const failed = finding(Reason.BackupFailed, worded({ fact: long, step: 'Fix it.' }));
+  assert.partialDeepStrictEqual(headline([failed]), {
+    message: 'b is primary. The last backup failed. Fix it.',
+    details: [{ message: long }],
+  });
 });
 
 test('a message that gives only the fact gets the first step of its reason', () => {
-  assert.equal(headline([hostDown])?.message, `${hostDown.message} Check power and network.`);
+  const bare = finding(Reason.PrimaryHostDown, say`b is gone.`, ofPrimary);
+  assert.equal(headline([bare])?.message, 'Writes may be down. b is gone. Check power and network.');
 });
 
-test('a long message without a command keeps its reason before the first step of its kind', () => {
-  const { message } =
-    headline([{ ...hostDown, message: `b is gone. Its fence says so. ${long}` }]) ?? assert.fail();
-  assert.equal(message, 'b is gone. Its fence says so. Check power and network.');
+test('a message of an earlier release has no parts, and is never cut', () => {
+  const stored = finding(Reason.BackupFailed, say`It failed. ${long} Run: ${understudy({}, 'backup')}`);
+  const { message, details } = headline([stored]) ?? assert.fail();
+  assert.equal(message, 'b is primary. The last backup failed. More below.');
+  assert.equal(details[0]?.message, stored.message);
+});
+
+test('an outage says that writes are down only if that is proved', () => {
+  const lead = (reason: Reason, ...others: ReportedFinding[]) =>
+    headline([finding(reason, say`b fails.`, ofPrimary), ...others])?.message.split('b fails.')[0];
+  const isolated = finding(Reason.PrimaryIsolated, say`It runs.`, ofPrimary);
+  assert.equal(lead(Reason.PrimaryProcessDead), 'Writes are down. ');
+  assert.equal(lead(Reason.PrimaryUnreachable), 'Writes may be down. ');
+  assert.equal(lead(Reason.PrimaryHung, isolated), 'Writes may be down. ');
+  assert.equal(lead(Reason.PrimaryIsolatedFromController), '');
 });
 
 test('a past event is not shown as what a switchover waits for', () => {
@@ -121,6 +158,8 @@ test('the headline is short for every reason, whatever its message, alone or as 
   const command = understudy({}, 'doctor');
   const messages = [
     say`It fails.`,
+    worded({ fact: long, why: long, step: long }),
+    worded({ fact: 'It fails.', why: say`See: ${command}`, step: say`Run: ${command}` }),
     say`${long}`,
     say`${long} ${long} Check ${long}`,
     say`It fails. Do this:\n${command}\nOr this: ${command}`,

@@ -26,7 +26,7 @@ const textOf = (action: Effect): string => {
 
 function plan(fence: Analysis['fence'], options: GroupOptions): Plan {
   const group = groupOf(options);
-  const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', message: '', fence };
+  const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', fence };
   const found = failover(group, nodeOf(group, 'ct100'), nodeOf(group, 'ct101'), analysis);
   assert.ok(!('reason' in found));
   return found;

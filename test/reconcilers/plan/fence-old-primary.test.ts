@@ -165,7 +165,7 @@ const cases: readonly (readonly [string, Analysis['fence'], GroupOptions, string
 for (const [what, fence, options, expected] of cases)
   test(`to fence ct100 when ${what}: ${expected}`, () => {
     const group = groupOf(options);
-    const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', message: '', fence };
+    const analysis: Analysis = { verdict: 'dead', reason: 'PrimaryHostDown', fence };
     const found = fenceOldPrimary(group, nodeOf(group, 'ct100'), analysis);
     const { actions, power, byRefusal, waitsFor } = found;
     const nothing = byRefusal ? 'nothing, but no replica may return to it' : 'nothing';

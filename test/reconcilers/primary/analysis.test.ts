@@ -273,9 +273,9 @@ test('every row of the table can be reached', () => {
           for (const diskFailing of [false, true])
             for (const ms of [0, 1e9])
               reached.add(
-                analyse({ port, host, links, ...restart, diskFailing, ...lasted(ms) }, policy).message,
+                analyse({ port, host, links, ...restart, diskFailing, ...lasted(ms) }, policy).says,
               );
-  assert.deepEqual(new Set(analysisTable.map((row) => row.message)), reached);
+  assert.deepEqual(new Set(analysisTable.map((row) => row.says)), reached);
 });
 
 test('an operator who asks for the standby does not wait for a primary that loads its data', () => {

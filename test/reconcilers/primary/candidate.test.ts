@@ -148,7 +148,7 @@ test('data of an unknown history is not said to be foreign, since it may be an o
   });
   assert.match(
     finding?.message ?? '',
-    /^Nothing shows that b has the writes of a: its data may be an older copy/,
+    /^Nothing shows that b has the writes of a\. Its data may be an older copy/,
   );
 });
 

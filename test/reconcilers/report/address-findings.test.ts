@@ -29,7 +29,7 @@ for (const [binds, says] of [
     ['127.0.0.1 10.0.0.1', '* ::*'],
     /on ct100 does not listen[\s\S]*run on ct100: .*bind '127.0.0.1 10.0.0.1 10.0.0.30 fd00::30'/,
   ],
-  [['127.0.0.1', '127.0.0.1'], /on ct100 and ct101 .*\n.*on ct100: .*\n.*on ct101: /],
+  [['127.0.0.1', '127.0.0.1'], /on ct100 and ct101 .*\n.*on ct100: .*\n.*redis.conf.*\n.*on ct101: /],
   [['10.0.0.30', '*'], /bind '10.0.0.30 fd00::30'/],
 ] as const)
   test(`Redis with bind ${binds.join(' and ')} ${says === undefined ? 'can be found' : 'is asked to listen'}`, () => {
@@ -58,7 +58,9 @@ test('a change of the address is told in the order in which clients miss least',
       ct101: { redis: replicaOf('ct100', { config: { bind: '*' } }), host: old },
     },
   });
-  const steps = (outdatedAddress({ group: facts })?.message ?? '').split('\n').slice(1);
+  const steps = (outdatedAddress({ group: facts })?.message ?? '')
+    .split('\n')
+    .filter((line) => line.includes(', run'));
   assert.deepEqual(
     steps.map((line) => /^To (let Redis on|tell) (\w+)/.exec(line)?.slice(1)),
     [

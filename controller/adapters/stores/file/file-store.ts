@@ -4,6 +4,7 @@ import { setTimeout as delay, setImmediate as turn } from 'node:timers/promises'
 import type { Status } from '../../../../crd/status.ts';
 import { type Outcome, refused } from '../../../../reconcilers/action.ts';
 import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
+import { worded } from '../../../../reconcilers/facts/wording.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { FindingSource } from '../../../ports/finding-source.ts';
 import type { StoredGroup, StorePort } from '../../../ports/store.ts';
@@ -287,8 +288,12 @@ const maxFindings = 10;
 
 /** A skipped file has no status or sinks of its own, so the groups beside it report it. */
 export const skippedFileFindings: FindingSource = ({ skippedFiles = [] }) =>
-  skippedFiles.slice(0, maxFindings).map(({ file, problem }) => ({
-    reason: Reason.FileSkipped,
-    subject: file,
-    ...say`A file is skipped, so a group in it has no failover: ${problem.split('\n', 1).join().slice(0, 500)}\nFix or remove it. To check it, run: ${runOn(theController, 'understudy', 'validate', file)}`,
-  }));
+  skippedFiles.slice(0, maxFindings).map(({ file, problem }) =>
+    worded({
+      reason: Reason.FileSkipped,
+      subject: file,
+      fact: 'A file is skipped, so a group in it has no failover.',
+      why: problem.split('\n', 1).join().slice(0, 500),
+      step: say`Fix or remove it. To check it, run: ${runOn(theController, 'understudy', 'validate', file)}`,
+    }),
+  );

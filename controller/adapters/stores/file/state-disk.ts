@@ -1,6 +1,7 @@
 import { statfsSync } from 'node:fs';
 import type { Status } from '../../../../crd/status.ts';
 import { runOn, say, theController } from '../../../../reconcilers/facts/advice.ts';
+import { worded } from '../../../../reconcilers/facts/wording.ts';
 import { type Found, toReportedFinding } from '../../../../reconcilers/findings/reported.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import { attempt } from '../../../ports/error-code.ts';
@@ -42,10 +43,13 @@ function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
     return lacksBytes || (disk.files > 0 && disk.ffree < margin * inodes);
   });
   if (level === undefined) return undefined;
-  const advice = say`The controller's disk is ${level.is} (${dir}). Once its small reserve is used up, status cannot be saved, and then there is no failover. Free space there. To see what is used, run: ${runOn(theController, 'df', '-h', '--output=target,avail,pcent,ipcent', dir)}`;
+  const fact = `The controller's disk is ${level.is} (${dir}).`;
+  const why = 'Once its small reserve is used up, status cannot be saved, and then there is no failover.';
+  const step = 'Free space there.';
+  const more = say`To see what is used, run: ${runOn(theController, 'df', '-h', '--output=target,avail,pcent,ipcent', dir)}`;
   const { reason, severity } = level;
   const affectedCondition = reason === Reason.ControllerDiskFull ? { condition: 'FailoverReady' } : {};
-  return { reason, severity, subject: 'controller', ...affectedCondition, ...advice };
+  return worded({ reason, severity, subject: 'controller', ...affectedCondition, fact, why, step, more });
 }
 
 export function stateDiskFindings(dir: string): FindingSource {

@@ -223,7 +223,7 @@ async function confirmedBackup(
 }
 
 function noController({ controllerAdvice: { absent, start } }: GroupAccess): CommandOutcome {
-  const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start}`;
+  const message = `${absent}. The next one finishes the restore or rolls it back; until then the programs may stay stopped. ${start.message}`;
   return timedOut(message, { message });
 }
 

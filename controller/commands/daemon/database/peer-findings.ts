@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto';
 import type { FailoverGroup, SecretSource } from '../../../../crd/failover-group.ts';
 import { secretSourcesIn } from '../../../../crd/spec/secret-source.ts';
 import { runOn, say } from '../../../../reconcilers/facts/advice.ts';
+import { worded } from '../../../../reconcilers/facts/wording.ts';
 import { type Finding, Reason } from '../../../../reconcilers/reasons.ts';
 import { findAgent, notInstalled } from '../../../adapters/hosts/agent/run-agent.ts';
 import { covers, type Peer } from '../../../adapters/leadership/succession.ts';
@@ -67,15 +68,31 @@ export class PeerFindings {
         : `If ${own.node} loses power, there is no failover, and a healthy primary stops its programs.`;
     const severity = own.node === undefined ? 'warning' : 'critical';
     if (impaired === undefined) {
-      const advice = say`No second controller reports to the database. ${risk} On ${subject}, check the log of the service: ${runOn(subject, 'journalctl', '-n', '20', '-u', 'understudy')}`;
-      return [{ reason: Reason.PeerControllerMissing, subject, severity, ...advice }];
+      return [
+        worded({
+          reason: Reason.PeerControllerMissing,
+          subject,
+          severity,
+          fact: 'No second controller reports to the database.',
+          why: risk,
+          step: say`On ${subject}, check the log of the service: ${runOn(subject, 'journalctl', '-n', '20', '-u', 'understudy')}`,
+        }),
+      ];
     }
     const why =
       impaired.problem ??
       secretMismatch(own, impaired) ??
       'It lacks access to Redis or SSH on a node. Compare /etc/understudy on both machines.';
-    const advice = say`The controller on ${subject} could not take over. ${risk} ${why} To give it the leader's secrets, run on ${own.node ?? subject}: ${runOn(own.node ?? subject, 'understudy', 'setup')}`;
-    return [{ reason: Reason.PeerControllerImpaired, subject, severity, ...advice }];
+    return [
+      worded({
+        reason: Reason.PeerControllerImpaired,
+        subject,
+        severity,
+        fact: `The controller on ${subject} could not take over.`,
+        why: `${risk} ${why}`,
+        step: say`To give it the leader's secrets, run on ${own.node ?? subject}: ${runOn(own.node ?? subject, 'understudy', 'setup')}`,
+      }),
+    ];
   }
 }
 
@@ -89,23 +106,39 @@ function fenceFindings({ peers, now }: Controllers): Finding[] {
   );
   if (peer === undefined) return [];
   const subject = peer.node ?? peer.identity;
-  const message = `The controller on ${subject} could not power a node off after a takeover. ${peer.fenceProblem}`;
-  return [{ reason: Reason.PeerControllerImpaired, subject, severity: 'warning', message }];
+  return [
+    worded({
+      reason: Reason.PeerControllerImpaired,
+      subject,
+      severity: 'warning',
+      fact: `The controller on ${subject} could not power a node off after a takeover.`,
+      why: peer.fenceProblem,
+    }),
+  ];
 }
 
 function storeFindings({ group: { spec } }: StoredGroup, { own, peers }: Controllers): Finding[] {
   const databaseNodes = [own, ...peers].flatMap(({ node, hasDatabase }) =>
     hasDatabase === true ? (node ?? []) : [],
   );
-  const findings: Finding[] = [...new Set(databaseNodes)].sort().map((subject) => ({
-    reason: Reason.DatabaseOnNode,
-    subject,
-    message: `The database runs on ${subject}. If that machine loses power, no controller can lead: there is no failover, and the other node stops its programs. Move the database to a third machine.`,
-  }));
+  const findings: Finding[] = [...new Set(databaseNodes)].sort().map((subject) =>
+    worded({
+      reason: Reason.DatabaseOnNode,
+      subject,
+      fact: `The database runs on ${subject}.`,
+      why: 'If that machine loses power, no controller can lead: there is no failover, and the other node stops its programs.',
+      step: 'Move the database to a third machine.',
+    }),
+  );
   const directory = spec.backup?.to.directory;
   if (directory === undefined) return findings;
-  const message = `Backups go to ${directory} on whichever machine leads, so each controller finds only some of them. Use spec.backup.to.ssh or s3. If the directory is a shared mount, add this reason to spec.acknowledge.`;
-  return [...findings, { reason: Reason.BackupsOnLeader, subject: 'spec.backup.to.directory', message }];
+  const fact = `Backups go to ${directory} on whichever machine leads, so each controller finds only some of them.`;
+  const step = 'Use spec.backup.to.ssh or s3.';
+  const more = 'If the directory is a shared mount, add this reason to spec.acknowledge.';
+  return [
+    ...findings,
+    worded({ reason: Reason.BackupsOnLeader, subject: 'spec.backup.to.directory', fact, step, more }),
+  ];
 }
 
 type SecretReport = Pick<Member, 'unreadable' | 'passwordTag' | 'fenceProblem'>;

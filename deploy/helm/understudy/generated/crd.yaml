@@ -4089,6 +4089,18 @@ spec:
                       message:
                         description: The fact, the reason, and what to do next
                         type: string
+                      fact:
+                        description: "The first part of the message: what is so. Absent if it has no other"
+                        type: string
+                      why:
+                        description: "Its second part: the reason, and what it costs"
+                        type: string
+                      step:
+                        description: "Its third part: the next step, with at most one command at its end"
+                        type: string
+                      more:
+                        description: "Its last part: details and alternatives"
+                        type: string
                       remedies:
                         description: The commands that the message names, in its order
                         type: array

@@ -3,6 +3,7 @@ import type PQueue from 'p-queue';
 import { servicesAnnotation } from '../../../../../crd/annotations.ts';
 import { joined } from '../../../../../reconcilers/facts/advice.ts';
 import type { Observation } from '../../../../../reconcilers/facts/observation.ts';
+import { worded } from '../../../../../reconcilers/facts/wording.ts';
 import { type Finding, Reason } from '../../../../../reconcilers/reasons.ts';
 import { offeredReplicas, type Routes } from '../../../../../reconcilers/routing/routes.ts';
 import type { Leadership } from '../../../leadership/leadership.ts';
@@ -216,8 +217,10 @@ const withoutFigures = (fault: Finding | undefined) =>
 function objectFault(id: string, event: Exclude<ObjectEvent, { kind: 'written' }>): Finding | undefined {
   if (event.kind === 'well') return undefined;
   if (event.kind === 'taken') {
-    const message = `There is a ${id} that does not belong to this group: it is left unchanged, so clients do not find this group through it. Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;
-    return { reason: Reason.ServiceNameTaken, message };
+    const fact = `There is a ${id} that does not belong to this group.`;
+    const why = 'It is left unchanged, so clients do not find this group through it.';
+    const step = `Delete or rename it, or set the annotation ${servicesAnnotation}: "off".`;
+    return worded({ reason: Reason.ServiceNameTaken, fact, why, step });
   }
   const message =
     event.kind === 'newer'

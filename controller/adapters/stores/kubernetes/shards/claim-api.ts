@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { commandLine } from '../../../../../reconcilers/facts/shell-word.ts';
 import { agreedWall } from '../../../../../reconcilers/facts/time/wall-clock.ts';
+import { worded } from '../../../../../reconcilers/facts/wording.ts';
 import { Reason } from '../../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
 import { type Leadership, writeMs } from '../../../leadership/leadership.ts';
@@ -90,7 +91,8 @@ const reportAttempts = 3;
  */
 async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const message = `No running shard selects this group, so there is no failover. Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
+  const fact = 'No running shard selects this group, so there is no failover.';
+  const step = `Check its labels: ${commandLine(['kubectl', '-n', namespace, 'get', 'failovergroup', name, '--show-labels'])}`;
   await retryOnConflict(reportAttempts, async () => {
     // The controller may list groups, but not get one.
     const { items } = await access.call<{ readonly items: readonly KubeObject[] }>({
@@ -103,11 +105,11 @@ async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): 
     const { claim, status, statusProblem, generation, lastValidSpec } = readGroupObject(object);
     // Writing back a status that was only partly understood would lose the rest.
     if (claim.holder !== released || statusProblem !== undefined) return;
-    const updated = unconnectedStatus(
-      status,
-      { reason: Reason.NoShard, message },
-      { generation, now: Date.now(), wall: agreedWall },
-    );
+    const updated = unconnectedStatus(status, worded({ reason: Reason.NoShard, fact, step }), {
+      generation,
+      now: Date.now(),
+      wall: agreedWall,
+    });
     const body = { ...object, status: toStored(updated, lastValidSpec, object) };
     await access.call({ method: 'PUT', path: `${groupPath(key)}/status`, body });
   });

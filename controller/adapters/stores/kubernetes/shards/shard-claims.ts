@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { agreedWall } from '../../../../../reconcilers/facts/time/wall-clock.ts';
+import { worded } from '../../../../../reconcilers/facts/wording.ts';
 import { Reason } from '../../../../../reconcilers/reasons.ts';
 import { unconnectedStatus } from '../../../../../reconcilers/report/unconnected.ts';
 import { type Leadership, Stopwatch, writeMs } from '../../../leadership/leadership.ts';
@@ -220,9 +221,14 @@ export class ShardClaims {
     const reason = Reason.ShardHandover;
     if (stored === undefined || stored.status.conditions?.some((one) => one.reason === reason)) return;
     const previous = holder === undefined ? 'The previous controller' : `The shard with the Lease ${holder}`;
-    const message = `${previous} has not released this group. There is no failover until its new shard takes over, after ${takeoverMs / 1000} s.`;
+    const fact = `${previous} has not released this group.`;
+    const why = `There is no failover until its new shard takes over, after ${takeoverMs / 1000} s.`;
     const at = { generation: stored.group.metadata.generation ?? 0, now: Date.now(), wall: agreedWall };
-    await store.writeStatus(key, unconnectedStatus(stored.status, { reason, message }, at), version);
+    await store.writeStatus(
+      key,
+      unconnectedStatus(stored.status, worded({ reason, fact, why }), at),
+      version,
+    );
   }
 
   #reportFault(cause: unknown): undefined {

@@ -1,0 +1,127 @@
+/** The wording of the findings with which candidate.ts rejects a node. */
+
+import { plural } from '../../crd/plural.ts';
+import { say } from '../facts/advice.ts';
+import { failedSave } from '../facts/causes/failed-save.ts';
+import { whyNoResync } from '../facts/causes/resync-wait.ts';
+import { howToUndrain } from '../facts/drained-nodes.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { settingCommand } from '../facts/redis-command.ts';
+import { otherAddresses } from '../facts/replication/node-addresses.ts';
+import { addressText } from '../facts/replication/replication-addresses.ts';
+import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
+import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
+import { worded } from '../facts/wording.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
+import type { Candidacy } from './candidacy.ts';
+import { howToReach, howToStart, standbyAdvice } from './remedy.ts';
+
+type Pair = Pick<Candidacy, 'group' | 'node' | 'from'>;
+
+export const drainedNode = ({ group, node: { name } }: Pair): Finding =>
+  worded({
+    reason: Reason.NodeDrained,
+    fact: `${name} is drained.`,
+    why: 'It may be switched off, so it does not take over.',
+    step: howToUndrain(group, name),
+  });
+
+export const sidelinedNode = ({ group, node, from }: Pair): Finding => ({
+  reason:
+    group.status.restores?.open === undefined ? Reason.CandidateHistoryUnknown : Reason.RestoreInProgress,
+  message: `Because of a restore, ${node.name} has other data than ${from.name}, and cannot take over.`,
+});
+
+export const unreachableNode = ({ group, node, from }: Pair): Finding =>
+  worded(
+    { reason: Reason.CandidateUnreachable, fact: `${node.name} ${redisProblem(node.redis)}.` },
+    from.primary === undefined ? howToStart(node) : (standbyAdvice(group, node) ?? howToReach(node, from)),
+  );
+
+export const stoppingNode = ({ name }: NodeFacts): Finding =>
+  worded({
+    reason: Reason.NodeStopping,
+    fact: `${name} is shutting down, or its Redis is about to stop.`,
+    why: 'It can take over when it is back.',
+  });
+
+export const unusableHost = ({ name, host }: NodeFacts): Finding => ({
+  reason: Reason.CandidateHostSilent,
+  message: `${hostProblem(name, host)}, so its units can neither be started nor checked.`,
+});
+
+export function priorityZero({ group, node }: Pair): Finding {
+  const command = settingCommand(group.spec, node, 'replica-priority', '100');
+  const fact = `${node.name} has replica-priority 0, so it never becomes primary.`;
+  return worded({
+    reason: Reason.CandidatePriorityZero,
+    fact,
+    step: say`To allow it, run on ${node.name}: ${command}`,
+  });
+}
+
+export const notReplica = ({ node, from }: Pair): Finding => ({
+  reason: Reason.CandidateNotReplica,
+  message: `${node.name} is not a replica of ${from.name}.`,
+});
+
+export const lacksLostData = ({ node, from }: Pair): Finding => ({
+  reason: Reason.CandidateHistoryUnknown,
+  message: `${node.name} has none of the data that ${from.name} lost.`,
+});
+
+export const stillSyncing = ({ name }: NodeFacts): Finding =>
+  worded({
+    reason: Reason.CandidateSyncing,
+    fact: `${name} is still copying the data from its primary.`,
+    why: 'It can take over when the copy is complete.',
+  });
+
+export const neverInSync = ({ node, from }: Pair): Finding => ({
+  reason: Reason.CandidateNeverInSync,
+  message: `${node.name} has not been in sync with ${from.name} yet.`,
+});
+
+/** Why a replica's link is down. */
+export function linkDown({ group, node, from }: Pair): Finding {
+  const reason = Reason.CandidateLinkDown;
+  if (from.primary?.diskFailing === true) {
+    const fact = `${node.name} is behind and disconnected.`;
+    const why = `${from.name} cannot save its data, and may refuse replicas (MISCONF).`;
+    const more = from.primary.isAofFailing ? undefined : 'To go on without snapshots, set spec.redis.config.stop-writes-on-bgsave-error to "no".';
+    return worded({ reason, fact, why, more }, failedSave(group.spec, from));
+  }
+  if (from.data !== undefined && isGuarded(node) && !admittedBy(from).includes(node.name))
+    return worded({
+      reason,
+      fact: `The resync guard keeps ${node.name} from connecting to ${from.name} until a controller has compared their data.`,
+      step: `${node.name} may have data that ${from.name} has lost: do not restart it or change its replication login.`,
+    });
+  return { reason, ...(whyNoResync(group, node, from) ?? connecting(group, node)) };
+}
+
+function connecting(group: GroupFacts, node: NodeFacts): Advice {
+  const tried = otherAddresses(group, node)?.map(addressText).join(' or ');
+  if (tried !== undefined)
+    return worded({
+      fact: `${node.name} is connecting to its primary at ${tried}, which it tries in turn.`,
+      step: 'If this lasts, give the nodes addresses in spec.nodes at which they reach each other.',
+    });
+  return worded({
+    fact: `${node.name} is connecting to its primary.`,
+    why: 'That takes a few seconds after a start.',
+    step: 'If it lasts, look at the log of its Redis.',
+    more: "masterauth or the address may be wrong, or it may be an older Redis than the primary's.",
+  });
+}
+
+export function tooSmall(node: NodeFacts, from: NodeFacts, limit: number): Finding {
+  const wanted = from.data?.maxMemoryBytes ?? 0;
+  const limits = `${plural(limit, 'byte')}; ${from.name} has ${wanted === 0 ? 'no limit' : wanted}`;
+  return worded({
+    reason: Reason.CandidateTooSmall,
+    fact: `${node.name}'s data takes more memory than its maxmemory allows (${limits}).`,
+    why: 'As the primary it would evict keys or refuse writes.',
+    step: `If its machine has the memory, set spec.redis.config.maxmemory to ${wanted}.`,
+  });
+}
