@@ -9,8 +9,8 @@ reasons:
     repaired: { see: "`UnitsNotRunning`" }
   container:
     severity: warning
-    meaning: A program's unit runs a container that can outlive it, so the program could run on two nodes. `setup` reports it too.
-    remedy: Tie the container to its unit with the option in the message, and remove its restart policy.
+    meaning: A program's container can outlive its unit and run on two nodes, or cannot wait at its gate. `setup` reports it too.
+    remedy: Follow [the recipe](../docker.md#programs-in-containers).
     repaired: { ground: reach }
   job-failed:
     severity: warning
