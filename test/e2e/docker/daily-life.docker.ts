@@ -124,12 +124,14 @@ test('a released trial goes through an upgrade and the daily life of the guide, 
   await t.test('a restore says how long writes stop, and that is brief with the added server', async () => {
     await writer.stop();
     await understudy('backup');
+    await settled();
     assert.match(await understudy('restore latest --yes'), /stop for as long as a whole backup takes/);
     await run(addServer);
     await settled();
     await run(backUp);
     assert.equal(globSync(join(clone, 'redis-backups/trial/*.rdb.gz')).length, 3);
     assert.match(await understudy('backups'), /loaded again/);
+    await settled();
     assert.match(await understudy('restore latest --yes'), /stop briefly/);
     await settled();
   });
@@ -148,7 +150,8 @@ test('a released trial goes through an upgrade and the daily life of the guide, 
   });
 
   await t.test('the report has no password', async () => {
-    await run(report);
+    // doctor exits with 3: it has seen the logins with the previous password.
+    await run(`set +e\n${report}`);
     const text = readFileSync(join(composeFolder, 'report.json'), 'utf8');
     assert.match(text, /redis-c/);
     assert.ok(!text.includes(password));
