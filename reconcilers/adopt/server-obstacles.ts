@@ -100,7 +100,7 @@ const noConfigFile: ServerCheck = (server) => {
   if (view?.hasConfigFile !== false) return undefined;
   const modules =
     view.modules.length === 0 ? '' : ` It has modules (${view.modules.join(', ')}). ${modulesInFileOnly}`;
-  const message = `Redis on ${server.name} has no config file, so it forgets its role when it restarts, and may then overwrite newer data. Start it from a file that it can write, with the same options and its data saved first. See docs/docker.md#your-own-containers.${modules}`;
+  const message = `Redis on ${server.name} has no config file, so it forgets its role when it restarts, and may then overwrite newer data. Start it from a file that it can write, with the same options and its data saved first. See docs/docker.md#give-a-container-a-config-file.${modules}`;
   return { reason: 'no-config-file', message };
 };
 

@@ -65,7 +65,7 @@ reasons:
   no-config-file:
     severity: warning
     meaning: A server that `adopt` got as a URL has no config file, so it forgets its role when it restarts.
-    remedy: Start it [from a file that it can write](../docker.md#your-own-containers).
+    remedy: Start it [from a file that it can write](../docker.md#give-a-container-a-config-file).
     repaired: { ground: reach }
   redis-without-unit:
     severity: warning
