@@ -70,7 +70,11 @@ export async function runWithFiles(options: RunOptions): Promise<void> {
       const location = store.fileOf(key);
       return location === undefined ? undefined : { location, controllerAdvice: fileAdvice(location) };
     }),
-    choiceOf: ({ location, group }) => ({ file: location, group: group.metadata.name }),
+    choiceOf: ({ location, group }) => ({
+      file: location,
+      group: group.metadata.name,
+      stateDir: dirs.current,
+    }),
     whyNotReady: () => (isReady ? undefined : 'the groups have not been read yet'),
   });
   const heartbeats = heartbeatsFrom(secrets);

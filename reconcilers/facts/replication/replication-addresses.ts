@@ -65,7 +65,9 @@ function hasSpecWorked(group: GroupFacts, node: NodeFacts, source: NodeFacts): b
     : isSameAddress(working, source.spec?.redis);
 }
 
-/** Whether the controller reaches it at a loopback address that is not its own: a published port or a tunnel. */
+/**
+ * Whether the controller reaches it at a loopback address that is not its own: a published port or a tunnel.
+ */
 const isForwarded = ({ data, spec }: NodeFacts): boolean =>
   isLocal(data?.ip ?? spec?.redis.host ?? '') && !isLocal(data?.ownAddress?.host ?? '::1');
 

@@ -40,7 +40,7 @@ export function activate(
   coversPrograms: boolean,
 ): Promise<CommandOutcome | undefined> {
   const { group } = found;
-  const choice = { ...choiceOf(found), stateDir: session.flags.stateDir };
+  const choice = choiceOf(found);
   return usingGroup(choice, async (access) => {
     await retryLogins(access);
     await settle();

@@ -98,7 +98,7 @@ export async function newGroup(
   const hasLease = !(hasOneController && (await runsOnOneOfTwoNodes(hosts)));
   if (!hasLease) terminal.out(`${noLeaseMessage}\n`);
   const text = groupDraft(name, hosts, groupSchemaUrl(), { hasLease, timings: timings.lines, tls: flags });
-  const drafted = await finishDraft(name, text, options, await serviceGroups(flags));
+  const drafted = await finishDraft(name, text, options, flags);
   return { ...drafted, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
 }
 
@@ -134,8 +134,9 @@ async function finishDraft(
   name: string,
   text: string,
   options: SurveyOptions,
-  others: readonly ServiceGroup[],
+  flags: SetupFlags,
 ): Promise<DraftedGroup> {
+  const others = await serviceGroups(flags);
   const file = `${serviceFolder}/${name}.yaml`;
   if (existsSync(file) || others.some(({ group }) => group.metadata.name === name))
     throw new UnderstudyError(
@@ -151,7 +152,7 @@ async function finishDraft(
     .replaceAll('/run/credentials/understudy.service', secretsFolder)
     .replace('/redis-password', needsOwnPasswordFile ? `/${name}-redis-password` : '$&');
   const parsed = parseFailoverGroup(draft, file);
-  if (parsed.ok) return { file, group: parsed.group, draft };
+  if (parsed.ok) return { file, group: parsed.group, draft, stateDir: flags.stateDir };
   throw new UnderstudyError(
     'GroupInvalid',
     ['These hosts do not form a valid group:', ...parsed.problems.map(formatProblem)].join('\n'),

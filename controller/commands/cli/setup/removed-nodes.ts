@@ -89,9 +89,9 @@ export async function nodeRemovals(
   members: readonly NodeState[],
   record: SetupRecord = emptyRecord,
 ): Promise<NodeRemovals> {
-  const [{ group }, { forget = [], stateDir }] = [found, session.flags];
+  const [{ group }, { forget = [] }] = [found, session.flags];
   const all = await removedFrom(group, record);
-  const choice = { ...choiceOf(found), stateDir };
+  const choice = choiceOf(found);
   const needed = all.length === 0 ? [] : await usingGroup(choice, (access) => stillInGroup(access, all));
   const member = members.find(({ name }) => forget.includes(name) && !all.some((node) => node.name === name));
   if (member !== undefined)

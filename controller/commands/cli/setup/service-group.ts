@@ -25,10 +25,14 @@ export interface ServiceGroup {
   readonly group: FailoverGroup;
   /** The file with the connection string, if the group is in a database. */
   readonly database?: string | undefined;
+  /** From --state-dir. */
+  readonly stateDir: string | undefined;
 }
 
-export const choiceOf = ({ file, group, database }: ServiceGroup): GroupChoice =>
-  database === undefined ? { file } : { file, databaseFrom: database, group: group.metadata.name };
+export const choiceOf = ({ file, group, database, stateDir }: ServiceGroup): GroupChoice =>
+  database === undefined
+    ? { file, stateDir }
+    : { file, stateDir, databaseFrom: database, group: group.metadata.name };
 
 /** The database that --database-from names, or that this machine's service uses. */
 export const serviceDatabase = ({ databaseFrom }: ChangeFlags): string | undefined =>
@@ -52,10 +56,11 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
   const files = existsSync(serviceFolder) ? (await listFiles({ file: serviceFolder })).documents : [];
   const rows =
     database === undefined ? [] : (await listDocuments({ file: '', databaseFrom: database })).documents;
-  const inFiles = files.map((one) => ({ file: one.location, group: valid(one) }));
+  const { stateDir } = flags;
+  const inFiles = files.map((one) => ({ file: one.location, group: valid(one), stateDir }));
   const stored = rows
     .map(valid)
-    .map((group) => ({ file: `${serviceFolder}/${group.metadata.name}.yaml`, group, database }));
+    .map((group) => ({ file: `${serviceFolder}/${group.metadata.name}.yaml`, group, database, stateDir }));
   // After an interrupted move a group is in both stores. The source of the move wins.
   const all = flags.fileMode === true ? [...stored, ...inFiles] : [...inFiles, ...stored];
   return all.filter(
@@ -65,7 +70,7 @@ export async function serviceGroups(flags: SetupFlags): Promise<ServiceGroup[]> 
 
 /** The group that --file and --group select. */
 export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
-  const { file = serviceFolder, group } = flags;
+  const { file = serviceFolder, group, stateDir } = flags;
   if (flags.file === undefined && serviceDatabase(flags) !== undefined) {
     const all = await serviceGroups(flags);
     const [only, second] = all.filter(
@@ -75,7 +80,8 @@ export async function chosenGroup(flags: SetupFlags): Promise<ServiceGroup> {
     const names = all.map((one) => one.group.metadata.name).join(', ');
     throw new UnderstudyError('GroupInvalid', `Choose one of the groups with --group: ${names}.`);
   }
-  const found = await usingGroup({ file, group }, async (access) => ({
+  const found = await usingGroup({ file, group, stateDir }, async (access) => ({
+    stateDir,
     file: access.location,
     group: access.group,
   }));

@@ -119,7 +119,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
     ...(await droppedProgramChanges(found.group, nodes, previous)),
     ...recordChanges,
     ...store.draft,
-    ...(await primaryLast(found, installations, flags)),
+    ...(await primaryLast(found, installations)),
     ...git.configure,
     ...(await store.services({
       hasNewSecrets: secrets.length + store.fetch.length > 0,
@@ -152,12 +152,8 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
 /**
  * Sorts the primary's changes last, since a new program or virtual IP starts as soon as the primary knows it.
  */
-async function primaryLast(
-  found: DraftedGroup,
-  changes: readonly Change[],
-  { stateDir }: SetupFlags,
-): Promise<Change[]> {
-  const primary = found.draft === undefined && (await primaryOrBlocker({ ...choiceOf(found), stateDir }));
+async function primaryLast(found: DraftedGroup, changes: readonly Change[]): Promise<Change[]> {
+  const primary = found.draft === undefined && (await primaryOrBlocker(choiceOf(found)));
   return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
 }
 

@@ -73,7 +73,10 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
   const { name } = group.metadata;
   return usingSession(terminal, flags, async (session) => {
     const sshGroup = withSshOnly(group);
-    const nodes = await inspectNodes(sshGroup, await logInToNodes(session, { file, group: sshGroup }, []));
+    const nodes = await inspectNodes(
+      sshGroup,
+      await logInToNodes(session, { ...leaving, group: sshGroup }, []),
+    );
     const advice: string[] = [];
     const settings: SetupRecord['settings'] = {};
     const removal = { ...leaving, record: emptyRecord, resets: async () => settings };

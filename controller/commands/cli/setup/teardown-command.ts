@@ -51,7 +51,6 @@ import {
 import { isStandalone, standaloneTeardown } from './standalone-teardown.ts';
 
 interface Teardown extends ServiceGroup {
-  readonly stateDir: string | undefined;
   readonly record: SetupRecord;
   readonly primary: string;
   readonly others: readonly ServiceGroup[];
@@ -121,9 +120,9 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
  * the group.
  */
 async function leaveGit(removal: Teardown, { own, nodes }: Machines): Promise<Change[]> {
-  const { database, others, stateDir } = removal;
+  const { database, others } = removal;
   if (others.length === 0) return sourceRemoval(database === undefined ? [own] : nodes);
-  if (unfinishedTeardown() === undefined) await checkGoneFromGit({ ...choiceOf(removal), stateDir });
+  if (unfinishedTeardown() === undefined) await checkGoneFromGit(choiceOf(removal));
   return [];
 }
 
@@ -144,7 +143,6 @@ async function leaveDatabase(removal: Teardown, machines: Machines): Promise<Cha
 
 async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'> | undefined> {
   const flags = { ...given, fileMode: true };
-  const { stateDir } = flags;
   const all = await serviceGroups(flags);
   const removingFile = unfinishedTeardown();
   if (removingFile === undefined && all.length === 0 && flags.file === undefined) return undefined;
@@ -153,9 +151,9 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
   const record = (await readRecord(found.group.metadata.name)) ?? emptyRecord;
   const primary =
     removingFile === undefined
-      ? await checkSettled({ ...choiceOf(found), stateDir })
+      ? await checkSettled(choiceOf(found))
       : (record.lastPrimary ?? found.group.spec.primary);
-  return { ...found, file, stateDir, primary, others: all.filter((one) => one.file !== file) };
+  return { ...found, file, primary, others: all.filter((one) => one.file !== file) };
 }
 
 /**

@@ -33,7 +33,7 @@ test('setup lists the soft-reboot unit and the sysctl file, and teardown only wh
 const renamed = (isInstalled: boolean): NodeState => ({ ...node, isInstalled, otherGroups: ['old'] });
 
 test('setup plans nothing for a Redis unit that has another group, and names the teardown that helps', () => {
-  const found = { file: '', group };
+  const found = { file: '', group, stateDir: undefined };
   assert.throws(() => nodeChanges(found, renamed(false), true), /name to old: .* teardown --group old$/);
   assert.throws(() => nodeChanges(found, renamed(true), true), /Remove both .* teardown --group bots$/);
 });

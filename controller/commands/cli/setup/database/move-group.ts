@@ -135,7 +135,6 @@ export const retireController = (node: Machine, credentials: readonly string[]):
 
 interface LeavingGroup extends ServiceGroup {
   readonly database: string;
-  readonly stateDir: string | undefined;
   /** True if the database has other groups, so the nodes' services are started again. */
   readonly hasOthers: boolean;
 }

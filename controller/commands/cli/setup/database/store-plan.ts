@@ -74,8 +74,8 @@ function draftChange(
   return [{ on: thisMachine, summary, details, apply: () => apply(draft) }];
 }
 
-function filePlan({ found, machines, others, flags, reconfigured }: Context): Plan {
-  const { file, group, database } = found;
+function filePlan({ found, machines, others, reconfigured }: Context): Plan {
+  const { file, group, database, stateDir } = found;
   if (others.some((other) => other.database !== undefined))
     throw new UnderstudyError(
       'NotSupported',
@@ -84,10 +84,10 @@ function filePlan({ found, machines, others, flags, reconfigured }: Context): Pl
   return {
     draft: draftChange(found, `Write ${file}`, (draft) => putFile(file, draft, 0o644)),
     during: found,
-    after: { file, group },
+    after: { file, group, stateDir },
     services: async ({ hasNewSecrets }) => {
       const leftover = usesDatabase() ? [forgetDatabaseHere(machines.own)] : [];
-      const leaving = database && { ...found, database, stateDir: flags.stateDir, hasOthers: false };
+      const leaving = database && { ...found, database, hasOthers: false };
       const move = leaving ? await moveOut(leaving, machines) : leftover;
       return [...move, ...(await serviceChanges(hasNewSecrets || move.length + reconfigured.length > 0))];
     },
@@ -99,7 +99,7 @@ async function databasePlan(
   { found, machines, others, flags, reconfigured }: Context,
   database: string,
 ): Promise<Plan> {
-  const { file, group } = found;
+  const { file, group, stateDir } = found;
   const { own, nodes } = machines;
   const isMoving = found.database === undefined && found.draft === undefined;
   if (isMoving && usesDatabase())
@@ -108,7 +108,7 @@ async function databasePlan(
       `This machine uses a database, so it ignores ${file}. Delete that file after you have run: ${operatorCommand({}, 'apply', '--file', file)}`,
     );
   if (found.database === undefined) await checkMoveIn(found, database, others);
-  const after = { file, group, database };
+  const after = { file, group, database, stateDir };
   const during = isMoving ? found : after;
   const services = await nodeServiceChanges(nodes, database, isMoving ? own : undefined, reconfigured);
   return {

@@ -83,13 +83,13 @@ export async function commitEffects(
 }
 
 async function consequences(
-  { temporaryFolder, flags }: Session,
+  { temporaryFolder }: Session,
   live: ServiceGroup,
   { text, group }: CommittedGroup,
 ): Promise<Pick<Listed, 'details' | 'isDisruptive'>> {
   const file = join(temporaryFolder, 'committed.yaml');
   await writeFile(file, editedSpec(text, group.spec, keptEdits(live.group, group)));
-  const previews = await previewGroups(file, { ...choiceOf(live), stateDir: flags.stateDir });
+  const previews = await previewGroups(file, choiceOf(live));
   const fields = previews
     .flatMap((one) => one.fields.map(({ field }) => field))
     .filter((field) => field.startsWith('spec.'));
