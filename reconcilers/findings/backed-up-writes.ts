@@ -2,12 +2,14 @@
  * Reports backups that may contain writes which a change of primary has lost, so that an operator can restore
  * them.
  */
+
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { optionsOf } from '../facts/shell-word.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { isShortOf, type Position } from '../lineage/compare.ts';
 import { Reason } from '../reasons.ts';
 import { failedRestore } from '../restore/undo.ts';
@@ -52,7 +54,12 @@ export function backedUpWrites(group: GroupFacts): Found[] {
     if (id === undefined || loss === undefined) return [];
     const until = instantOf(wall, loss.completionTime) + listedMs;
     if (until <= now) return [];
-    const advice = say`The backup ${id} may have writes that the primary has lost. To list the keys that differ, run: ${understudy(group, 'diff', id, ...optionsOf({ to: directory }))}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN', ...optionsOf({ to: directory }))}`;
+    const options = optionsOf({ to: directory });
+    const advice = worded({
+      fact: `The backup ${id} may have writes that the primary has lost.`,
+      step: say`To list the keys that differ, run: ${understudy(group, 'diff', id, ...options)}`,
+      more: say`To copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN', ...options)}`,
+    });
     return [
       {
         reason,

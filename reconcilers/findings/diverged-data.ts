@@ -2,10 +2,11 @@
  * Reports what became of data that a node had and the primary lacks: it was preserved in a snapshot, or
  * discarded.
  */
+
 import { plural } from '../../crd/plural.ts';
 import type { PreservedSnapshot } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
-import { joined, say } from '../facts/advice.ts';
+import { say } from '../facts/advice.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from '../facts/group-facts.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { copyHolding, isDamagedFiles, keptId, placeOf } from '../facts/replication/kept-copies.ts';
@@ -20,6 +21,7 @@ import {
   isPending,
 } from '../facts/replication/snapshot-comparisons.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { mayLoseData } from '../lineage/resync-risk.ts';
 import { discardsData } from '../plan/preserve.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
@@ -55,44 +57,57 @@ const firstOfEachNode = (copies: readonly PreservedSnapshot[]): PreservedSnapsho
 
 function damagedFiles(group: GroupFacts, files: PreservedSnapshot): Finding {
   const { node, path } = files;
-  return {
+  return worded({
     reason: Reason.DataPreserved,
     severity: 'warning',
     subject: `${node}/damaged`,
-    ...say`${node} had damaged data files, and started with the part that Redis could read. Writes that no other node had may be missing. The rest stays in ${path} on ${node} until you dismiss it. To delete it, run: ${understudy(group, 'dismiss', keptId(files))}`,
-  };
+    fact: `${node} had damaged data files, and started with the part that Redis could read.`,
+    why: 'Writes that no other node had may be missing.',
+    more: say`The rest stays in ${path} on ${node} until you dismiss it. To delete it, run: ${understudy(group, 'dismiss', keptId(files))}`,
+  });
 }
 
 function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
   const { node, path, comparison, onController } = snapshot;
   const id = keptId(snapshot);
   const comparisonNote = comparison === undefined ? '' : ` ${comparisonText(comparison)}`;
-  const whereText = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${comparisonNote}`;
+  const place = `The preserved snapshot ${path} stays ${onController === true ? `on ${placeOf(snapshot)}` : 'there'} until you dismiss it.${comparisonNote}`;
   const dismiss = understudy(group, 'dismiss', id);
-  if (hasNothingToRestore(snapshot))
-    return say`The newest snapshot of ${node} has nothing to restore, so you need not do anything. ${whereText} If you want its disk space back, run: ${dismiss}`;
-  const diff = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
+  if (hasNothingToRestore(snapshot)) {
+    const fact = `The newest snapshot of ${node} has nothing to restore.`;
+    return worded({ fact, why: place, more: say`If you want its disk space back, run: ${dismiss}` });
+  }
+  const step = say`To list the keys that differ, run: ${understudy(group, 'diff', id)}`;
   if (comparison?.result === 'KeysDiffer' && comparison.missingKeys === 0 && !isLargerDataSet(snapshot)) {
     const fact = `${node} had other values than the primary, which may be older or newer.`;
-    return say`${fact} ${whereText} ${diff}\nTo delete the snapshot, run: ${dismiss}`;
+    return worded({ fact, step, more: say`${place} To delete the snapshot, run: ${dismiss}` });
   }
   const fact = holdsLostWrites(snapshot)
     ? `${node} had data that the primary may lack.`
     : `The data of ${node} was preserved as a precaution: no write is known to be lost.`;
   if (!isLargerDataSet(snapshot))
-    return say`${fact} ${whereText} ${diff}\nTo copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}\nAfter that, or to give those keys up, run: ${dismiss}`;
+    return worded({
+      fact,
+      step,
+      more: paragraph(
+        place,
+        say`To copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN')}`,
+        say`After that, or to give those keys up, run: ${dismiss}`,
+      ),
+    });
   const [own, present] = [plural(comparison?.keys ?? 0, 'key'), String(comparison?.primaryKeys)];
   const restore =
     group.spec.backup === undefined
       ? understudy(group, 'restore', id, '--to', 'DIRECTORY')
       : understudy(group, 'restore', id);
   const lines = [
-    say`There are two data sets: ${node} had ${own}, and the primary ${present} when they were compared. ${whereText} ${diff}`,
+    place,
     say`To keep both, with the primary's value where both have a key, run: ${understudy(group, 'restore', id, '--keys', '*')}`,
     say`To back up the primary's data and replace it with the ${own}, run: ${restore}`,
     say`After either restore, or to give up the ${own}, run: ${dismiss}`,
   ];
-  return joined(lines, '\n');
+  const sets = `There are two data sets: ${node} had ${own}, and the primary ${present} when they were compared.`;
+  return worded({ fact: sets, step, more: paragraph(...lines) });
 }
 
 const listedMs = 3_600_000;
@@ -109,12 +124,15 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
   if (!discardsData(group) || source === undefined) return earlier;
   const newFindings = nodes
     .filter((node) => isOverwritten(group, node, source, plan.actions))
-    .map(({ name, data }) => ({
-      reason,
-      subject: name,
-      until: stampSecond(wall, now + listedMs),
-      message: `${name} may have had writes that ${source.name} lacks. Its data (keys: ${data?.keys}) was overwritten at ${stampSecond(wall, now)}, because spec.divergedData.policy is Discard.`,
-    }));
+    .map(({ name, data }) =>
+      worded({
+        reason,
+        subject: name,
+        until: stampSecond(wall, now + listedMs),
+        fact: `${name} may have had writes that ${source.name} lacks.`,
+        why: `Its data (keys: ${data?.keys}) was overwritten at ${stampSecond(wall, now)}, because spec.divergedData.policy is Discard.`,
+      }),
+    );
   return [...newFindings, ...earlier];
 }
 

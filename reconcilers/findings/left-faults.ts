@@ -1,9 +1,11 @@
 /** Reports a standby that the primary had to leave, unless another finding shows its fault. */
+
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
+import { worded } from '../facts/wording.ts';
 import { lacksMemory, mayLackDisk } from '../primary/left-faults.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
@@ -11,19 +13,25 @@ function programFault(group: GroupFacts, node: NodeFacts, unit: string): Advice 
   const hasCheck = group.spec.units.some(({ name, check }) => name === unit && check !== undefined);
   const proof = hasCheck ? understudy(group, 'rehearse') : understudy(group, 'switchover', node.name);
   const fact = `${unit} did not work on ${node.name}, and nothing shows that this is fixed.`;
-  return say`${fact} ${unitLog(node, unit)}\nTo show that it is fixed, run: ${proof}`;
+  return worded({ fact, step: unitLog(node, unit), more: say`To show that it is fixed, run: ${proof}` });
 }
 
 function writeFault(group: GroupFacts, node: NodeFacts): Advice | undefined {
   const { name, data, host } = node;
   if (data === undefined || data.diskFailing) return undefined;
-  const fact = `${name} refused writes as the primary`;
+  const past = `${name} refused writes as the primary`;
   if (lacksMemory(group, node))
-    return say`${fact}, and its data is still near its maxmemory. Raise spec.redis.config.maxmemory.`;
+    return worded({
+      fact: `${past}, and its data is still near its maxmemory.`,
+      step: 'Raise spec.redis.config.maxmemory.',
+    });
   if (!mayLackDisk(node)) return undefined;
   return host.state === 'answers'
-    ? say`${fact}, and its disk is still nearly full. Free space there.`
-    : say`${fact}, and its free disk space is unknown. Check the controller's SSH access to it.`;
+    ? worded({ fact: `${past}, and its disk is still nearly full.`, step: 'Free space there.' })
+    : worded({
+        fact: `${past}, and its free disk space is unknown.`,
+        step: "Check the controller's SSH access to it.",
+      });
 }
 
 export const unprovenStandby = (group: GroupFacts, node: NodeFacts): Finding[] =>

@@ -2,6 +2,7 @@
  * Detects manual changes (a unit started or stopped, REPLICAOF NO ONE, CONFIG SET), and reports those that
  * are undone.
  */
+
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -15,6 +16,7 @@ import { isHeld } from '../facts/programs/held-units.ts';
 import { runAfter } from '../facts/programs/unit-run.ts';
 import { activeRestore } from '../facts/replication/restoring.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
+import { worded } from '../facts/wording.ts';
 import { temporaryValues } from '../plan/settings/earlier-settings.ts';
 import { type Advice, Reason } from '../reasons.ts';
 import { earlierFindings } from './current.ts';
@@ -81,21 +83,37 @@ function adviceIfUndone(
   const at = stampSecond(group.wall, group.now);
   const switchover = understudy(group, 'switchover', node);
   if (kind === 'stop' && nodeActions.some((one) => one.kind === 'startUnits' && one.units.includes(name)))
-    return say`${name} was stopped manually on ${node}, or exited cleanly, at ${at}. The controller restarts a stopped program. To keep it stopped, run: ${understudy(group, 'hold', name)}`;
+    return worded({
+      fact: `${name} was stopped manually on ${node}, or exited cleanly, at ${at}.`,
+      why: 'The controller restarts a stopped program.',
+      step: say`To keep it stopped, run: ${understudy(group, 'hold', name)}`,
+    });
   if (kind === 'start' && nodeActions.some((one) => one.kind === 'stopUnits' && one.units.includes(name)))
-    return say`${name} was started on the standby ${node} at ${at}. The controller stops programs on a standby. To move the programs there, run: ${switchover}`;
+    return worded({
+      fact: `${name} was started on the standby ${node} at ${at}.`,
+      why: 'The controller stops programs on a standby.',
+      step: say`To move the programs there, run: ${switchover}`,
+    });
   // A transient setting is ignored: the watchdog also changes it, so a difference proves no manual change.
   const resetsSetting = (one: Effect) =>
     one.kind === 'applyConfig' && !one.isTransient && name in one.settings;
   if (kind === 'set' && nodeActions.some(resetsSetting)) {
-    const fact = `${name} was changed manually on ${node} at ${at}. The controller resets this setting.`;
-    return Object.hasOwn(group.spec.redis.config, name)
-      ? say`${fact} To change it, edit spec.redis.config.${name}.`
-      : say`${fact} Failover depends on this setting. To change it temporarily, first run: ${understudy(group, 'pause')}`;
+    const [fact, why] = [
+      `${name} was changed manually on ${node} at ${at}.`,
+      'The controller resets this setting.',
+    ];
+    const step = Object.hasOwn(group.spec.redis.config, name)
+      ? `To change it, edit spec.redis.config.${name}.`
+      : say`Failover depends on this setting. To change it temporarily, first run: ${understudy(group, 'pause')}`;
+    return worded({ fact, why, step });
   }
   const primary = recordedPrimary(group);
   if (kind === 'promote' && primary.primary !== undefined)
-    return say`${node} was promoted manually at ${at} while ${primary.name} was primary. The controller reverts that to prevent split brain. To move the primary, run: ${switchover}`;
+    return worded({
+      fact: `${node} was promoted manually at ${at} while ${primary.name} was primary.`,
+      why: 'The controller reverts that to prevent split brain.',
+      step: say`To move the primary, run: ${switchover}`,
+    });
   return undefined;
 }
 

@@ -1,5 +1,5 @@
 import { sharedName } from '../facts/causes/shared-name.ts';
-import type { GroupFacts } from '../facts/group-facts.ts';
+import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
 import { addressText, isSameAddress } from '../facts/replication/replication-addresses.ts';
 import { worded } from '../facts/wording.ts';
@@ -20,13 +20,7 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
   const findings: Finding[] = [];
   for (const { name, spec, redis } of nodes)
     if (redis.state === 'silent' && redis.isForeign === true)
-      findings.push({
-        reason: Reason.ForeignServer,
-        subject: name,
-        message: haveMoved
-          ? `${name} carries a mark that was made for another address, so the controller leaves it alone for now.`
-          : `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}. The controller leaves that server alone, and keeps looking for ${name}. If this lasts, check spec.nodes, DNS and DHCP. For a cloned machine, see docs/troubleshooting.md.`,
-      });
+      findings.push(foreignServer({ name, spec }, haveMoved));
   findings.push(...nodes.flatMap((node) => sharedName(node) ?? []));
   for (const { replica, primary, inSpec, hasSpecFailed } of status.internal?.replicationAddresses ?? []) {
     const view = nodes.find(({ name, follows }) => name === replica && follows === primary)?.replica;
@@ -65,5 +59,21 @@ export function unreachableDns({ nodes }: GroupFacts): Finding | undefined {
     fact: "DNS does not answer for the nodes' names, so the controller uses their last known addresses.",
     why: 'It cannot find a node that gets a new one.',
     step: "Check the controller's name servers.",
+  });
+}
+
+function foreignServer({ name, spec }: Pick<NodeFacts, 'name' | 'spec'>, haveMoved: boolean): Finding {
+  const about = { reason: Reason.ForeignServer, subject: name };
+  if (haveMoved)
+    return {
+      ...about,
+      message: `${name} carries a mark that was made for another address, so the controller leaves it alone for now.`,
+    };
+  return worded({
+    ...about,
+    fact: `The address of ${name}, ${spec?.redis.host}:${spec?.redis.port}, leads to a Redis that is not this group's ${name}.`,
+    why: `The controller leaves that server alone, and keeps looking for ${name}.`,
+    step: 'If this lasts, check spec.nodes, DNS and DHCP.',
+    more: 'For a cloned machine, see docs/troubleshooting.md.',
   });
 }

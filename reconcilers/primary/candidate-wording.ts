@@ -6,7 +6,7 @@ import { failedSave } from '../facts/causes/failed-save.ts';
 import { whyNoResync } from '../facts/causes/resync-wait.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
-import { settingCommand } from '../facts/redis-command.ts';
+import { keepInConfig, redisCommand } from '../facts/redis-command.ts';
 import { otherAddresses } from '../facts/replication/node-addresses.ts';
 import { addressText } from '../facts/replication/replication-addresses.ts';
 import { admittedBy, isGuarded } from '../facts/replication/resync-guard.ts';
@@ -51,12 +51,11 @@ export const unusableHost = ({ name, host }: NodeFacts): Finding => ({
 });
 
 export function priorityZero({ group, node }: Pair): Finding {
-  const command = settingCommand(group.spec, node, 'replica-priority', '100');
-  const fact = `${node.name} has replica-priority 0, so it never becomes primary.`;
   return worded({
     reason: Reason.CandidatePriorityZero,
-    fact,
-    step: say`To allow it, run on ${node.name}: ${command}`,
+    fact: `${node.name} has replica-priority 0, so it never becomes primary.`,
+    step: say`To allow it, run on ${node.name}: ${redisCommand(group.spec, node, ['CONFIG', 'SET', 'replica-priority', '100'])}`,
+    more: keepInConfig,
   });
 }
 
@@ -88,7 +87,9 @@ export function linkDown({ group, node, from }: Pair): Finding {
   if (from.primary?.diskFailing === true) {
     const fact = `${node.name} is behind and disconnected.`;
     const why = `${from.name} cannot save its data, and may refuse replicas (MISCONF).`;
-    const more = from.primary.isAofFailing ? undefined : 'To go on without snapshots, set spec.redis.config.stop-writes-on-bgsave-error to "no".';
+    const more = from.primary.isAofFailing
+      ? undefined
+      : 'To go on without snapshots, set spec.redis.config.stop-writes-on-bgsave-error to "no".';
     return worded({ reason, fact, why, more }, failedSave(group.spec, from));
   }
   if (from.data !== undefined && isGuarded(node) && !admittedBy(from).includes(node.name))

@@ -8,7 +8,7 @@ import { joined, say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { installNode, setupOf } from '../facts/operator-command.ts';
 import { settingCommand } from '../facts/redis-command.ts';
-import { worded } from '../facts/wording.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Place } from './fencing-readiness.ts';
 

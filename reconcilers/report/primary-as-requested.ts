@@ -8,6 +8,7 @@ import { leftFaultsOn } from '../facts/internal.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
+import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackManual } from '../primary/request.ts';
@@ -44,26 +45,28 @@ export function pausedChange({ group, verdict: { change } }: Pass): Finding | un
     change === undefined
       ? 'A change of primary is due'
       : `${to} would take over from ${change.from} now (${change.cause})`;
-  const advice = say`${fact}, but the group is paused. To resume it, run: ${understudy(group, 'resume')}`;
-  return { reason: Reason.Paused, subject: to, ...advice };
+  const step = say`To resume it, run: ${understudy(group, 'resume')}`;
+  return worded({ reason: Reason.Paused, subject: to, fact: `${fact}, but the group is paused.`, step });
 }
 
 export function changeInProgress({ group, verdict: { current, change } }: Pass): Finding | undefined {
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
   const isWatched = change === undefined && open !== undefined && open.to === current;
-  const message = (isWatched ? trialText(group, open) : undefined) ?? 'A change of primary is under way.';
-  return { reason: Reason.SwitchoverInProgress, message };
+  const wording = (isWatched ? trialText(group, open) : undefined) ?? {
+    fact: 'A change of primary is under way.',
+  };
+  return worded({ reason: Reason.SwitchoverInProgress, ...wording });
 }
 
 /** Describes the trial of a switchover. It is reported only while nothing is wrong with the programs. */
-function trialText(group: GroupFacts, open: Transition): string | undefined {
+function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   const { from, to, cause } = open;
   const end = trialEnd(nodeOf(group, to), group);
   if (from === undefined || !isPlanned(open) || cause === Reason.PutBack || end === 0) return undefined;
   const fact = `The programs run on ${to}, and the controller watches them until ${stampSecond(group.wall, end)}.`;
-  if (isVacated(group, nodeOf(group, from))) return fact;
-  return `${fact} If one of them fails before that, ${from} becomes primary again.`;
+  if (isVacated(group, nodeOf(group, from))) return { fact };
+  return { fact, why: `If one of them fails before that, ${from} becomes primary again.` };
 }
 
 /**
@@ -96,32 +99,40 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
   const attempt = status.failedAttempt;
   if (attempt?.to === wanted && waitsForPerson(attempt)) {
     const command = understudy(group, 'switchover', wanted);
-    const advice = say`The switchover to ${wanted} failed and was rolled back: ${attempt}\nThe controller does not try again by itself. Fix this, then run: ${command}`;
-    return { reason: Reason.SwitchoverFailed, ...advice };
+    const fact = `The switchover to ${wanted} failed and was rolled back.`;
+    const more = say`The controller does not try again by itself. Fix this, then run: ${command}`;
+    return worded({ reason: Reason.SwitchoverFailed, fact, step: attempt, more });
   }
   const command = say`run: ${understudy(group, 'failback')}`;
   const obstacle = current === undefined ? undefined : failbackObstacle(group, current, wanted);
   const manualAdvice =
     obstacle === undefined
       ? say`To make ${wanted} primary again, ${command}`
-      : say`${wanted} cannot be primary again yet: ${obstacle}\nOnce it can, ${command}`;
+      : worded({
+          why: `${wanted} cannot be primary again yet.`,
+          more: paragraph(obstacle, say`Once it can, ${command}`),
+        });
   const isAutomatic = spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted);
   const failbackAdvice = isAutomatic ? automaticFailbackText(group) : manualAdvice;
   const isFaulty = leftFaultsOn(group, wanted).length > 0;
-  const how = isFaulty ? `The fault of ${wanted} has to be fixed first.` : failbackAdvice;
+  const how = isFaulty ? say`The fault of ${wanted} has to be fixed first.` : failbackAdvice;
   if (status.lastTransition?.cause === Reason.Restored)
-    return { reason: Reason.Restored, ...say`${current ?? 'No node'} is primary after a restore. ${how}` };
+    return worded(
+      { reason: Reason.Restored, fact: `${current ?? 'No node'} is primary after a restore.` },
+      how,
+    );
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
-  return { reason: Reason.FailedOver, ...say`${current ?? 'No node'} is primary ${since}. ${how}` };
+  return worded({ reason: Reason.FailedOver, fact: `${current ?? 'No node'} is primary ${since}.` }, how);
 }
 
-function automaticFailbackText(group: GroupFacts): Advice | string {
+function automaticFailbackText(group: GroupFacts): Advice {
   const { primary } = group.spec;
   const wait = failbackWait(group);
   if (wait === undefined)
-    return `${primary} becomes primary again when it has been in sync for failback.stableSeconds.`;
+    return say`${primary} becomes primary again when it has been in sync for failback.stableSeconds.`;
   const event = wait.cause === 'window' ? 'failback.window opens' : 'the cooldown ends';
-  return say`The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}. To fail back now, run: ${understudy(group, 'failback')}`;
+  const why = `The failback to ${primary} waits until ${stampSecond(group.wall, wait.until)}, when ${event}.`;
+  return worded({ why, step: say`To fail back now, run: ${understudy(group, 'failback')}` });
 }
 
 /** Returns why the primary has not moved off its drained node, or undefined if that node is not drained. */
@@ -141,8 +152,12 @@ function whyNotDrained(
           ...understudy(group, 'undrain', current),
           andThen: understudy(group, 'drain', current, '--wait').args,
         };
-    const advice = say`${fact}, but the switchover to ${attempt.to} failed and was rolled back: ${attempt}\nFix this, then run: ${command}`;
-    return { reason: Reason.SwitchoverFailed, ...advice };
+    return worded({
+      reason: Reason.SwitchoverFailed,
+      fact: `${fact}, but the switchover to ${attempt.to} failed and was rolled back.`,
+      step: attempt,
+      more: say`Fix this, then run: ${command}`,
+    });
   }
   if (!areOthersDrained(group.spec.nodes, group.drained, current)) return blocked;
   const others = othersThan(group.nodes, { name: current });
@@ -150,8 +165,12 @@ function whyNotDrained(
   const names = others.map(({ name }) => name).join(' and ');
   const verb = forCount(others.length, 'is', 'are');
   const rest = hasLeft ? `${names} ${verb} drained` : `so ${verb} ${names}`;
-  const advice = say`${fact}, and ${rest}: no node is left for the primary. ${other === undefined ? '' : howToUndrain(group, other.name)}`;
-  return { reason: Reason.NodeDrained, ...advice };
+  const step = other && howToUndrain(group, other.name);
+  return worded({
+    reason: Reason.NodeDrained,
+    fact: `${fact}, and ${rest}: no node is left for the primary.`,
+    step,
+  });
 }
 
 /** Obstacles to a failback that an operator has to fix. The others clear by themselves. */

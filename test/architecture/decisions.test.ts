@@ -36,11 +36,11 @@ function reportReads({ path, text }: Source): string[] {
   return found;
 }
 
-const wording = /(?:^|[.(])(?:message|remedies|args|title)(?: \?\? (?:''|\[\])\)?)?$/;
+const wording = /(?:^|[.(])(?:message|fact|remedies|args|title)(?: \?\? (?:''|\[\])\)?)?$/;
 const search =
-  /\.(?:includes|startsWith|endsWith|indexOf|match|matchAll|search|split|test|exec|some|every|find)$/;
+  /\.(?:includes|startsWith|endsWith|indexOf|match|matchAll|search|split|slice|substring|replace|replaceAll|test|exec|some|every|find)$/;
 
-/** The places that compare or search a message or its advice. Passing one on, or asking whether there is one, is neither. */
+/** The places that compare, search or cut a message or its advice. Passing one on, or asking whether there is one, is neither. */
 function wordingReads({ path, text }: Source): string[] {
   const found: string[] = [];
   const code = ({ start, end }: { start: number; end: number }): string => text.slice(start, end);
@@ -78,6 +78,8 @@ test('the searches find each way to read the report or its words, and no mere pa
     "args.indexOf('accept-data-of')",
     'one.remedies?.some(isMine)',
     "back.message === ''",
+    'finding.message.slice(0, 40)',
+    "finding.fact.replace(/: .*/, '')",
   ])
     assert.equal(count(wordingReads, text), 1, text);
   assert.equal(count(wordingReads, 'message === undefined ? undefined : { message: refusal.message }'), 0);
@@ -89,8 +91,16 @@ test('nothing that chooses the primary, plans or fences reads findings, conditio
   assert.deepEqual(deciding.flatMap(reportReads), []);
 });
 
-test('nothing that decides or finds compares or searches a message or its advice', () => {
-  // Events and notifications are the report: they detect repeated messages, and check whether advice needs a person.
+/** These build a message, or lay it out. */
+const renderer =
+  /^(?:reconcilers\/(?:facts\/wording|notices\/headline-layout)|controller\/serve\/render\/wrap)\.ts$/;
+
+test('nothing outside the renderer compares, searches or cuts a message or its advice', () => {
+  // Events and notifications detect repeated messages, and check whether advice needs a person.
   const reporting = /^reconcilers\/(?:report\/(?:events\.ts|timeline\/)|notices\/alert-record\.ts)/;
-  assert.deepEqual(core.filter(({ path }) => !reporting.test(path)).flatMap(wordingReads), []);
+  const files = [...core, ...sourcesOf('controller/serve')];
+  assert.deepEqual(
+    files.filter(({ path }) => !renderer.test(path) && !reporting.test(path)).flatMap(wordingReads),
+    [],
+  );
 });

@@ -198,7 +198,10 @@ test('the choice of a standby that lacks writes outlasts the question about a sn
   group.annotations = { ...drain, [acceptDataOfAnnotation]: `b@${group.status.epoch}` };
   await runLoop(group, 20);
   assert.equal(b.role, 'replica');
-  assert.match(group.condition('Ready')?.message ?? '', /^c has data that b does not have, and/);
+  assert.match(
+    group.condition('Ready')?.message ?? '',
+    /^c has data that b does not have\. .*The controller tries again/s,
+  );
   group.annotations = { ...drain, [acceptDataOfAnnotation]: `b@${group.status.epoch}` };
   await runLoop(group, 10);
   assert.equal(b.role, 'primary');

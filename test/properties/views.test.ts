@@ -16,10 +16,11 @@ import { plainPaint } from '../../controller/serve/render/paint.ts';
 import { Metrics } from '../../controller/serve/telemetry/metrics.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { examination } from '../../reconcilers/doctor/examine.ts';
+import { printed } from '../../reconcilers/facts/advice.ts';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
-import { wordingOf } from '../../reconcilers/facts/wording.ts';
+import { paragraph, wordingOf } from '../../reconcilers/facts/wording.ts';
 import { recordedFindings } from '../../reconcilers/findings/current.ts';
 import { headlineOf } from '../../reconcilers/notices/headline.ts';
 import { Reason } from '../../reconcilers/reasons.ts';
@@ -83,10 +84,21 @@ function assertBanner({ headlines, problems }: PageView, health: GroupHealth): v
     assert.equal(words[0]?.text.startsWith('Healthy'), level === 'good');
 }
 
+/** The parts make up the whole message, and no text follows a command on its line. */
+function assertWorded(finding: ReportedFinding): void {
+  const { message, remedies = [] } = finding;
+  const { fact, why, step, more } = wordingOf(finding);
+  assert.equal(paragraph(fact, why, step, more)?.message, message, 'the parts are not the message');
+  assert.doesNotMatch(fact?.message ?? '', /\. [A-Za-z]|\n/, 'the fact is more than one sentence');
+  for (const command of remedies.map(printed))
+    assert.ok(`${message}\n`.includes(`${command}\n`), `text follows a command: ${message}`);
+}
+
 /** Returns the list that all of them show. */
 function assertCommandsAgree(groupView: GroupView): Findings {
   const account = healthOf(groupView);
   const { findings, conditions = [] } = account;
+  for (const finding of findings) assertWorded(finding);
   const unmet = conditions.filter(({ type, status }) => type !== 'Paused' && status !== 'True');
   for (const { reason, condition } of findings)
     assert.ok(!condition || unmet.some(({ type }) => type === condition), `${condition} despite ${reason}`);

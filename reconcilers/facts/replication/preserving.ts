@@ -3,6 +3,7 @@ import { hasReached } from '../../lineage/compare.ts';
 import { isMovedByPings } from '../../lineage/history.ts';
 import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { NodeObservation, RedisView } from '../observation.ts';
+import { asSentence } from '../wording.ts';
 
 /**
  * The progress of saving a node's diverged data before a resync overwrites it. A new controller starts over.
@@ -36,8 +37,7 @@ export function retryAt({ at, failures }: Preserving): number {
 }
 
 export function asFailedCopy(before: Preserving, message: string, now: number): Preserving {
-  const sentence = message.endsWith('.') ? message : `${message}.`;
-  return { ...before, step: 'failed', at: now, failures: before.failures + 1, message: sentence };
+  return { ...before, step: 'failed', at: now, failures: before.failures + 1, message: asSentence(message) };
 }
 
 /**

@@ -14,7 +14,7 @@ import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { type AcceptedSetting, type Memory, nodeMemory, withNodeMemory } from '../../facts/memory.ts';
 import { chartPodOf } from '../../facts/pods.ts';
 import { certificateSettings } from '../../facts/redis-command.ts';
-import { asSentence, type Wording, worded, wordingOf } from '../../facts/wording.ts';
+import { asSentence, type Wording, worded } from '../../facts/wording.ts';
 import { type Finding, Reason } from '../../reasons.ts';
 import { isUnsettled } from './config-files.ts';
 import { backlogSize, bufferLimit, temporaryOn } from './earlier-settings.ts';
@@ -214,10 +214,7 @@ function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Findi
       memory.acceptedConfig === undefined &&
       Object.entries(spec.redis.config).some(([name, wanted]) => !isSame(data.config[name] ?? '', wanted)),
   );
-  const listed = status.findings?.find(({ reason }) => reason === Reason.SettingRefused);
-  return stillDiffers
-    ? worded({ reason: Reason.SettingRefused, ...wordingOf(listed ?? { fact: message }) })
-    : undefined;
+  return stillDiffers ? { reason: Reason.SettingRefused, message } : undefined;
 }
 
 /** Directives of a config file that CONFIG GET does not show. */

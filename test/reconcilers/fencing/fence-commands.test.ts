@@ -144,7 +144,7 @@ test('a node with an unconfirmed order is not called ready, and its late power-o
   assert.equal(group.condition('FailoverReady')?.reason, 'PowerOffPending');
   group.world.power('a', false);
   await run(group, 8);
-  assert.match(findingOf(group, 'NodeSwitchedOff')?.message ?? '', /the controller switched it off/);
+  assert.match(findingOf(group, 'NodeSwitchedOff')?.message ?? '', /The controller switched it off/);
 });
 
 test('no switchover goes to a node with an unconfirmed order until that counts as lost', async () => {
