@@ -1,4 +1,4 @@
-# The controller as an image: docker build -t registry.invalid/understudy:0.7.0 .
+# The controller as an image: docker build -t registry.invalid/understudy:0.8.0 .
 ARG NODE_IMAGE=node:24-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

@@ -34,6 +34,7 @@ const fixes: Readonly<Partial<Record<RedisView['state'], string>>> = {
  * one.
  */
 export function hostProblem(node: string, host: HostView): string {
-  if (host.state === 'unusable') return `${node}'s host answers, but cannot be used (${host.detail})`;
+  if (host.state === 'unusable')
+    return `${node}'s host answers, but cannot be used (see HostUnusable in status)`;
   return host.state === 'none' ? `${node} has no ssh in the spec` : `${node}'s host does not answer`;
 }

@@ -12,7 +12,7 @@ type Text = string | Advice | undefined;
  */
 export type Wording = { readonly [Part in keyof MessageParts]?: Text };
 
-type Parts = { readonly [Part in keyof MessageParts]?: Advice | undefined };
+export type Parts = { readonly [Part in keyof MessageParts]?: Advice | undefined };
 type Worded<Fields> = Omit<Fields, keyof Advice> & Advice;
 
 /** The command that ends the text, if one does. */
@@ -75,3 +75,16 @@ export function withoutWording<Fields extends Wording>(fields: Fields): Omit<Fie
 
 /** Ends text from another program with a full stop, so that a sentence can follow it. */
 export const asSentence = (text: string): string => text.trim().replace(/\.?$/, '.');
+
+/** True for one line of at most `maxWords`, not counting the one command that may end it. */
+export function isShortLine(line: Advice, maxWords: number): boolean {
+  const { message, remedies = [] } = line;
+  const command = finalCommand(line);
+  if (message.includes('\n') || remedies.length > (command ? 1 : 0)) return false;
+  const wordsIn = (text: string): number => text.split(' ').length;
+  return wordsIn(message) - (command ? wordsIn(printed(command)) : 0) <= maxWords;
+}
+
+/** Lets a title continue a sentence. */
+export const asClause = (title: string | undefined): string | undefined =>
+  title?.replace(/^./, (first) => first.toLowerCase());

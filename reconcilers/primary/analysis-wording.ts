@@ -1,4 +1,5 @@
 /** The wording for each row of the table in analysis.ts. */
+import { forCount } from '../../crd/plural.ts';
 import { say } from '../facts/advice.ts';
 import { failedSave } from '../facts/causes/failed-save.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -67,7 +68,7 @@ const texts = {
     why: 'Its port is closed, and its replicas have lost contact.',
   }),
   portClosed: ({ name }) => ({
-    fact: `Redis on ${name} accepts no connections, though its process is running.`,
+    fact: `Redis on ${name} accepts no connections, though it is running.`,
   }),
   busyCommand: ({ name }) => ({
     fact: `Redis on ${name} has been busy with one command for too long and answers nobody.`,
@@ -95,7 +96,7 @@ function hostDown({ name, host }: NodeFacts): Wording {
 }
 
 function whyNoHostEvidence(host: HostView): string {
-  if (host.state === 'unusable') return `Its host answers, but cannot be used: ${host.detail}`;
+  if (host.state === 'unusable') return 'Its host answers, but cannot be used (see HostUnusable in status).';
   if (host.state === 'none') return 'It has no ssh in the spec, so its machine was not checked.';
   return 'Its host answers, but does not know whether Redis runs: spec.redis.unit names no unit that runs it.';
 }
@@ -108,6 +109,6 @@ function allUnreachable({ name }: NodeFacts, { nodes }: GroupFacts): Wording {
       why: 'No standby replicates from it, so none can confirm that or take over.',
     };
   return {
-    fact: `${name} and ${standbys.length === 1 ? 'its standby are both' : 'its standbys are all'} unreachable.`,
+    fact: `${name} and ${forCount(standbys.length, 'its standby are both', 'its standbys are all')} unreachable.`,
   };
 }

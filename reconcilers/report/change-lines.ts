@@ -2,6 +2,7 @@
  * Turns status's records of failovers, switchovers and outages into text: cause, downtime, lost writes and
  * timeline.
  */
+
 import { forCount } from '../../crd/plural.ts';
 import type { DrillRecord } from '../../crd/spec/drill-spec.ts';
 import type { Severity } from '../../crd/status/finding-status.ts';
@@ -9,6 +10,7 @@ import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
+import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { isOwnRestart } from '../transition/restart-loss.ts';
@@ -45,9 +47,7 @@ const causeTexts: Readonly<Record<string, (node: string) => string>> = {
 
 /** A cause as a clause that follows "because". Only a reason from a newer version appears by its name. */
 export const causeText = (cause: string, node = 'the primary'): string =>
-  causeTexts[cause]?.(node) ??
-  traitsOf(cause).title?.replace(/^./, (first) => first.toLowerCase()) ??
-  `of ${cause}`;
+  causeTexts[cause]?.(node) ?? asClause(traitsOf(cause).title) ?? `of ${cause}`;
 
 const causeClause = (cause: string, node: string | undefined): string =>
   switchoverCause(cause).origin === 'operator' ? 'as requested' : `because ${causeText(cause, node)}`;

@@ -146,8 +146,9 @@ const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
   return worded({
     reason: Reason.HostUnusable,
     fact: `${name}'s host cannot be used.`,
-    why: `The reason: ${host.detail}`,
     step: isByInstall ? say`${remedy}, run: ${installNode(group, name)}` : undefined,
+    // The detail may end with a command, so nothing may follow it.
+    more: `The reason: ${host.detail}`,
   });
 };
 

@@ -8,7 +8,7 @@ import { derive, nodeOf } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { installNode } from '../facts/operator-command.ts';
 import { hostProblem, redisProblem } from '../facts/why-unusable.ts';
-import { asSentence, worded } from '../facts/wording.ts';
+import { paragraph, worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 const reason = Reason.NewLoginFails;
@@ -29,11 +29,13 @@ export function loginFindings(group: GroupFacts): Finding[] {
           reason,
           subject: `${name}/ssh`,
           fact: `The open SSH connection to ${name} works, but a new one would not.`,
-          why: `The reason: ${asSentence(host.detail ?? hostProblem(name, host))}`,
           step: `Fix that before ${name} or the controller restarts.`,
-          more: isByInstall
-            ? say`If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
-            : undefined,
+          more: paragraph(
+            isByInstall
+              ? say`If sshd and the account allow that user, set the login up again: ${installNode(group, name)}`
+              : undefined,
+            `The reason: ${host.detail ?? hostProblem(name, host)}`,
+          ),
         }),
       );
     }

@@ -92,12 +92,12 @@ test('nothing that chooses the primary, plans or fences reads findings, conditio
 });
 
 /** These build a message, or lay it out. */
-const renderer =
-  /^(?:reconcilers\/(?:facts\/wording|notices\/headline-layout)|controller\/serve\/render\/wrap)\.ts$/;
+const renderer = /^(?:reconcilers\/facts\/wording\.ts$|controller\/serve\/(?:render|page)\/)/;
 
 test('nothing outside the renderer compares, searches or cuts a message or its advice', () => {
   // Events and notifications detect repeated messages, and check whether advice needs a person.
-  const reporting = /^reconcilers\/(?:report\/(?:events\.ts|timeline\/)|notices\/alert-record\.ts)/;
+  const reporting =
+    /^reconcilers\/(?:report\/(?:events\.ts|timeline\/)|notices\/alert-record\.ts)|\/group-events\.ts$/;
   const files = [...core, ...sourcesOf('controller/serve')];
   assert.deepEqual(
     files.filter(({ path }) => !renderer.test(path) && !reporting.test(path)).flatMap(wordingReads),

@@ -18,16 +18,11 @@ function messagesWith(host: HostView): string {
 }
 
 test('a host that answers and refuses the login is not called silent', () => {
-  assert.match(
-    messagesWith(refusing),
-    /Its host answers, but cannot be used: root@10\.92\.3\.27 does not take/,
-  );
+  assert.match(messagesWith(refusing), /Its host answers, but cannot be used \(see HostUnusable/);
+  assert.match(messagesWith(refusing), /The reason: root@10\.92\.3\.27 does not take/);
   assert.doesNotMatch(messagesWith(refusing), /nor its host answers/);
   assert.match(messagesWith({ state: 'silent' }), /nor its host answers/);
-  assert.match(
-    hostProblem('ct100', refusing),
-    /answers, but cannot be used \(root@10\.92\.3\.27 does not take/,
-  );
+  assert.match(hostProblem('ct100', refusing), /answers, but cannot be used \(see HostUnusable in status\)$/);
   assert.doesNotMatch(hostProblem('ct100', { state: 'silent' }), /answers/);
 });
 

@@ -1,5 +1,4 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
-import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
 import {
@@ -61,7 +60,7 @@ export function nodeRemoval({ file, group, record, primary, resets }: Removal, n
       on,
       summary: 'Enable the programs at boot, here only, so that they cannot run twice',
       details: enabled,
-      apply: () => asRoot(login, `systemctl enable -- ${enabled.map(shellWord).join(' ')}`),
+      apply: () => asRoot(login, commandLine(['systemctl', 'enable', '--', ...enabled])),
     });
   return changes;
 }

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { fenceSetting } from '../../../../reconcilers/facts/closed-to-writes.ts';
+import { fenceSetting, fenceValues } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { implicitSettings } from '../../../../reconcilers/plan/settings/imposed-settings.ts';
 import { findStateDir } from '../../../adapters/stores/file/find-state.ts';
 import { folderLockName, isLocked, lockNameOf } from '../../../adapters/stores/file/lock-file.ts';
@@ -83,7 +83,7 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
     const release = async (access: GroupAccess): Promise<void> => {
       const options = { hasController: leaving.hasController, warn: (one: string) => advice.push(one) };
       for (const { name, data } of await releaseRedis(access, status, options))
-        settings[name] = { [fenceSetting]: data?.config[fenceSetting] ?? '0' };
+        settings[name] = { [fenceSetting]: data?.config[fenceSetting] ?? fenceValues.off };
     };
     const hidden = file + removingSuffix;
     const changes: Change[] = [
