@@ -25,6 +25,6 @@ export async function addOrders(lab: Lab, node: string): Promise<void> {
 /** Fails unless the node has all that data, and no setting by which it would delete a key. */
 export async function checkOrders(lab: Lab, node: string): Promise<void> {
   const count = await lab.redis(node, 'EVAL', "return #redis.call('KEYS', 'earlier-order:*')", '0');
-  assert.equal(Number(count), orders, `the orders on ${node}`);
+  assert.equal(count.trim(), String(orders));
   assert.match(await lab.redis(node, 'CONFIG', 'GET', 'maxmemory-policy'), /noeviction/);
 }

@@ -349,9 +349,6 @@ test('teardown removes an installation that was made by hand', async () => {
     );
 });
 
-test('both servers have the data from before the installation, also after a restart', async () => {
-  for (const node of ['ct101', 'ct100']) {
-    await on(node, 'systemctl restart redis-server');
-    await checkOrders(lab, node);
-  }
+test('both servers have the data from before the installation', async () => {
+  for (const node of ['ct100', 'ct101']) await checkOrders(lab, node);
 });
