@@ -1,4 +1,5 @@
 import type { FailoverGroup } from '../../../../crd/failover-group.ts';
+import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
 import { asRoot } from './admin-logins.ts';
 import type { Change } from './changes.ts';
 import {
