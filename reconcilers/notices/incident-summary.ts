@@ -76,7 +76,9 @@ export function summaryOf(
 
 const isOverlap = ({ reason }: { readonly reason: string }): boolean => reason === Reason.ProgramsOverlapped;
 
-/** Only an outage has a measured start. An incident's length is not given, since it would read as downtime. */
+/**
+ * Only an outage has a measured start. An incident's length is not given, since it would read as downtime.
+ */
 function startText({ since, cause, atLeast }: Incident, { wall }: Context): string {
   const when = cause === undefined || atLeast ? 'no later than' : 'at';
   return `The incident began ${when} ${formatTime(restamp(wall, since))}`;

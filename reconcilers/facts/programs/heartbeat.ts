@@ -84,7 +84,9 @@ export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefin
   return (view && earliestBeatIn(view)) ?? beatAt - jitterMs;
 }
 
-/** The earliest time (ms) that the heartbeat in one reading can be from. It is new if that is after a start. */
+/**
+ * The earliest time (ms) that the heartbeat in one reading can be from. It is new if that is after a start.
+ */
 export function earliestBeatIn({ beatAt, readAt, tookMs = 0 }: HeartbeatView): number | undefined {
   if (beatAt === undefined) return undefined;
   // An age of whole seconds suggests that the source rounds, so the heartbeat may be up to a second older.
