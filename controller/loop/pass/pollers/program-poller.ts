@@ -35,6 +35,9 @@ export class ProgramPoller {
     const primary = nodes.get(status.transition?.to ?? status.currentPrimary ?? '');
     const heartbeats = this.heartbeats?.take(group, primary, { isDown, hasResumed }) ?? [];
     const rehearsals = this.rehearsals.take(group.spec, nodes.values());
+    // `rehearse` waits only briefly for status to show that a check has cleared a fault.
+    for (const { node, unit } of status.internal?.leftFaults ?? [])
+      if (unit !== undefined && node in rehearsals) this.rehearsals.begun(node);
     return {
       ...(heartbeats.length === 0 ? {} : { heartbeats }),
       ...(Object.keys(rehearsals).length === 0 ? {} : { rehearsals }),
