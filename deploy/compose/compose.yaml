@@ -71,7 +71,8 @@ services:
   permissions:
     image: redis:8-alpine
     network_mode: none
-    entrypoint: [sh, -c, "cd /here && chmod a+rX groups groups/*.y*ml haproxy.cfg start-controller.sh || true"]
+    entrypoint:
+      [sh, -c, "cd /here && chmod a+rX groups groups/*.y*ml haproxy.cfg start-controller.sh || true"]
     volumes: [.:/here]
 
 volumes:

@@ -24,7 +24,10 @@ function afterStarts(outcomes: readonly Outcome[], at?: number): string {
 }
 
 test('a start that keeps failing is reported with the host that failed, and its error', () => {
-  assert.match(afterStarts([full, full]), /could not be started on ct100\. The reason: ct101: cannot write to \/run\./);
+  assert.match(
+    afterStarts([full, full]),
+    /could not be started on ct100\. The reason: ct101: cannot write to \/run\./,
+  );
 });
 
 test('an error is not reported if it came once, was followed by a success, or is old', () => {

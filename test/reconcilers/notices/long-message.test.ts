@@ -16,7 +16,10 @@ test('the alert about a failing disk begins with fact and step, and has the rest
   const { findings, notices } = group.status;
   const { message } = findings?.find(({ reason }) => reason === 'CandidateDiskFailing') ?? assert.fail();
   const { text } = notices?.outbox?.find(({ subject }) => subject === 'protection') ?? assert.fail();
-  assert.match(text, /^a may refuse writes as a primary\. .* BGSAVE\nThe last snapshot on a failed\. A fork may have failed/);
+  assert.match(
+    text,
+    /^a may refuse writes as a primary\. .* BGSAVE\nThe last snapshot on a failed\. A fork may have failed/,
+  );
   assert.ok(beginsWith(text, message));
   assert.ok(hasWhole(text, message));
   for (const word of text.split(/\s/))
