@@ -131,7 +131,7 @@ reasons:
     remedy: Use `understudy hold` or `understudy switchover`, or edit the spec.
     advice: judgement
     repaired:
-      fully: the change is already reverted
+      fully: reverts the change
   DataDiscarded:
     title: Diverged data was discarded
     meaning: In the last hour a node that may have had writes of its own resynced without a snapshot, as `spec.divergedData.policy` allows.
