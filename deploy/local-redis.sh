@@ -98,7 +98,7 @@ has_password() { [ "$(recorded '"hasPassword"')" = true ]; }
 close_primary() {
   if [ -e "$lib/standby" ]; then
     fence=$closed_at_start
-    echo "Redis refuses writes, because another node has replaced it as the primary. If its group is gone, run: rm '$lib/standby'" >&2
+    echo "Redis refuses writes, because another node has replaced it as the primary. The file $lib/standby records that." >&2
   elif controller_lives && can_log_in; then
     fence=$closed_at_start
   fi

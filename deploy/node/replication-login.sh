@@ -18,7 +18,7 @@ forget_start() {
 # The caller saves the result for the next start.
 restore_replication() {
   release_resync_guard ||
-    echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, run in redis-cli on each node: CONFIG SET masteruser \"\" (or your own user), set masterauth to its password, and save that in redis.conf"
+    echo "warning: Redis here may still replicate as a user that only a controller enables. If CONFIG GET masteruser shows ${guard_prefix}NAME, give masteruser and masterauth your own login on each node, also in redis.conf"
 }
 release_resync_guard() {
   local own users name value login='' run="${login_folder:-$run}"

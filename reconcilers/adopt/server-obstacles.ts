@@ -70,7 +70,7 @@ const noAnswer: ServerCheck = ({ name, host, port, view }) => {
     return { reason: 'redis-refuses', message: message + (flagsHint[view.state] ?? '') };
   }
   const why = detail ?? (view.state === 'refused' ? 'the port is closed' : 'it timed out');
-  const message = `No Redis answers at ${host}, port ${port}: ${why}. A container's name resolves only within its network (docker run --network).`;
+  const message = `No Redis answers at ${host}, port ${port}: ${why}. A container's name resolves only within its Docker network.`;
   return { reason: 'no-redis', message };
 };
 

@@ -105,8 +105,7 @@ function noPersistence(group: GroupFacts, node: NodeFacts): Finding | undefined 
   const isOff = data === undefined ? wasListed(group.status, reason, name) : !isPersistent(data);
   if (!isOff) return undefined;
   const remedy =
-    presentCost(group, 'save', '900 1') ??
-    `If it can write its data folder, ${specEdit('save', '900 1')}; a failed snapshot then stops all writes.`;
+    presentCost(group, 'save', '900 1') ?? `If its data folder is writable, ${specEdit('save', '900 1')}.`;
   return worded({
     reason,
     subject: name,

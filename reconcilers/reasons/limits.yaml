@@ -76,7 +76,7 @@ reasons:
     title: Redis has no persistence
     inDoctor: { subject: save, urgency: 2 }
     meaning: A Redis has neither snapshots nor an AOF.
-    remedy: Set `save` or `appendonly`. For a cache, add the reason to `spec.acknowledge`.
+    remedy: If its data folder is writable, set `save` in the spec. For a cache, add the reason to `spec.acknowledge`.
     repaired:
       ground: choice
   ScriptsBypassFence:

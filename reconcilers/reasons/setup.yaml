@@ -46,7 +46,7 @@ reasons:
       ground: choice
   RedisOutsideUnit:
     meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
-    remedy: Correct `spec.redis.unit`, or pause the group and restart Redis through that unit.
+    remedy: Correct `spec.redis.unit`.
     advice: judgement
     repaired:
       ground: choice

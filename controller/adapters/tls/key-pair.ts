@@ -1,7 +1,6 @@
 /** Checks that a certificate and a private key can be presented together. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { Secret } from '../../ports/secret.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
@@ -23,7 +22,7 @@ export function keyPairProblem(cert: NamedPem, key: NamedPem, ifMissing: string)
   const privateKey = attempt(() => createPrivateKey(key.pem));
   if (certificate === undefined) return `${cert.name} has no certificate in PEM. ${ifMissing}`;
   if (/^-----BEGIN ENCRYPTED PRIVATE KEY|^Proc-Type: 4,ENCRYPTED/m.test(key.pem))
-    return `The private key in ${key.name} has a passphrase. To remove it, run: openssl pkey -in ${shellWord(key.file ?? 'KEY_FILE')} -out tls.key`;
+    return `The private key in ${key.name} has a passphrase. Give the controller a copy without one.`;
   if (privateKey === undefined) return `${key.name} has no private key in PEM. ${ifMissing}`;
   if (!certificate.checkPrivateKey(privateKey))
     return `The private key in ${key.name} belongs to another certificate than the first one in ${cert.name}. Renew both together, and put the certificates of authorities last.`;

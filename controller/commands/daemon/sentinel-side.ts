@@ -1,4 +1,3 @@
-import { shellWord } from '../../../reconcilers/facts/shell-word.ts';
 import { worded } from '../../../reconcilers/facts/wording.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
 import { passwordTextIn, withoutNewline } from '../../adapters/secrets/resolve-secret.ts';
@@ -40,7 +39,7 @@ const version = '7.0.15';
 async function passwordIn(file: string): Promise<string> {
   const password = withoutNewline(await passwordTextIn(file, '--sentinel-password-from'));
   if (password !== '') return password;
-  const message = `--sentinel-password-from: ${file} is empty. To make a password, run: openssl rand -hex 32 >${shellWord(file)}`;
+  const message = `--sentinel-password-from: ${file} is empty. To make a password, run: openssl rand -hex 32`;
   throw new UnderstudyError('BadUsage', message);
 }
 

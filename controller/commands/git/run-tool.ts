@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { setPriority } from 'node:os';
-import { commandLine } from '../../../reconcilers/facts/shell-word.ts';
 import { attempt, codeOf } from '../../ports/error-code.ts';
 import { redactReply } from '../../ports/secret.ts';
 import { terminalText } from '../../ports/terminal-text.ts';
@@ -63,7 +62,7 @@ export function runTool(
     child.on('error', (error) =>
       fail(
         codeOf(error) === 'ENOENT'
-          ? `is not installed. On the controller's machine, run: ${commandLine(['apt', 'install', program])}`
+          ? "is not installed. Install it on the controller's machine."
           : `cannot be started (${codeOf(error)}).`,
       ),
     );

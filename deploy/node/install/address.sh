@@ -25,7 +25,7 @@ check_address() {
   ip link show dev "${address%%,*}" >/dev/null 2>&1 ||
     die "there is no network interface ${address%%,*} here: correct spec.address.interface (ip -brief address shows them)"
   command -v perl >/dev/null 2>&1 || command -v arping >/dev/null 2>&1 ||
-    die "the network cannot be told where an address has gone: install perl or arping ($(install_command iputils-arping iputils))"
+    die "the network cannot be told where an address has gone: install perl or arping"
   for ip in $(printf '%s' "${address#*,}" | tr , ' '); do
     refuse_taken "$ip"
     case $(ip route get "${ip%/*}" 2>/dev/null) in

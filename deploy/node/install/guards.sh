@@ -11,7 +11,7 @@ put_wrapper() {
 
 stop_whole() { # UNIT
   local groups=''
-  { systemd stop -- "$1" && end_leftovers "$(property Id "$1")"; } || die "$1 does not stop. Stop it, then run this again: systemctl stop $1"
+  { systemd stop -- "$1" && end_leftovers "$(property Id "$1")"; } || die "$1 does not stop. Stop it, then run this again"
 }
 
 # A program that waits at its gate has done nothing yet. It is stopped before that gate goes: a restart by systemd or a

@@ -12,7 +12,7 @@ label_keys() {
     label "${keys%/*}"
   else
     chcon -R -t ssh_home_t "$root${keys%/*}"
-    say "SELinux: install semanage (dnf install policycoreutils-python-utils) and run this again, or the next relabel of this machine locks $user out"
+    say "SELinux: install semanage (in policycoreutils-python-utils) and run this again, or the next relabel of this machine locks $user out"
   fi
 }
 

@@ -15,19 +15,15 @@ put_conf() { # WARM UNIT...; WARM: the units that may be named warm, one a line
 }
 wanted_warm() { printf '%s' "$extras" | sed -n 's/^warm //p'; }
 
-install_command() { # DEBIAN_PACKAGES RHEL_PACKAGES: prints the command for this machine
-  if command -v dnf >/dev/null 2>&1; then echo "dnf install $2"; else echo "apt-get install $1"; fi
-}
-
 install_all() { # REDISUNIT DATADIR UNIT...
   local program key jobs
   read_words "$@"
   shift 2
   for program in sudo visudo useradd flock systemd-run; do
-    command -v "$program" >/dev/null 2>&1 || die "$program is missing: install it ($(install_command 'sudo util-linux' 'sudo util-linux'))"
+    command -v "$program" >/dev/null 2>&1 || die "$program is missing: install it (packages sudo and util-linux)"
   done
   command -v redis-cli >/dev/null 2>&1 || command -v valkey-cli >/dev/null 2>&1 ||
-    die "redis-cli is missing: install it ($(install_command redis-tools redis))"
+    die "redis-cli is missing: install it (package redis-tools, or redis on RHEL)"
   need_known "$redis" "$@"
   refuse_second_group
   check_timers "$@"

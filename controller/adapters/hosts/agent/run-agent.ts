@@ -38,7 +38,7 @@ const otherPackages: readonly (readonly [RegExp, string])[] = [
 export function notInstalled(name: string, machine = "the controller's machine"): string {
   const defaultPackage = name.replace('fence_', 'fence-agents-').replaceAll('_', '-');
   const [, debianPackage = defaultPackage] = otherPackages.find(([agents]) => agents.test(name)) ?? [];
-  return `${name} is not installed on ${machine}. Check the name, or install it. Before Debian 13 it is in fence-agents; from then on, run there: apt install ${debianPackage}`;
+  return `${name} is not installed on ${machine}. Check the name, or install it. Its package is ${debianPackage}, or fence-agents before Debian 13.`;
 }
 
 /**

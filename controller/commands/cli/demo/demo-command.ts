@@ -100,7 +100,7 @@ function checkRequirements({ record }: DemoFlags): void {
     serverProgram();
   } catch (cause) {
     const message =
-      'The demo needs redis-server (6.2 or newer) or valkey-server on PATH. On Debian or Ubuntu, run: sudo apt-get install redis-server';
+      'The demo needs redis-server (6.2 or newer) or valkey-server on PATH. On Debian and Ubuntu, the package is redis-server.';
     throw new UnderstudyError('NotSupported', message, { cause });
   }
   try {

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import type { AdminShell } from '../../../adapters/hosts/ssh/node-installation.ts';
 import { lastLine } from '../../../adapters/hosts/ssh/remote-text.ts';
 import {
@@ -208,7 +207,7 @@ const isHostKeyMismatch = ({ hostKeys }: AdminLogin, stderr = ''): boolean =>
 function loginError(login: AdminLogin, stderr: string): UnderstudyError {
   const [{ place }, { host, port, knownFrom = '' }] = [login, login.hostKeys];
   const advice = isHostKeyMismatch(login, stderr)
-    ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key: ssh-keygen -f ${shellWord(knownFrom)} -R ${shellWord(knownHostsName(host, port))}`
+    ? `Its key differs from the one in ${knownFrom}. If the host was reinstalled, remove the old key of ${knownHostsName(host, port)} from that file.`
     : `Choose another login with --as or --identity, or make this work without a password: ssh ${place} true`;
   return new UnderstudyError(
     'BadUsage',

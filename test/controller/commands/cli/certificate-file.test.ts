@@ -49,7 +49,10 @@ test('a file that cannot be used is refused with the reason', async () => {
     [one.certificate, /no private key in PEM\. .*cat tls\.crt tls\.key >/],
     [one.key, /no certificate in PEM\. .*cat tls\.crt tls\.key >/],
     [one.certificate + other.key, /belongs to another certificate/],
-    ['-----BEGIN ENCRYPTED PRIVATE KEY-----\n'.replace(/^/, one.certificate), /passphrase\. .*openssl pkey/],
+    [
+      '-----BEGIN ENCRYPTED PRIVATE KEY-----\n'.replace(/^/, one.certificate),
+      /passphrase\. .*a copy without one/,
+    ],
   ] as const) {
     await writeFile(file, pem);
     await assert.rejects(certificateIn(file, silent), reason);

@@ -14,5 +14,5 @@ test('an empty file is no password: anybody could log in, and move the primary',
   const options = { directory, failover: async () => undefined, warn: () => undefined };
   const side = sentinelSide({ sentinel: '127.0.0.1:0', sentinelPasswordFrom: file }, options);
   context.after(() => side.close());
-  await assert.rejects(side.open(), /is empty\. .*openssl rand -hex 32 >/);
+  await assert.rejects(side.open(), /is empty\. .*openssl rand -hex 32$/);
 });

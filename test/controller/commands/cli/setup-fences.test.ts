@@ -90,7 +90,7 @@ test("setup names each controller's machine that lacks the agent", async () => {
   await checkFenceAgents(spec, [equipped], new Map());
   await assert.rejects(
     checkFenceAgents(spec, [equipped, machine('ct101', '')], new Map()),
-    /Nothing was changed\.\nfence_pve is not installed on ct101\. .*apt install fence-agents-pve$/,
+    /Nothing was changed\.\nfence_pve is not installed on ct101\. .*package is fence-agents-pve,/,
   );
 });
 

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { NodeSSH } from 'node-ssh';
-import { commandLine } from '../../../../../reconcilers/facts/shell-word.ts';
 import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { RoundTrip } from '../../../redis/transport/round-trip.ts';
 import { Deadline } from '../../../time/deadline.ts';
@@ -122,7 +121,7 @@ async function logIn(
   // For an expired account, sshd sends PAM's message and disconnects, just as it does while the host boots.
   ssh.connection?.on('banner', (text) => {
     if (text.startsWith('Your account has expired'))
-      refusal = `${loginName(login)}: the account has expired. To renew it, run there: ${commandLine(['usermod', '--expiredate', '', user])}`;
+      refusal = `${loginName(login)}: the account has expired. Renew it there.`;
   });
   ssh.connection?.once('handshake', () => {
     exchangedAt = performance.now();

@@ -19,8 +19,8 @@ export function publicKeyOf(privateKey: Secret, place: string): string {
 
 function whyUnreadable(text: string, { message }: Error): string {
   if (/-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/.test(text))
-    return 'holds a key in PKCS#8 format, which is not supported. Convert a copy to OpenSSH format (ssh-keygen -p -N "" -f COPY), or create a new key (ssh-keygen -t ed25519).';
+    return 'holds a key in PKCS#8 format, which is not supported. Convert a copy to OpenSSH format, or create a new key.';
   return /passphrase/i.test(message)
-    ? 'has a passphrase. Give the controller a copy without one (ssh-keygen -p -N "" -f COPY).'
+    ? 'has a passphrase. Give the controller a copy without one.'
     : 'holds no private key that can be read. Use one in OpenSSH or PEM format.';
 }

@@ -34,7 +34,7 @@ export async function nodeServiceChanges(
     if (!facts.includes('LoadState=loaded'))
       throw new UnderstudyError(
         'BadUsage',
-        `${node.name} has no ${service}. Nothing was changed. Install the package there: apt install ./understudy_*.deb`,
+        `${node.name} has no ${service}. Nothing was changed. Install the understudy package there.`,
       );
     const current = (await readFiles(node, [serviceDatabaseFile])).get(serviceDatabaseFile);
     if (facts.includes('groups') && node !== moving && current === undefined)

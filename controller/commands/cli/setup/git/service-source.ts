@@ -102,7 +102,7 @@ export async function checkPackages(machine: Machine, { options, files }: Servic
   if (missing !== null)
     throw new UnderstudyError(
       'BadUsage',
-      `A package for following the repository is missing. Nothing was changed. On ${machine.name}, run: ${commandLine(['apt', 'install', ...missing])}`,
+      `A package for following the repository is missing. Nothing was changed. On ${machine.name}, install ${missing.join(' and ')}.`,
     );
 }
 

@@ -161,11 +161,11 @@ test('a missing agent does not fail the connection, and its outcome names the pa
     read: () => assert.fail('a secret was read'),
   })?.powerOff();
   assert.ok(outcome?.kind === 'refused');
-  assert.match(outcome.message, /^fence_absent is not installed .*: apt install fence-agents-absent$/);
+  assert.match(outcome.message, /^fence_absent is not installed .* package is fence-agents-absent,/);
 });
 
 test('an agent that shares its package is pointed to that one', () => {
-  assert.match(notInstalled('fence_idrac'), / apt install fence-agents-ipmilan$/);
+  assert.match(notInstalled('fence_idrac'), / package is fence-agents-ipmilan,/);
 });
 
 test("in a cluster, an agent that would use the controller's identity or files is not started", async (t) => {

@@ -153,7 +153,7 @@ test('an expired account makes a host unusable, and a host that boots stays unre
   const expired = await droppedWith('Your account has expired; please contact your system administrator.');
   assert.ok('state' in expired);
   assert.equal(expired.state, 'unusable');
-  assert.match(expired.detail, /the account has expired.* usermod --expiredate '' root$/);
+  assert.match(expired.detail, /the account has expired\. Renew it there/);
   assert.partialDeepStrictEqual(await droppedWith('System is booting up.'), { state: 'silent' });
 });
 

@@ -12,7 +12,7 @@ test('a PKCS#8 key is named as such, with the command that converts it', () => {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   for (const encryption of [{}, { cipher: 'aes-256-cbc', passphrase: 'open' }]) {
     const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem', ...encryption }));
-    assert.throws(() => publicKeyOf(new Secret(pem), 'key'), /PKCS#8.*ssh-keygen -p/);
+    assert.throws(() => publicKeyOf(new Secret(pem), 'key'), /PKCS#8.*Convert a copy/);
   }
 });
 

@@ -18,7 +18,7 @@ test('a private key gives its public half, and what is none says what to give', 
   });
   for (const [text, advice] of [
     [pair.public, /public key\. Use the private key/],
-    [locked.private, /passphrase\. .*ssh-keygen -p/],
+    [locked.private, /passphrase\. .*a copy without one/],
     ['nothing of the kind', /no private key.*OpenSSH or PEM/],
   ] as const)
     assert.throws(() => read(text), { code: 'SecretUnavailable', message: advice });
