@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { Reason, traitsOf } from '../../../reconcilers/reasons.ts';
 import { faults } from '../../e2e/scenarios/cases/planted-faults.ts';
 import { advisingReasons } from './advising-reasons.ts';
+import { changingCases } from './changing-cases.ts';
 import { redisCases } from './redis-cases.ts';
 import { simulatedCases } from './simulated-cases.ts';
 
@@ -14,8 +15,10 @@ const elsewhere = globSync(join(import.meta.dirname, '../../**/*.ts')).flatMap((
 
 const isFollowed = (reason: string): boolean =>
   elsewhere.includes(reason) ||
-  [...redisCases, ...simulatedCases].some((one) => one.reason === reason) ||
-  faults.some(({ subject }) => subject === (traitsOf(reason).inDoctor?.subject ?? reason));
+  [...changingCases, ...redisCases, ...simulatedCases].some((one) => one.reason === reason) ||
+  faults.some(
+    ({ subject, mend }) => mend === undefined && subject === (traitsOf(reason).inDoctor?.subject ?? reason),
+  );
 
 test('every reason that advises a command says in the catalogue whether that needs judgement', () => {
   const advising = advisingReasons();

@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
-import { Redis } from 'ioredis';
 import { printed } from '../../../reconcilers/facts/advice.ts';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
 import { traitsOf } from '../../../reconcilers/reasons.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { RedisStage } from '../../support/redis/redis-stage.ts';
+import { changes, kindsOf } from './printed-commands.ts';
 import { type RedisCase, redisCases } from './redis-cases.ts';
-import { overflowResyncs } from './redis-faults.ts';
+import { keepWriting, overflowResyncs, patience } from './redis-faults.ts';
 import { advising, paste } from './shell.ts';
-
-const patience = { timeoutMs: 90_000, everyMs: 100 };
 
 async function staged(t: TestContext, { config = [], spec, hasUnits }: Partial<RedisCase>) {
   const stage = new RedisStage({
@@ -33,31 +31,6 @@ async function staged(t: TestContext, { config = [], spec, hasUnits }: Partial<R
   return stage;
 }
 
-/** Writes to every server that accepts it. Returns the list of acknowledged keys, which grows. */
-function keepWriting(t: TestContext, { nodes }: RedisStage): string[] {
-  const acknowledged = ['key:0', 'key:1', 'key:99'];
-  for (const { name, endpoint } of nodes) {
-    const options = {
-      enableOfflineQueue: false,
-      autoResendUnfulfilledCommands: false,
-      retryStrategy: () => 50,
-    };
-    const client = new Redis({ ...endpoint, ...options }).on('error', () => undefined);
-    const timer = setInterval(() => {
-      const key = `${name}:${performance.now()}`;
-      client.set(key, 1, 'EX', 600).then(
-        () => acknowledged.push(key),
-        () => undefined,
-      );
-    }, 50);
-    t.after(() => {
-      clearInterval(timer);
-      client.disconnect();
-    });
-  }
-  return acknowledged;
-}
-
 async function follow(t: TestContext, one: RedisCase) {
   const { reason, choice, shows, givesUp } = one;
   const stage = await staged(t, one);
@@ -71,6 +44,8 @@ async function follow(t: TestContext, one: RedisCase) {
   await one.first?.(stage, t);
   let output = '';
   for (const remedy of remedies.filter((_, at) => choice?.includes(at) ?? true)) {
+    // Those belong in changing-cases.ts.
+    assert.deepEqual(kindsOf(remedy).filter(changes), []);
     let line = printed(remedy);
     assert.ok(message.includes(line));
     for (const [placeholder, value] of planted instanceof Map ? planted : [])

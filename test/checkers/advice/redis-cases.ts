@@ -1,19 +1,16 @@
 /** Situations on real Redis, with a real controller. a is the primary, and a client writes all the time. */
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fenceValues } from '../../../reconcilers/facts/closed-to-writes.ts';
-import { recordFile } from '../../../reconcilers/facts/programs/unit-folders.ts';
 import type { Reason } from '../../../reconcilers/reasons.ts';
 import { freePort } from '../../support/redis/free-port.ts';
 import { RedisServer } from '../../support/redis/redis-server.ts';
 import type { RedisStage } from '../../support/redis/redis-stage.ts';
 import {
-  allowSaves,
   breakOn,
   diverge,
-  failSaves,
   kill,
   longAgo,
   mendB,
@@ -22,7 +19,6 @@ import {
   powerLoss,
   recorded,
   set,
-  stop,
   withBackups,
   withBot,
   withoutStatus,
@@ -73,21 +69,6 @@ export const redisCases: readonly RedisCase[] = [
     shows: /Wrong signature/,
   },
   {
-    reason: 'CandidateUnreachable',
-    when: 'the standby was stopped',
-    hasUnits: true,
-    plant: ({ b }) => stop(b),
-  },
-  {
-    reason: 'NoEligibleCandidate',
-    when: 'the primary was stopped, and its standby may not take over',
-    hasUnits: true,
-    plant: async (stage) => {
-      await stage.command('drain', 'b');
-      await stop(stage.a);
-    },
-  },
-  {
     reason: 'FailoverIsManual',
     when: 'the primary is down',
     spec: () => ({ failover: { mode: 'Manual' } }),
@@ -125,121 +106,6 @@ export const redisCases: readonly RedisCase[] = [
     givesUp: /To give that up/,
   },
   {
-    reason: 'WritesPaused',
-    when: 'a pause was left behind',
-    spec: () => ({ repair: { pausedWrites: false } }),
-    plant: ({ a }) => a.call('CLIENT', 'PAUSE', 600_000, 'WRITE'),
-  },
-  {
-    reason: 'AofRewriteFailing',
-    when: 'the rewrite was killed',
-    config: ['appendonly yes'],
-    plant: async (stage) => {
-      const { b } = stage;
-      await stage.until('the first rewrite', async () => (await b.info('aof_rewrite_in_progress')) === '0');
-      await set(b, 'rdb-key-save-delay', 500_000);
-      await b.call('BGREWRITEAOF');
-      process.kill(
-        Number(readFileSync(`/proc/${b.pid}/task/${b.pid}/children`, 'utf8').trim() || Number.NaN),
-        'SIGKILL',
-      );
-    },
-    first: ({ b }) => set(b, 'rdb-key-save-delay', 0),
-  },
-  {
-    reason: 'AofMayBeDamaged',
-    when: 'an earlier controller saw a write fail',
-    config: ['appendonly yes'],
-    spec: noSaveRepairs,
-    plant: async (stage) => {
-      const { b } = stage;
-      await stage.until('the first rewrite', async () => (await b.info('aof_rewrite_in_progress')) === '0');
-      const damaged = {
-        node: 'b',
-        runId: await b.info('run_id'),
-        rewrites: Number(await b.info('aof_rewrites')),
-      };
-      await recorded((status) =>
-        Object.assign(status, { internal: { ...status.internal, damagedAofs: [damaged] } }),
-      )(stage);
-    },
-  },
-  {
-    reason: 'CandidateDiskFailing',
-    when: 'a save failed',
-    spec: noSaveRepairs,
-    plant: ({ b }) => failSaves(b),
-    first: ({ b }) => allowSaves(b),
-  },
-  {
-    reason: 'PrimaryDiskFailing',
-    when: 'a save failed',
-    spec: noSaveRepairs,
-    plant: ({ a }) => failSaves(a),
-    first: ({ a }) => allowSaves(a),
-  },
-  {
-    reason: 'CandidateLinkDown',
-    when: 'a primary that cannot save refuses its replica',
-    spec: noSaveRepairs,
-    plant: async (stage) => {
-      const { a, b } = stage;
-      await b.kill('SIGTERM');
-      await a.fill(10, { prefix: 'later', replicas: 0 });
-      await failSaves(a);
-      await a.untilNothingIsSaved();
-      await b.start();
-    },
-    choice: [1],
-  },
-  {
-    reason: 'CandidatePriorityZero',
-    when: 'it was set by hand',
-    plant: ({ b }) => set(b, 'replica-priority', 0),
-  },
-  {
-    reason: 'CandidateTooSmall',
-    when: 'only the standby has a limit',
-    plant: ({ b }) => set(b, 'maxmemory', 1),
-  },
-  {
-    reason: 'CandidateDataIncomplete',
-    when: 'the standby lacks a key, and the controller may not resync it',
-    spec: () => ({ repair: { incompleteData: false } }),
-    plant: ({ b }) =>
-      b.withClient((client) =>
-        client
-          .pipeline()
-          .config('SET', 'replica-read-only', 'no')
-          .del('key:1')
-          .config('SET', 'replica-read-only', 'yes')
-          .exec(),
-      ),
-  },
-  { reason: 'NoPersistence', when: 'snapshots are off', plant: ({ b }) => set(b, 'save', '') },
-  {
-    reason: 'SettingsDiffer',
-    when: 'each node sends other keyspace events',
-    plant: ({ a, b }) =>
-      Promise.all([set(a, 'notify-keyspace-events', 'Ex'), set(b, 'notify-keyspace-events', 'Kl')]),
-  },
-  {
-    reason: 'SettingLeftOver',
-    when: 'a setting has left the spec',
-    spec: () => ({ redis: { config: { hz: 20 } } }),
-    plant: (stage) => stage.writeGroup(),
-  },
-  {
-    reason: 'ResyncGuardUnavailable',
-    when: "the controller's user may not manage users",
-    config: ['user ops on >secret ~* &* +@all -acl|setuser'],
-    spec: (stage) => {
-      stage.writeFile('password', 'secret');
-      return { redis: { auth: { username: 'ops', passwordFrom: { file: stage.passwordFile } } } };
-    },
-    plant: () => new Map([[' --askpass', '']]),
-  },
-  {
     reason: 'ResyncHeldBack',
     when: 'the primary of a paused group is back without its data',
     plant: async (stage) => {
@@ -248,7 +114,6 @@ export const redisCases: readonly RedisCase[] = [
       rmSync(join(stage.a.directory, 'dump.rdb'));
       await stage.a.start(['--min-replicas-to-write', fenceValues.fenced]);
     },
-    choice: [0],
     givesUp: /the other moves to a snapshot/,
   },
   {
@@ -269,19 +134,6 @@ export const redisCases: readonly RedisCase[] = [
     },
     choice: [0],
     givesUp: /the data of the others is copied aside/,
-  },
-  {
-    reason: 'OtherFailoverAgent',
-    when: 'a Sentinel watches',
-    plant: async ({ a }, t) => {
-      const config = [`sentinel monitor main ${a.host} ${a.port} 1`];
-      const sentinel = await RedisServer.start({ password: '', mode: 'sentinel', config });
-      t.after(() => sentinel.stop());
-      // The stage has no systemd.
-      const standIn = join(sentinel.directory, 'systemctl');
-      writeFileSync(standIn, `[ "$*" = 'disable --now redis-sentinel' ] && kill ${sentinel.pid}\n`);
-      return new Map([['systemctl', `sh ${standIn}`]]);
-    },
   },
   {
     reason: 'OutOfMemory',
@@ -329,12 +181,6 @@ export const redisCases: readonly RedisCase[] = [
       stage.startController();
     },
     givesUp: /To give that data up/,
-  },
-  {
-    reason: 'RedisOutsideUnit',
-    when: 'the record of its start is gone',
-    hasUnits: true,
-    plant: (stage) => rmSync(recordFile(stage.hostDirectory('b'), 'redis-server.service')),
   },
   {
     reason: 'ManualChangeUndone',

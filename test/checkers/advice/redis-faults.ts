@@ -2,9 +2,37 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { Redis } from 'ioredis';
 import type { Status } from '../../../crd/status.ts';
 import type { RedisServer } from '../../support/redis/redis-server.ts';
 import type { RedisStage } from '../../support/redis/redis-stage.ts';
+
+export const patience = { timeoutMs: 90_000, everyMs: 200 };
+
+/** Writes to every server that accepts it. Returns the list of acknowledged keys, which grows. */
+export function keepWriting(t: TestContext, { nodes }: RedisStage): string[] {
+  const acknowledged = ['key:0', 'key:1', 'key:99'];
+  for (const { name, address } of nodes) {
+    const options = {
+      enableOfflineQueue: false,
+      autoResendUnfulfilledCommands: false,
+      retryStrategy: () => 50,
+    };
+    const client = new Redis({ ...address, ...options }).on('error', () => undefined);
+    const timer = setInterval(() => {
+      const key = `${name}:${performance.now()}`;
+      client.set(key, 1, 'EX', 3_600).then(
+        () => acknowledged.push(key),
+        () => undefined,
+      );
+    }, 50);
+    t.after(() => {
+      clearInterval(timer);
+      client.disconnect();
+    });
+  }
+  return acknowledged;
+}
 
 export const set = (server: RedisServer, name: string, value: string | number) =>
   server.call('CONFIG', 'SET', name, value);
@@ -40,7 +68,8 @@ export const recorded = (change: (status: Status) => unknown) => async (stage: R
   await stage.killController('SIGTERM');
   const document = JSON.parse(readFileSync(join(stage.folder, 'group.status.json'), 'utf8'));
   change(document.status);
-  stage.writeFile('group.status.json', JSON.stringify(document));
+  // In place, so that the file keeps its owner.
+  writeFileSync(join(stage.folder, 'group.status.json'), JSON.stringify(document));
   stage.startController();
 };
 export const withoutStatus = recorded((status) =>

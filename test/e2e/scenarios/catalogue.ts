@@ -20,6 +20,7 @@ import * as lifeCycle from './cases/life-cycle.ts';
 import { lostStandby } from './cases/lost-standby.ts';
 import * as network from './cases/network.ts';
 import * as ordinary from './cases/ordinary-days.ts';
+import { outageAdvice, stoppedRedisAdvice } from './cases/outage-advice.ts';
 import * as programs from './cases/programs.ts';
 import * as reboots from './cases/reboots.ts';
 import * as redis from './cases/redis.ts';
@@ -76,6 +77,8 @@ export const catalogue: readonly Row[] = [
   [distantHosts(150), 'variant'],
   [distantHosts(300), 'variant'],
   [doctor, 'variant'],
+  [outageAdvice, 'variant'],
+  [stoppedRedisAdvice, 'variant'],
 
   // A shipped installation plays these as one series.
   [lifeCycle.installation, 'start'],

@@ -20,6 +20,10 @@ import { until } from './until.ts';
 export interface RedisServerOptions {
   /** Its name in a group. */
   readonly name?: string;
+  /** A loopback address; absent: 127.0.0.1. */
+  readonly host?: string;
+  /** Absent: a free one. */
+  readonly port?: number;
   /** The program to run; absent: redisBinary(). */
   readonly binary?: string;
   /** Holds its data and config file; absent: a temporary folder. */
@@ -37,9 +41,9 @@ export interface RedisServerOptions {
   readonly mode?: 'sentinel' | 'no config file';
 }
 
-/** A real redis-server on 127.0.0.1. Its port, folder and config file survive its restarts. */
+/** A real redis-server on loopback. Its port, folder and config file survive its restarts. */
 export class RedisServer {
-  readonly host = '127.0.0.1';
+  readonly host: string;
   readonly name: string;
   readonly port: number;
   readonly directory: string;
@@ -58,6 +62,7 @@ export class RedisServer {
 
   private constructor(port: number, directory: string, options: RedisServerOptions) {
     this.name = options.name ?? `redis-server on ${port}`;
+    this.host = options.host ?? '127.0.0.1';
     this.port = port;
     this.directory = directory;
     this.password = options.password ?? randomBytes(16).toString('hex');
@@ -69,7 +74,7 @@ export class RedisServer {
   static async prepare(options: RedisServerOptions = {}): Promise<RedisServer> {
     const directory = options.directory ?? (await mkdtemp(join(tmpdir(), 'understudy-redis-')));
     await mkdir(directory, { recursive: true, mode: 0o700 });
-    const server = new RedisServer(await freePort(), directory, options);
+    const server = new RedisServer(options.port ?? (await freePort()), directory, options);
     await writeFile(server.configFile, configOf(server, options), { mode: 0o600 });
     return server;
   }
@@ -82,7 +87,8 @@ export class RedisServer {
     } catch (error) {
       await server.stop();
       // Another test took the port after we found it free.
-      if (server.log.includes('Address already in use')) return RedisServer.start(options);
+      if (options.port === undefined && server.log.includes('Address already in use'))
+        return RedisServer.start(options);
       throw error;
     }
   }

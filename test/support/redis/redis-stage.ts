@@ -7,7 +7,12 @@ import { stringify } from 'yaml';
 import { startUnit } from '../../../controller/adapters/hosts/local/unit-start.ts';
 import { endProcessesOf, killProcessesOf } from '../../../controller/commands/demo/own-processes.ts';
 import type { Condition, Status } from '../../../crd/status.ts';
-import { ControllerProcess, type Ended, runCommand } from '../controller/controller-process.ts';
+import {
+  ControllerProcess,
+  type Ended,
+  type LaunchOptions,
+  runCommand,
+} from '../controller/controller-process.ts';
 import { groupManifest } from './group-manifest.ts';
 import { RedisServer, type RedisServerOptions } from './redis-server.ts';
 import { stopUnit } from './stop-unit.ts';
@@ -26,6 +31,8 @@ export interface RedisStageOptions {
   readonly redisUnit?: { readonly name: string; readonly settings: readonly string[] };
   /** The controller's `--probe-ms`; absent: its default. */
   readonly probeMs?: number;
+  /** How controllers are launched. */
+  readonly launch?: LaunchOptions;
 }
 
 export const isReady = ({ conditions }: Status): boolean =>
@@ -117,9 +124,9 @@ export class RedisStage {
   }
 
   startController(...flags: readonly string[]): ControllerProcess {
-    const { probeMs } = this.#options;
+    const { probeMs, launch } = this.#options;
     const probe = probeMs === undefined ? [] : ['--probe-ms', String(probeMs)];
-    const controller = new ControllerProcess(['run', '--file', this.file, ...probe, ...flags]);
+    const controller = new ControllerProcess(['run', '--file', this.file, ...probe, ...flags], launch);
     controller.child.stderr?.on('data', (text: string) => {
       this.log += text;
     });

@@ -95,7 +95,7 @@ const slow: readonly string[] = [
   'reconcilers/{drill/drill,facts/{members,open-port}}',
   'checkers/simulator/fence-rule',
   'compat/{chart,database,meaning/meaning,released-restore,requests,scripts,stored/{git,journal,older-files,parts,shared-database}}',
-  'checkers/{advice/{fences,on-redis},crash-points/crash-points}',
+  'checkers/{advice/{fences,lived-in,on-redis},crash-points/crash-points}',
   'controller/{commands/{access/postgres-commands,git/{follower,run-git},demo/traffic/traffic},serve/page/page,loop/tasks/{lifetime,other-user}}',
   'controller/{adapters/backup/{join-parts,keys},conformance/postgres,commands/daemon/{file-faults,setting-findings,store-logins,stored-sockets}}',
   'controller/commands/cli/{absent-controller,backup,bug-report,clients-follow,disconnected-clients,dismiss,doctor-backups,drain}',

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { promisify } from 'node:util';
 import type { Remedy } from '../../../../crd/status/finding-status.ts';
 import { printed } from '../../../../reconcilers/facts/advice.ts';
+import { kindsOf } from '../../../checkers/advice/printed-commands.ts';
 import { until } from '../../../support/redis/until.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stage } from '../stage.ts';
-import { type Fault, faults } from './planted-faults.ts';
+import { fillOrders, restartAndFailOver } from './outage-advice.ts';
+import { type Fault, faults, followedByDoctor } from './planted-faults.ts';
 
 interface DoctorFinding {
   readonly subject: string;
@@ -49,10 +49,6 @@ const untilCleared = (stage: Stage, fault: Fault): Promise<unknown> =>
 async function run(stage: Stage, on: string, command: string): Promise<void> {
   const env = { ...process.env, REDISCLI_AUTH: readFileSync(stage.lab.passwordFile, 'utf8') };
   const args = command.replaceAll(' --askpass', '');
-  if (on === 'the controller' && args.startsWith('chmod ')) {
-    await promisify(execFile)('sh', ['-c', args]);
-    return;
-  }
   if (on === 'the controller') {
     const [, ...rest] = args.split(' ');
     const more = args.includes('node install') ? ['--identity', stage.lab.privateKeyFile] : [];
@@ -74,13 +70,15 @@ async function follow(stage: Stage, { remedies = [] }: DoctorFinding): Promise<v
 export const doctor: Scenario = {
   name: 'R9-doctor',
   about:
-    'Over forty faults are planted, one after the other: the doctor names each, with a command that makes it go away.',
+    'Over forty faults are planted, one after the other: the doctor names each, and its commands end them and do no harm.',
   group: { user: 'understudy', failover: { leaseSeconds: 15 } },
   before: (stage) => stage.install(),
   run: async (stage) => {
     assert.deepEqual(await examined(stage), [], 'a healthy group is well');
     assert.ok(faults.length >= 40, `${faults.length} faults`);
+    await fillOrders(stage);
     const missed: string[] = [];
+    const followed: string[] = [];
     // The check that finds a fault also shows whether the one before is gone.
     let before: Fault | undefined;
     for (const fault of [...faults, undefined]) {
@@ -89,11 +87,13 @@ export const doctor: Scenario = {
       if (before !== undefined && findings.some(isOf(before))) missed.push(`${before.what}: still there`);
       before = undefined;
       if (fault === undefined) break;
-      const found = findings.find((one) => isOf(fault)(one) && one.command !== undefined);
+      const found = findings.find((one) => isOf(fault)(one) && (fault.mend ?? one.command) !== undefined);
       if (found === undefined)
         missed.push(`${fault.what}: not found among ${findings.map(({ subject }) => subject)}`);
       else {
         await follow(stage, found);
+        await fault.mend?.(stage);
+        followed.push(...(found.remedies ?? []).flatMap(kindsOf));
         if (readRarely.includes(fault.subject)) await untilCleared(stage, fault);
         before = fault;
       }
@@ -105,6 +105,8 @@ export const doctor: Scenario = {
       await follow(stage, first);
     }
     assert.deepEqual([missed, await examined(stage)], [[], []]);
-    await stage.settled('ct100');
+    for (const name of followedByDoctor) assert.ok(followed.includes(name.replace(/^.*?: /, '')), name);
+    await restartAndFailOver(stage);
+    return { primary: 'ct100', mayLose: true };
   },
 };
