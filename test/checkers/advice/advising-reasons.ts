@@ -26,6 +26,10 @@ function declarationsOf(path: string) {
 const reasonOfAdvice =
   /\b(?:reason:|const reason =) (?:Reason\.(\w+)|'([\w-]+)')(?![\w'])(?!,\s*(?:(?:subject|severity|condition|\.\.\.about)[^,]*,\s*)*message(?::\s*(?:`[^`]*`|'[^']*'|\w+),?)?\s*(?:\}|\.\.\.blocked))/g;
 
+/** A finding in parts that are all plain text. */
+const plainParts =
+  /worded\(\{(?:\s*(?:reason|subject|severity|condition|fact|why|step|more|\.\.\.about)(?:: (?:`[^`]*`|'[^']*'|"[^"]*"|[\w.]+)(?=[\s,]))?,?)+\s*\}\)/g;
+
 export function advisingReasons(): string[] {
   const all = ['reconcilers', 'controller'].flatMap(sourcesOf).flatMap(({ path }) => declarationsOf(path));
   const advising = new Set(['reconcilers/facts/advice.ts#runOn']);
@@ -35,7 +39,9 @@ export function advisingReasons(): string[] {
     for (const one of all) if (one.calls.includes(id) && passesOn(one.text)) advising.add(one.id);
   const texts = all.filter(({ id }) => advising.has(id)).map(({ text }) => text);
   const names = texts.flatMap((text) =>
-    [...text.matchAll(reasonOfAdvice)].map(([, name, literal]) => name ?? literal ?? ''),
+    [...text.replace(plainParts, '').matchAll(reasonOfAdvice)].map(
+      ([, name, literal]) => name ?? literal ?? '',
+    ),
   );
   return [...new Set(names)].sort();
 }
