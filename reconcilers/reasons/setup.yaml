@@ -47,7 +47,6 @@ reasons:
   RedisOutsideUnit:
     meaning: Redis runs outside `spec.redis.unit`, so its host can neither confirm a crash nor fence it.
     remedy: Correct `spec.redis.unit`.
-    advice: judgement
     repaired:
       ground: choice
   HostUnusable:

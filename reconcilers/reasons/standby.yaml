@@ -36,7 +36,7 @@ reasons:
   CandidateLinkDown:
     meaning: The standby's replication link is down, which blocks a switchover.
     remedy: "If it waits for a full resync, the message names the save on the primary that holds it up. Otherwise read its Redis log: `masterauth` or the address may be wrong, or its Redis older than the primary's."
-    advice: safe
+    advice: judgement
     repaired:
       partly: corrects `masterauth`, and admits the standby through the resync guard
       ground: reach
@@ -102,8 +102,7 @@ reasons:
       ground: reach
   CandidateTooSmall:
     meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
-    remedy: Raise `maxmemory` there or in `spec.redis.config`.
-    advice: judgement
+    remedy: Raise `spec.redis.config.maxmemory`.
     repaired:
       ground: choice
       detail: the host may not have more memory

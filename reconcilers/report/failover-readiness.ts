@@ -13,8 +13,7 @@ import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-fact
 import { installNode, understudy } from '../facts/operator-command.ts';
 import { isDependable } from '../facts/power-fence.ts';
 import { recoveredMs } from '../facts/programs/unit-failures.ts';
-import { recordFile } from '../facts/programs/unit-folders.ts';
-import { grantCommand, groupUser, keepInAcl, redisCommand } from '../facts/redis-command.ts';
+import { grantCommand, groupUser, keepInAcl } from '../facts/redis-command.ts';
 import { cannotAdmit } from '../facts/replication/resync-guard.ts';
 import { instantOf } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
@@ -282,26 +281,20 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
   const { name, runsOutsideUnit, spec } = node;
   if (!runsOutsideUnit) return undefined;
   const { unit } = group.spec.redis;
-  if (spec?.local !== undefined) {
-    const restart = {
-      ...runOn(name, 'rm', '-f', recordFile(spec.local.directory, unit)),
-      andThen: redisCommand(group.spec, node, ['SHUTDOWN']).args,
-    };
-    // Advise a restart only for a standby in sync. Any other node may hold the only copy of some data.
-    const remedy =
-      node.inSyncWith === undefined
-        ? 'Restart it only while it is a standby in sync.'
-        : say`To have the controller restart it, run: ${restart}`;
-    const fact = `Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}.`;
-    const why = 'The controller cannot tell whether it has ended, or stop it when it hangs.';
-    return worded({ reason: Reason.RedisOutsideUnit, fact, why, step: remedy });
-  }
+  const reason = Reason.RedisOutsideUnit;
+  if (spec?.local !== undefined)
+    return worded({
+      reason,
+      fact: `Redis on ${name} runs, but there is no record of its start in ${spec.local.directory}.`,
+      why: 'The controller cannot tell whether it has ended, or stop it when it hangs.',
+      // Any other node may hold the only copy of some data.
+      step: 'Restart it only while it is a standby in sync.',
+    });
   return worded({
-    reason: Reason.RedisOutsideUnit,
+    reason,
     fact: `Redis on ${name} runs, but not as ${unit}.`,
     why: 'Its host cannot tell whether it has ended, or stop it when it hangs.',
     step: 'Name the unit that runs it in spec.redis.unit.',
-    more: say`Or pause the group, stop that Redis, and run there: ${runOn(name, 'systemctl', 'start', unit)}`,
   });
 };
 

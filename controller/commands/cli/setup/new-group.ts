@@ -8,7 +8,7 @@ import { type SurveyedHost, tlsFilesOf } from '../../../../reconcilers/adopt/sur
 import { timingsFor } from '../../../../reconcilers/adopt/timings.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { containerGuide } from '../../../../reconcilers/facts/programs/container-faults.ts';
-import { commandLine, flagOf, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
+import { flagOf, optionsOf } from '../../../../reconcilers/facts/shell-word.ts';
 import { Reason, traitsOf } from '../../../../reconcilers/reasons.ts';
 import { serviceFolder } from '../../../adapters/stores/file/options-for-file.ts';
 import { isOwnMachine } from '../../../loop/pass/own-machine.ts';
@@ -111,10 +111,9 @@ function checkServiceCanRead(flags: SetupFlags): void {
     const file = flags[key];
     if (file === undefined || file.startsWith(`${secretsFolder}/`)) continue;
     const link = `${secretsFolder}/${basename(file)}`;
-    const command = `mkdir -p ${secretsFolder} && ${commandLine(['ln', '-s', file, link])}`;
     throw new UnderstudyError(
       'BadUsage',
-      `${flagOf(key)}: the service reads its secrets from ${secretsFolder}. Name ${link} instead, after you have run: ${command}`,
+      `${flagOf(key)}: the service reads its secrets from ${secretsFolder}. Make ${link} a symbolic link to ${file}, and name that instead.`,
     );
   }
 }
