@@ -139,7 +139,8 @@ export const changingCases: readonly ChangingCase[] = [
         client
           .pipeline()
           .config('SET', 'replica-read-only', 'no')
-          .del(Array.from({ length: 2_000 }, (_, at) => `order:${at}`))
+          // Short enough for one read, so that no client's write gets in between.
+          .eval("for at = 1, 2000 do redis.call('DEL', 'order:' .. at) end", 0)
           .config('SET', 'replica-read-only', 'yes')
           .exec(),
       ),
