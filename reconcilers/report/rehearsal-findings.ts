@@ -60,13 +60,22 @@ export function fileDifferences(
     const isLasting = ({ since }: { since: number }) => now - Math.max(since, onPrimary.since) > deploymentMs;
     if (onPrimary.digest === null && onStandbys.every(({ digest }) => digest === null))
       return onStandbys.some(isLasting)
-        ? [{ subject: path, message: `${path} (units[].sameFiles) is on no node. Correct the path.` }]
+        ? [
+            worded({
+              subject: path,
+              fact: `${path} (units[].sameFiles) is on no node.`,
+              step: 'Correct the path.',
+            }),
+          ]
         : [];
     return onStandbys
       .filter((file) => file.digest !== onPrimary.digest && isLasting(file))
-      .map(({ name }) => ({
-        subject: `${name}/${path}`,
-        message: `${path} on ${name} is not what ${primary.name} has. Deploy the same version to ${name}: the programs would start with the other one there.`,
-      }));
+      .map(({ name }) =>
+        worded({
+          subject: `${name}/${path}`,
+          fact: `${path} on ${name} is not what ${primary.name} has.`,
+          step: `Deploy the same version to ${name}: the programs would start with the other one there.`,
+        }),
+      );
   });
 }

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { worded } from '../../../reconcilers/facts/wording.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { Log } from '../../adapters/log/log.ts';
 import type { FindingSource } from '../../ports/finding-source.ts';
@@ -8,11 +9,10 @@ import type { FindingSource } from '../../ports/finding-source.ts';
  * group.
  */
 export function settingFindings(log: Log, mistakes: ReadonlyMap<string, string> = new Map()): FindingSource {
-  const findings = [...mistakes].map(([subject, text]) => ({
-    reason: Reason.SettingIgnored,
-    subject,
-    message: `${text} After correcting it on ${hostname()}, run there: systemctl restart understudy`,
-  }));
+  const step = `After correcting it on ${hostname()}, restart the controller.`;
+  const findings = [...mistakes].map(([subject, fact]) =>
+    worded({ reason: Reason.SettingIgnored, subject, fact, step }),
+  );
   for (const { reason, message } of findings)
     log.write('error', 'setting ignored', { reason, detail: message });
   return () => findings;
