@@ -12,12 +12,13 @@ import { withKeyCollapse } from './findings/key-collapse.ts';
 import { noteProbe } from './note-probe.ts';
 import { afterDeliveries, withNotices } from './notices/with-notices.ts';
 import type { Plan } from './plan/plan.ts';
+import { planFor } from './plan/plan-for.ts';
 import { repetitionsAfter, withoutBackedOff } from './plan/repeated-actions.ts';
 import { withEarlierSettings } from './plan/settings/apply-imposed.ts';
 import { withNewPassword } from './plan/settings/password-rotation.ts';
 import { isRiskyLift } from './plan/settings/write-fence.ts';
 import { withSnapshotQuestion } from './plan/snapshot-question.ts';
-import { decidePrimary, type PrimaryVerdict } from './primary/decide-primary.ts';
+import { decidePrimary, isServing, type PrimaryVerdict } from './primary/decide-primary.ts';
 import { withLeftFaults } from './primary/left-faults.ts';
 import { recordVerdict } from './primary/record-verdict.ts';
 import { Reason } from './reasons.ts';
@@ -28,10 +29,10 @@ import { askedWait, nextProbe, waitsOf } from './report/next-probe.ts';
 import { withBackup } from './report/schedule-findings.ts';
 import { nodeStatuses, reportStatus } from './report/status-report.ts';
 import { withoutExpired } from './requests/expired-overrides.ts';
-import { planOf, verdictOf } from './restore/around-restore.ts';
+import { afterRestore, planOfRestore, verdictOfRestore, withLastResort } from './restore/around-restore.ts';
 import { withRequestedRestore } from './restore/open-restore.ts';
 import { withRestore } from './restore/restore-progress.ts';
-import { withReleasedNodes } from './restore/sidelined.ts';
+import { withoutSidelined, withReleasedNodes } from './restore/sidelined.ts';
 import { withRollout } from './rollout/rollout.ts';
 import { closeTransition, isFinished } from './transition/close-transition.ts';
 import { withTakeoverEpoch } from './transition/open-transition.ts';
@@ -84,15 +85,28 @@ const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
  */
 export function reconcile(situation: Situation): Decision {
   const facts = advanceRecordedWork(gatherFacts(situation));
-  const verdict = verdictOf(facts);
+  const verdict = choosePrimary(facts);
   const group = recordVerdict(facts, verdict, nodeStatuses(facts, verdict.current));
-  const plan = planOf(group, verdict);
+  const plan = planActions(group, verdict);
   const changed = withStatus(group, plan.opened ?? closeIfDone(situation, { group, verdict, plan }));
   const outcome = withSnapshotQuestion(changed, { verdict, plan, asked: situation.overrides });
   const withFences = withMemory(group, fencesAfter(group, plan.actions, situation.status));
   const counted = withMemory(withFences, repetitionsAfter(withFences, plan, epochOf(outcome)));
   const planned = { group: counted, verdict, plan, outcome };
   return buildDecision(situation, planned, report(situation, planned));
+}
+
+/** What a controller decides: it first takes over a change that another has begun, and then reconciles. */
+export const decide = (situation: Situation): Decision => takeOver(situation) ?? reconcile(situation);
+
+const choosePrimary = (group: GroupFacts): PrimaryVerdict =>
+  verdictOfRestore(group) ?? withLastResort(group, decidePrimary(withoutSidelined(group)));
+
+function planActions(group: GroupFacts, verdict: PrimaryVerdict): Plan {
+  const ofRestore = planOfRestore(group, verdict);
+  if (ofRestore !== undefined) return ofRestore;
+  if (isServing(verdict)) return afterRestore(group, planFor(group, verdict));
+  return planFor(withoutSidelined(group), verdict);
 }
 
 interface Planned {
@@ -180,7 +194,7 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
  * Takes over a change of primary that another controller began, by raising its epoch. undefined: there is
  * none.
  */
-export function takeOver(situation: Situation): Decision | undefined {
+function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
   const facts = derive(situation);
   const status = withTakeoverEpoch(facts);
@@ -217,7 +231,7 @@ function recordAction(before: Status, status: Status): Action {
  */
 function memoryAfter({ status, memory, now }: GroupFacts, verdict: PrimaryVerdict): Memory {
   const open = status.transition;
-  const isPrimary = verdict.settled && verdict.change === undefined && open?.to === verdict.current;
+  const isPrimary = isServing(verdict) && open?.to === verdict.current;
   const refusesOverFiles = verdict.blocked?.reason === Reason.FilesDiffer || undefined;
   return withFields(isPrimary ? withProgress(memory, open, now) : memory, { refusesOverFiles });
 }

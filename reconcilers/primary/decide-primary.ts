@@ -68,6 +68,9 @@ export interface PrimaryVerdict {
   readonly decidesInMs?: number;
 }
 
+/** True if the primary is alive, and stays where it is. */
+export const isServing = ({ settled, change }: PrimaryVerdict): boolean => settled && change === undefined;
+
 /** Finds the primary, judges whether it is alive, and decides on a switchover or failover. */
 export function decidePrimary(group: GroupFacts): PrimaryVerdict {
   const { status, spec } = group;

@@ -16,7 +16,7 @@ import { fewClientsShare } from '../findings/redis-limits.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { noteProbe } from '../note-probe.ts';
 import { deviatingSettings } from '../plan/settings/costly-settings.ts';
-import { type Decision, reconcile, takeOver } from '../reconcile.ts';
+import { type Decision, decide, reconcile } from '../reconcile.ts';
 import { primaryObservation } from '../report/primary-observation.ts';
 import { isIdle } from '../requests/exclusions.ts';
 
@@ -53,7 +53,7 @@ export function decideOrSkip(situation: Situation, rest: Rest | undefined): Deci
   const reused = rest && reusedDecision(situation, rest);
   if (rest !== undefined && reused !== undefined)
     return { decision: reused, isSkipped: true, rest: { ...rest, situation, decision: reused } };
-  const decision = takeOver(situation) ?? reconcile(situation);
+  const decision = decide(situation);
   const next = isAtRest(situation, decision) ? restAfter(situation, decision, rest) : undefined;
   return { decision, isSkipped: false, rest: next };
 }

@@ -1,8 +1,7 @@
 /**
- * Chooses the primary (`verdictOf`) and the actions (`planOf`) of every pass. Normally these just call
- * `decidePrimary` and `planFor`. A restore from backup replaces both while it has writes stopped, or if the
- * "only copy" is lost: a primary that the restore left without a replica. "Sidelined" nodes, on which it left
- * other data than the group's, cannot be chosen.
+ * What a restore from backup changes in a pass. It replaces the verdict and the plan while it has writes
+ * stopped, or if the "only copy" is lost: a primary that the restore left without a replica. "Sidelined"
+ * nodes, on which it left other data than the group's, cannot be chosen.
  */
 
 import type { Effect } from '../action.ts';
@@ -16,26 +15,26 @@ import { paragraph, withoutWording, worded, wordingOf } from '../facts/wording.t
 import { withFields } from '../fields.ts';
 import type { Plan } from '../plan/plan.ts';
 import { planFor } from '../plan/plan-for.ts';
-import { decidePrimary, type PrimaryVerdict } from '../primary/decide-primary.ts';
+import { isServing, type PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { lostCopyVerdict } from './lost-copy-verdict.ts';
 import { lostCopy } from './only-copy.ts';
 import { loadBackup, restorePlan, restoreVerdict } from './restore-plan.ts';
 import { withoutSidelined } from './sidelined.ts';
 
-export function verdictOf(group: GroupFacts): PrimaryVerdict {
+/** Returns undefined unless a restore decides in place of `decidePrimary`. */
+export function verdictOfRestore(group: GroupFacts): PrimaryVerdict | undefined {
   const restore = activeRestore(group.status);
   if (restore !== undefined) return restoreVerdict(group, restore);
   const lost = lostCopy(group);
-  if (lost !== undefined) return lostCopyVerdict(group, lost);
-  return withLastResort(group, decidePrimary(withoutSidelined(group)));
+  return lost && lostCopyVerdict(group, lost);
 }
 
 /**
  * Suggests `accept-data-of` for sidelined nodes: if the primary is gone for good, their data is better than
  * none.
  */
-function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
+export function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
   const { blocked, current = '' } = verdict;
   const sidelinedNodes = group.nodes.filter(
     ({ name, data }) => data !== undefined && isSidelined(group.status, name),
@@ -62,15 +61,13 @@ function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerd
   };
 }
 
-export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
+/** Returns undefined unless a restore plans this pass. */
+export function planOfRestore(group: GroupFacts, verdict: PrimaryVerdict): Plan | undefined {
   const { status } = group;
   const restore = activeRestore(status);
   if (restore !== undefined || lostCopy(group) !== undefined) return restorePlan(group, restore);
   const open = status.restores?.open;
-  const isServing = verdict.settled && verdict.change === undefined;
-  if (!isServing) return planFor(withoutSidelined(group), verdict);
-  if (open === undefined || !isLoadingAhead(open))
-    return withExpectedStart(group, withUnsavedConfig(group, planFor(group, verdict)));
+  if (!isServing(verdict) || open === undefined || !isLoadingAhead(open)) return undefined;
   // A standby loads the backup while the primary serves. Plan as if it were gone, also from the primary's
   // replica list.
   const others = withoutSidelined(group);
@@ -81,6 +78,10 @@ export function planOf(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const mayLoad = hasStandby || (primary !== undefined && !hasWriteFence(primary));
   return mayLoad ? { ...plan, actions: [...plan.actions, ...loadBackup(group, open)] } : plan;
 }
+
+/** Adjusts the plan for a serving primary to what an earlier restore has left. */
+export const afterRestore = (group: GroupFacts, plan: Plan): Plan =>
+  withExpectedStart(group, withUnsavedConfig(group, plan));
 
 const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   ...group,

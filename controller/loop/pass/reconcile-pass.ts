@@ -6,7 +6,7 @@ import type { Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { renewals } from '../../../reconcilers/fencing/lease.ts';
 import { withoutWaiting } from '../../../reconcilers/plan/repeated-actions.ts';
 import type { Finding } from '../../../reconcilers/reasons.ts';
-import { type Decision, reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
+import { type Decision, decide } from '../../../reconcilers/reconcile.ts';
 import { secondsSinceReplaced } from '../../../reconcilers/transition/history.ts';
 import { withoutSecrets } from '../../adapters/secrets/masked-status.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
@@ -101,15 +101,14 @@ export async function reconcilePass(
   };
   if (dependencies.mayAct !== undefined && !(await dependencies.mayAct(observation)))
     return { memory, result: 'idle' };
-  const decide = (): Decision =>
-    dependencies.decide?.(situation) ?? takeOver(situation) ?? reconcile(situation);
-  let decided = decide();
+  const decideNow = (): Decision => (dependencies.decide ?? decide)(situation);
+  let decided = decideNow();
   // Before a switchover that can wait, read the ACL users and hash the files, and decide again on those.
   if (beginsDeferrableMove(situation, decided)) {
     const hashed = await readFreshHashes(dependencies, situation.spec, observation);
     const checked = await readClientNeeds([...nodes.values()], hashed);
     situation = { ...situation, observation: checked };
-    if (checked !== observation) decided = decide();
+    if (checked !== observation) decided = decideNow();
   }
   const decision = withoutSecrets(decided, situation, dependencies.masker);
   const probedAt = situation.now;

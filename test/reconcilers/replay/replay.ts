@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DecisionSummary, KeptDecision } from '../../../controller/ports/kept-decisions.ts';
 import { summaryOf } from '../../../controller/ports/kept-decisions.ts';
 import { stampSecond } from '../../../reconcilers/facts/time/wall-clock.ts';
-import { reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
+import { decide } from '../../../reconcilers/reconcile.ts';
 import { describe } from '../transcripts/transcript.ts';
 
 export interface Replay {
@@ -25,7 +25,7 @@ export function replay(decisions: readonly KeptDecision[]): Replay {
   const passes = decisions.map(({ situation, decided }) => ({
     at: stampSecond(situation.wall, situation.now),
     decided,
-    again: JSON.parse(JSON.stringify(summaryOf(takeOver(situation) ?? reconcile(situation)))),
+    again: JSON.parse(JSON.stringify(summaryOf(decide(situation)))),
   }));
   return {
     transcript: passes.flatMap(({ at, again }) => linesOf(at, again).map((line) => `${line}\n`)).join(''),

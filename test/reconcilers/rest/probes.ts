@@ -6,14 +6,14 @@ import type {
   ReplicaView,
 } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
-import { reconcile, takeOver } from '../../../reconcilers/reconcile.ts';
+import { decide } from '../../../reconcilers/reconcile.ts';
 import { type Decided, decideOrSkip, type Rest } from '../../../reconcilers/rest/skip-pass.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
 
 /** Decides as the controller does, and asserts that a full pass gives the same actions, status and memory. */
 export function checkedPass(situation: Situation, rest: Rest | undefined): Decided {
   const decided = decideOrSkip(situation, rest);
-  if (decided.isSkipped) assert.deepEqual(decided.decision, takeOver(situation) ?? reconcile(situation));
+  if (decided.isSkipped) assert.deepEqual(decided.decision, decide(situation));
   return decided;
 }
 
