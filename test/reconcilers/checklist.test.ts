@@ -14,7 +14,8 @@ test('of several findings, the one of the first check counts', () => {
 });
 
 test('of several inputs, the first one with a finding counts', () => {
-  assert.equal(firstAmong([1, 7, 9], above(5))?.message, 'above 5');
+  const named: Check<number> = (input) => above(5)(input) && { reason: 'Paused', message: `${input}` };
+  assert.equal(firstAmong([1, 7, 9], named)?.message, '7');
 });
 
 test('when to look again stands beside a finding that is reported, not in it', () => {
