@@ -75,8 +75,6 @@ export interface SurveyedHost {
   readonly sentinels?: readonly string[];
   /** The units of other failover agents, which may also move the primary. */
   readonly agents: readonly string[];
-  /** It installs packages with dnf, as RHEL does. */
-  readonly usesDnf?: true;
   readonly programs: readonly SurveyedProgram[];
   readonly units: Readonly<Record<string, SurveyedUnit>>;
   /** The timer that starts a service, by the name of the service. */

@@ -223,7 +223,6 @@ function hostOf(place: string, output: ScriptOutput): SurveyedHost {
     redis: output.one('answer') === undefined ? undefined : redisOf(output, ports[0] ?? 0),
     sentinels: output.all('sentinel'),
     agents: output.all('agent'),
-    ...(output.one('packages') === 'dnf' && { usesDnf: true }),
     programs: [],
     units: {},
     cutOffFrom: [],
