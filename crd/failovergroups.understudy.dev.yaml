@@ -5161,6 +5161,7 @@ spec:
                         description: "For FindingEnded: the reasons of the findings that ended"
                         type: array
                         items:
+                          description: A reason
                           type: string
                       count:
                         description: "How often it has happened since firstTime. Absent: once"

@@ -11,7 +11,10 @@ const eventSchema = recordOf('An event', {
   reason: z.string().describe('One CamelCase word'),
   subject: z.string().optional().describe('What it is about, as in findings. Absent: the group'),
   message: z.string().describe('What happened, and why'),
-  ended: z.array(z.string()).optional().describe('For FindingEnded: the reasons of the findings that ended'),
+  ended: z
+    .array(z.string().describe('A reason'))
+    .optional()
+    .describe('For FindingEnded: the reasons of the findings that ended'),
   count: z.int().min(2).optional().describe('How often it has happened since firstTime. Absent: once'),
   firstTime: utcTime.optional(),
 });

@@ -75,8 +75,7 @@ export const retryingLater = ({ wall }: GroupFacts, failed: NonNullable<Status['
   worded({
     reason: Reason.RetryingLater,
     fact: `The controller tries again at ${stampSecond(wall, instantOf(wall, failed.retryTime))}.`,
-    why: 'The last attempt was rolled back.',
-    more: failed,
+    why: say`The last attempt was rolled back: ${failed}`,
   });
 
 export const unprovedStop = ({ name, host }: NodeFacts): Finding => ({

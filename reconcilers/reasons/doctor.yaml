@@ -67,7 +67,7 @@ reasons:
   overcommit-memory:
     severity: warning
     meaning: The kernel may refuse Redis the memory for a snapshot.
-    remedy: Set `vm.overcommit_memory` to 1. For a container, do so on its host.
+    remedy: Set the sysctl vm.overcommit_memory to 1. For a container, do so on its host.
     repaired: { ground: reach }
   disk:
     severity: warning

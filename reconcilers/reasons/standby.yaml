@@ -102,7 +102,7 @@ reasons:
       ground: reach
   CandidateTooSmall:
     meaning: "The data exceeds the standby's `maxmemory`: as primary it would evict keys or refuse writes."
-    remedy: Raise `spec.redis.config.maxmemory`.
+    remedy: Raise `maxmemory` in `spec.redis.config`.
     repaired:
       ground: choice
       detail: the host may not have more memory

@@ -72,10 +72,16 @@ const cases: readonly (readonly [string, Seen, ReplicaContact | undefined, numbe
       'is over',
     ],
     ['its link broke a second ago and is still down', { redis: linkDown }, contact(1, true), 1, 'is over'],
-    ['it follows ct102 now', { redis: replicaOf('ct102') }, contact(30, true), 30, 'is over'],
+    [
+      'it follows ct102 now',
+      { redis: replicaOf('ct102', { replicationId: 'id-9' }) },
+      contact(30, true),
+      30,
+      'is over',
+    ],
     [
       'it follows ct102, and nothing was known before',
-      { redis: replicaOf('ct102') },
+      { redis: replicaOf('ct102', { replicationId: 'id-9' }) },
       undefined,
       0,
       'is over',

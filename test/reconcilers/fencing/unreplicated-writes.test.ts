@@ -118,7 +118,7 @@ const cases: readonly (readonly [string, GroupOptions['nodes'], number, boolean]
   ],
   [
     'ct101 follows another server',
-    { ct100: ended(10), ct101: { redis: replicaOf('ct102') } },
+    { ct100: ended(10), ct101: { redis: replicaOf('ct102', { replicationId: 'id-9' }) } },
     Number.POSITIVE_INFINITY,
     false,
   ],

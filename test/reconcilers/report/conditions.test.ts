@@ -205,6 +205,6 @@ test('a failback that would be refused is not offered before what a person has t
   const full = { ct101: { redis: replicaOf('ct100', { diskFailing: true }) } };
   assert.match(
     message(full) ?? '',
-    /not be primary again yet: The last snapshot on ct101 failed\..*\nOnce it can, run: \S+ failback/,
+    /not be primary again yet\.\nThe last snapshot on ct101 failed\..*\nOnce it can, run: \S+ failback/,
   );
 });

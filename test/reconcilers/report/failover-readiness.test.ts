@@ -96,7 +96,7 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
     'ct101',
     host({ ...unknownKey, refusesKey: true }),
     'HostUnusable',
-    /understudy node install --node ct101$/,
+    /understudy node install --node ct101$/m,
   ],
   [
     'the primary’s host is silent',
@@ -153,7 +153,7 @@ const faults: readonly (readonly [string, string, Change, string, RegExp])[] = [
     'ct101',
     host({ state: 'unusable', detail: 'it answered with something else.', isOutdated: true }),
     'HostUnusable',
-    /present version there, run: understudy node install --node ct101$/,
+    /present version there, run: understudy node install --node ct101$/m,
   ],
   ['/run is full on the standby', 'ct101', host({ isRunFull: true }), 'RunDirectoryFull', /\/run on ct101/],
   ['there is no room for a copy', 'ct100', host({ freeDiskBytes: 1 }), 'NoRoomForCopy', /Free space/],

@@ -52,7 +52,7 @@ const unheard: readonly (readonly [string, Reason, GroupOptions['nodes'], number
   [
     'nobody knows when ct101 last heard ct100',
     'PrimaryHostDown',
-    { ct100: unreachableFor(5), ct101: { redis: replicaOf('ct102') } },
+    { ct100: unreachableFor(5), ct101: { redis: replicaOf('ct102', { replicationId: 'id-9' }) } },
     undefined,
   ],
   ['ct100 answers, so it can be asked itself', 'PrimaryRestartedStale', {}, undefined],

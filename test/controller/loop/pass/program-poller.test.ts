@@ -22,7 +22,7 @@ async function beatAfter(begin: (poller: ProgramPoller) => void): Promise<number
   };
   const poller = new ProgramPoller(endless({ now: () => now, sleep }), async (_group, _unit, { name }) => ({
     kind: 'done',
-    value: name === 'b' && now >= worksAt ? { ageSeconds: 0 } : {},
+    value: name === 'b' && now >= worksAt ? { ageSeconds: 0.1 } : {},
   }));
   begin(poller);
   await settled();
@@ -31,13 +31,13 @@ async function beatAfter(begin: (poller: ProgramPoller) => void): Promise<number
 }
 
 test('in an outage, the first heartbeat on the new primary is found however late the next pass comes', async () => {
-  assert.equal(await beatAfter((poller) => poller.take(group, nodes, moving)), 10_800);
+  assert.equal(await beatAfter((poller) => poller.take(group, nodes, moving)), worksAt);
 });
 
 test('the search for it begins with the start of the program, without waiting for a pass', async () => {
   assert.equal(
     await beatAfter((poller) => poller.heartbeats?.started(group, ['bot'], nodes.get('b'), beganAt)),
-    10_800,
+    worksAt,
   );
 });
 

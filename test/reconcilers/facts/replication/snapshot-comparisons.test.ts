@@ -233,7 +233,7 @@ for (const result of ['PrimaryHasMore', 'Redundant'] as const)
     const [event] = eventsOf(before, status, { wall: agreedWall });
     assert.ok(finding && notice && event);
     assert.deepEqual(finding.message.match(/understudy .*/g), ['understudy dismiss ct101/new']);
-    assert.match(finding.message, /need not do anything/);
+    assert.match(finding.message, /has nothing to restore/);
     assert.doesNotMatch(notice.text, /understudy /);
     for (const text of [finding.message, notice.title, event.message, ...lossTexts(record)])
       assert.doesNotMatch(text, /data that/i);
