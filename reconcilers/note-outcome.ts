@@ -15,7 +15,7 @@ import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/prog
 import { asFailedCopy, holdMs, type Preserving } from './facts/replication/preserving.ts';
 import { isPowerOff, noteFenceOutcome, notePowerOffSent } from './fencing/fence-commands.ts';
 import { withPromotion } from './lineage/update-ledger.ts';
-import { hasReturned } from './plan/pinned-links.ts';
+import { foundNoLink } from './plan/pinned-links.ts';
 import { noteRepetition } from './plan/repeated-actions.ts';
 import { noteWrite } from './plan/settings/config-files.ts';
 import { noteAcceptedConfig, noteRefusedConfig } from './plan/settings/redis-config.ts';
@@ -138,8 +138,8 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
         : memory;
     case 'readdress': {
       const { host, port } = action;
-      if (!isDone) return memory;
-      return note({ failedAddress: hasReturned(outcome) && port !== undefined ? { host, port } : undefined });
+      if (foundNoLink(outcome) && port !== undefined) return note({ failedAddress: { host, port } });
+      return isDone ? note({ failedAddress: undefined }) : memory;
     }
     case 'endScript':
       // If the Lua script was not killed, do not try again: whatever the reason, that would only make the

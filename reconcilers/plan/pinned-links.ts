@@ -13,10 +13,14 @@ import {
 import { hasSpecFailed, otherWorkingAddress } from '../facts/replication/replication-addresses.ts';
 import { needsEveryReplica } from '../facts/replication/replication-link.ts';
 import { isGuarded } from '../facts/replication/resync-guard.ts';
+import { mayRunCommands } from '../facts/replication/server-abilities.ts';
 
-/** Whether a `readdress` found no link at the new address, and went back to the one that had worked. */
-export const hasReturned = (outcome: Outcome): boolean =>
-  outcome.kind === 'done' && outcome.detail?.returnedTo !== undefined;
+/** The reason of an unknown outcome: the replica has no link at the new address, and may still be there. */
+export const notReturned = 'NotReturned';
+
+/** Whether a `readdress` found no link at the new address, and sent the replica back to the former one. */
+export const foundNoLink = (outcome: Outcome): boolean =>
+  outcome.kind === 'done' ? outcome.detail?.returnedTo !== undefined : outcome.reason === notReturned;
 
 /**
  * Plans the moves that are due. That of a working link waits for the lift of the write fence: Redis answers
@@ -45,9 +49,12 @@ const breaksLink = (group: GroupFacts, { node }: EffectOf<'readdress'>): boolean
  * because Redis blocks during a DNS lookup.
  */
 function dueMoves(group: GroupFacts, primary: NodeFacts): EffectOf<'readdress'>[] {
+  const canPause = primary.data !== undefined && mayRunCommands(primary.data, 'client|pause');
   return group.nodes.flatMap((node): EffectOf<'readdress'>[] => {
     const { name, replica, follows } = node;
     if (replica === undefined || follows !== primary.name || !couldReconnect(group, node, primary)) return [];
+    // The write fence would stay lifted for a move that is refused each time.
+    if (!mayRunCommands(replica, 'replicaof') || (replica.link === 'up' && !canPause)) return [];
     const action = { kind: 'readdress', node: name, to: primary.name } as const;
     if (otherWorkingAddress(group, node, primary) !== undefined && primary.spec !== undefined)
       return hasSpecFailed(group, node, primary)

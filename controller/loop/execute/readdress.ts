@@ -5,7 +5,7 @@ import {
   isSameAddress,
   usedAddress,
 } from '../../../reconcilers/facts/replication/replication-addresses.ts';
-import { hasReturned } from '../../../reconcilers/plan/pinned-links.ts';
+import { foundNoLink, notReturned } from '../../../reconcilers/plan/pinned-links.ts';
 import { Reason } from '../../../reconcilers/reasons.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
@@ -43,12 +43,13 @@ interface AddressTrial {
 export async function tryAddress(clock: Clock, node: GroupNode, trial: AddressTrial): Promise<Outcome> {
   const { address, fallback, ms } = trial;
   const outcome = await node.redis.follow(address, 'verbatim');
-  if (outcome.kind !== 'done' || (await connectsWithin(clock, node, ms)) || fallback === undefined)
+  // A Redis that blocks on the lookup of the new name does not even confirm the command.
+  if (outcome.kind === 'refused' || (await connectsWithin(clock, node, ms)) || fallback === undefined)
     return outcome;
   const returned = await tryAddress(clock, node, { address: fallback, ms });
   return returned.kind === 'done'
     ? { kind: 'done', detail: { returnedTo: addressText(fallback) } }
-    : returned;
+    : { kind: 'unknown', reason: notReturned, message: returned.message };
 }
 
 /** Points a replica at another address of its current primary. */
@@ -77,5 +78,5 @@ export async function readdress(
     return outcome;
   };
   const outcome = await (replica.link === 'up' ? followInPause() : follow());
-  return outcome.kind !== 'done' || hasReturned(outcome) ? outcome : persist(node, epoch);
+  return outcome.kind !== 'done' || foundNoLink(outcome) ? outcome : persist(node, epoch);
 }

@@ -70,7 +70,9 @@ export function otherAddresses({ status }: GroupFacts, node: NodeFacts): readonl
 /** Returns the next of those addresses, once the one in use has failed for a while. */
 export function nextRecordedAddress(group: GroupFacts, node: NodeFacts): Address | undefined {
   const { replica, memory } = node;
-  const isDue = group.now - (memory.failingPin?.since ?? group.now) >= pinTimeoutMs;
+  // A replica that a try has left at a name may block on its lookup, and answer only for moments.
+  const isStranded = replica?.link === 'down' && isSameAddress(memory.failedAddress, usedAddress(replica));
+  const isDue = isStranded || group.now - (memory.failingPin?.since ?? group.now) >= pinTimeoutMs;
   if (!isDue || replica === undefined || replica.isInHandshake === true) return undefined;
   const addresses = otherAddresses(group, node) ?? [];
   const at = addresses.findIndex((one) => isSameAddress(one, usedAddress(replica)));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplicationAddresses } from '../../../crd/status/internal-status.ts';
-import { type Outcome, refused } from '../../../reconcilers/action.ts';
+import { type Outcome, refused, unknown } from '../../../reconcilers/action.ts';
 import {
   awakeFence,
   dormantFence,
@@ -17,7 +17,7 @@ import { diskTrialMs } from '../../../reconcilers/facts/replication/could-reconn
 import { replicationAddresses } from '../../../reconcilers/facts/replication/replication-addresses.ts';
 import { noteOutcome } from '../../../reconcilers/note-outcome.ts';
 import { makeReplicas } from '../../../reconcilers/plan/followers.ts';
-import { pinLinks } from '../../../reconcilers/plan/pinned-links.ts';
+import { notReturned, pinLinks } from '../../../reconcilers/plan/pinned-links.ts';
 import { canBeReplaced } from '../../../reconcilers/plan/settings/write-fence.ts';
 import { groupOf, primaryView, replicaOf } from '../group-of.ts';
 
@@ -116,8 +116,21 @@ test("a try of the spec's address counts only once the replica has had to return
     return [triedHosts(noted), replicationAddresses(noted)];
   };
   assert.deepEqual(after(refused('NotConnected', '')), [['ct100'], [entry('ct100', 'inner')]]);
+  assert.deepEqual(after(unknown('')), [['ct100'], [entry('ct100', 'inner')]]);
   const returned: Outcome = { kind: 'done', detail: { returnedTo: 'inner:6379' } };
   assert.deepEqual(after(returned), [[], [failed('inner', 'ct100')]]);
+});
+
+test("a replica that hung at the spec's name returns as soon as it answers, and does not try again", () => {
+  const linked = groupWith({}, { of: at('inner') }, entry('ct100', 'inner'));
+  const [action = assert.fail()] = pinLinks(linked, nodeOf(linked, 'ct100'));
+  const outcome: Outcome = { kind: 'unknown', reason: notReturned, message: '' };
+  const after = (group: GroupFacts) =>
+    withMemory(group, noteOutcome(group.memory, action, outcome, { endedAt: 0, epoch: 1 }));
+  const stranded = after(groupWith({}, { link: 'down' }, entry('ct100', 'inner')));
+  assert.deepEqual(triedHosts(stranded), ['inner']);
+  assert.deepEqual(replicationAddresses(stranded), [failed('inner', 'ct100')]);
+  assert.deepEqual(triedHosts(after(linked)), []);
 });
 
 test('a primary whose saves fail lets its replica move once it has gone on accepting writes', () => {
@@ -176,4 +189,14 @@ test('a working link moves only after the write fence has been lifted for it', (
   assert.deepEqual(step({ ...fenced, ...fenceOff }), ['no fence', 'ct100']);
   assert.deepEqual(step({ ...fenced, ...fenceOff }, {}), ['fence']);
   assert.deepEqual(step({ ...fenced, ...dormantFence }), ['fence', 'ct100']);
+});
+
+test('the write fence stays if the controller may not run the commands of a move', () => {
+  const replicas = [{ ...at('ct101'), state: 'online', offset: 0, lagSeconds: 0 } as const];
+  const primary = { config: { [fenceSetting]: fenceValues.fenced, ...awakeFence }, replicas };
+  const groups = [
+    groupWith({ ...primary, deniedCommands: ['client|pause'] }, { of: at('inner') }),
+    groupWith(primary, { of: at('inner'), renamedCommands: ['replicaof'] }),
+  ];
+  for (const group of groups) assert.ok(canBeReplaced(group, nodeOf(group, 'ct100')));
 });
