@@ -83,7 +83,8 @@ function judge(text, name,    is_tied) {
 
 # The last one counts, as where a service overrides what it has merged.
 function has_restart_policy(text) {
-  return sub(/.*restart[=:"' ]+/, "", text) && text ~ /^(always|unless-stopped|on-failure)/
+  sub(/.*restart[=:"' ]+no([^a-z]|$)/, "", text)
+  return text ~ /restart[=:"' ]+(always|unless-stopped|on-failure)/
 }
 
 # It needs the variable and the folder. A mount of the gate itself would keep the FIFO after it has opened.

@@ -103,6 +103,12 @@ const ties: readonly Case[] = [
     services(`a: {${tied}, restart: always}`),
   ],
   [
+    'a restart policy before another use of that word',
+    up,
+    ['restarts a'],
+    services(`a: {${tied}, restart: always, depends_on: {b: {restart: true}}}`, `b: {${tied}}`),
+  ],
+  [
     'an anchor',
     `${docker} compose -p bots up`,
     ['untied c'],
