@@ -155,3 +155,15 @@ test('a teardown takes a group out of its database, and keeps its spec in a file
   await stage.killController();
   await assertOrdinary(stage.a, stage.b);
 });
+
+test('a teardown says before it asks that a password change is unfinished, and locks no client out', async (t) => {
+  const stage = await managed(t);
+  const plan = async () => Object.values(await stage.command('teardown')).join('\n');
+  assert.doesNotMatch(await plan(), /password change/);
+  assert.equal((await stage.command('rotate-password')).code, 0);
+  assert.match(await plan(), /password change is unfinished.*rotate-password --finish/s);
+  await tearDown(stage);
+  await stage.killController();
+  // These clients still have the previous password.
+  await assertOrdinary(stage.a, stage.b);
+});

@@ -74,6 +74,15 @@ export function checkReleasable(source: NodeSource, status: Status): Promise<Rel
   });
 }
 
+/** For a teardown's plan. Without a controller, a node's own files decide what a restart leaves valid. */
+export const unfinishedRotation = ({ passwordRotation }: Status): string[] =>
+  passwordRotation === undefined
+    ? []
+    : [
+        'a password change is unfinished: the previous password will not expire, but a restart of Redis may end it',
+        'to finish the change first, give every client the new password and use rotate-password --finish',
+      ];
+
 interface ReleaseOptions {
   /** A controller runs and has lost the group, so it releases the servers first. */
   readonly hasController: boolean;

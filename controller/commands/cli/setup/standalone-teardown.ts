@@ -33,7 +33,7 @@ import { copyToFile } from './database/move-group.ts';
 import { checkGoneFromGit } from './git/git-plan.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, type Releasable, releaseRedis } from './release-redis.ts';
+import { checkReleasable, type Releasable, releaseRedis, unfinishedRotation } from './release-redis.ts';
 import { hasSystemd } from './service.ts';
 import {
   checkSettled,
@@ -91,7 +91,7 @@ export async function standaloneTeardown(terminal: Terminal, flags: ChangeFlags)
       {
         on: thisMachine,
         summary: 'Return every Redis to ordinary replication, and save that for its next start',
-        details: [`it gets its earlier ${implicitSettings.join(', ')}`],
+        details: [`it gets its earlier ${implicitSettings.join(', ')}`, ...unfinishedRotation(status)],
         apply: () => usingGroup({ file: existsSync(hidden) ? hidden : file }, release),
       },
       // Other groups on these hosts may belong to another controller.

@@ -24,7 +24,7 @@ import { sourceRemoval } from './git/service-source.ts';
 import { secretsFolder } from './local-files.ts';
 import { inspectNodes } from './node-changes.ts';
 import { nodeRemoval, primaryFirst, withSshOnly } from './node-removal.ts';
-import { checkReleasable, releaseRedis } from './release-redis.ts';
+import { checkReleasable, releaseRedis, unfinishedRotation } from './release-redis.ts';
 import { nodeRemovals } from './removed-nodes.ts';
 import { restoreRedis } from './restore-redis.ts';
 import { checkRootAndSystemd, service, serviceRemoval, stopService, systemctl } from './service.ts';
@@ -101,7 +101,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       ...removed.changes,
       ...(await leaveGit(removal, machines)),
       ...(await leaveDatabase(removal, machines)),
-      releaseGroup(removal),
+      await releaseGroup(removal),
       ...primaryFirst(nodes, primary).flatMap((node) => nodeRemoval({ ...removal, resets }, node)),
       ...(others.length === 0 ? [serviceRemoval()] : []),
       await fileRemoval(removal, names),
@@ -160,7 +160,14 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
  * Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's
  * file.
  */
-function releaseGroup({ file, group, stateDir, record, primary, others }: Teardown): Change {
+async function releaseGroup(removal: Teardown): Promise<Change> {
+  const { file, group, stateDir, record, primary, others } = removal;
+  const notes =
+    unfinishedTeardown() === undefined
+      ? await usingGroup(choiceOf(removal), async (access) =>
+          unfinishedRotation((await access.record()).status),
+        )
+      : [];
   const apply: Change['apply'] = async (report) => {
     await stopService();
     try {
@@ -190,6 +197,7 @@ function releaseGroup({ file, group, stateDir, record, primary, others }: Teardo
       'clients of its Sentinel port, proxy checks or virtual IP lose the primary',
       `Redis gets its earlier ${implicitSettings.join(', ')}, and loses any temporary setting`,
       'its status and requests are deleted',
+      ...notes,
     ],
     apply,
   };
