@@ -193,7 +193,7 @@ function copying({ whyIdle }: GroupFacts, { name: node, host }: NodeFacts, prima
       : `Nobody copies it: ${whyIdle}.`;
   return worded({
     reason: Reason.PreservingData,
-    fact: `${node} has data that ${primary} does not have.`,
+    fact: `${node} may have data that ${primary} does not have.`,
     why,
   });
 }

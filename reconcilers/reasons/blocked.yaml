@@ -136,7 +136,7 @@ reasons:
   PreservingData:
     waitsFor: data
     severity: info
-    meaning: A node has writes that the primary lacks. Its snapshot is being preserved before it becomes a replica.
+    meaning: A node may have writes that the primary lacks. Its snapshot is being preserved before it becomes a replica.
     remedy: Wait.
     repaired: { ground: transient }
   PreserveImpossible:

@@ -8,7 +8,7 @@ import { operatorCommand } from '../facts/operator-command.ts';
 import { isFenceInUse } from '../facts/power-fence.ts';
 import { unitLog } from '../facts/programs/unit-failures.ts';
 import { freshRepairs } from '../facts/repairs.ts';
-import { isDamagedFiles } from '../facts/replication/kept-copies.ts';
+import { isDamagedFiles, placeOf } from '../facts/replication/kept-copies.ts';
 import {
   comparisonText,
   hasNothingToRestore,
@@ -279,6 +279,11 @@ function recountNotice(known: TransitionRecord, last: TransitionRecord): News | 
   };
 }
 
+function whereKept(snapshot: PreservedSnapshot): string {
+  const { node, path } = snapshot;
+  return placeOf(snapshot) === node ? `${node}:${path}` : `${path} on ${placeOf(snapshot)}`;
+}
+
 function newSnapshots(before: Status, after: Status): Occurrence[] {
   const { preserved = [], lastTransition } = after;
   const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
@@ -296,7 +301,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
     const event = done(
       'info',
       Reason.DataPreserved,
-      `The data of ${node} was copied to ${place} (${plural(bytes, 'byte')}).${found}`,
+      `The data of ${node} was copied to ${whereKept(snapshot)} (${plural(bytes, 'byte')}).${found}`,
     );
     if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
     // Skip an old snapshot that is listed again only because its host now has fewer.
@@ -313,7 +318,7 @@ function snapshotNotice(snapshot: PreservedSnapshot, found: string, { history }:
   const { node, path, bytes } = snapshot;
   const record = history?.find(({ preserved }) => preserved === `${node}:${path}`);
   if (record === undefined) return undefined;
-  const text = `The snapshot is at ${node}:${path} (${formatBytes(bytes)}).${found}`;
+  const text = `The snapshot is at ${whereKept(snapshot)} (${formatBytes(bytes)}).${found}`;
   const severity = holdsLostWrites(snapshot) ? 'warning' : 'info';
   const caveat = hasNothingToRestore(snapshot) ? ', but has nothing to restore' : '';
   const title = `A snapshot of ${node} is kept${caveat}`;

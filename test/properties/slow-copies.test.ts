@@ -42,7 +42,7 @@ test('a save that takes ten minutes is begun once, and the node is a replica soo
   });
   await runWithWrites(group, 890_000);
   assert.equal(group.world.get('ct100').role, 'primary');
-  assert.match(group.condition('ReplicaInSync')?.message ?? '', /ct100 has data .* copies that data/);
+  assert.match(group.condition('ReplicaInSync')?.message ?? '', /ct100 may have data .* copies that data/);
   await runWithWrites(group, 20_000);
   assert.equal(group.world.get('ct100').role, 'replica');
   assert.equal(count(group, 'startSave ct100'), 1);

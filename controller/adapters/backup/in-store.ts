@@ -67,7 +67,7 @@ export async function storeOf(options: StoreOptions): Promise<BackupStore> {
   if (target?.s3 === undefined)
     throw new UnderstudyError(
       'BadUsage',
-      'Nobody says where backups are kept. Set spec.backup.to, or give a folder: --to /srv/backups',
+      'The group has no place for backups. Set spec.backup.to, or give a folder: --to /srv/backups',
     );
   const { endpoint, region, ...sources } = target.s3;
   const readCredential = async (field: 'accessKeyIdFrom' | 'secretAccessKeyFrom') => {

@@ -57,11 +57,9 @@ export class OperatorActs {
    */
   recorded(before: Status, { transition: open, conditions = [], findings = [] }: Status): void {
     this.#uncopied = [...conditions, ...findings].flatMap(({ message }) =>
-      [
-        ...message.matchAll(
-          /(\S+) has data that \S+ does not have\. (?!The controller copies|Nobody copies)|and that of (\w+)/g,
-        ),
-      ].map(([, node, other]) => node ?? other ?? ''),
+      [...message.matchAll(/(\S+) has data that \S+ does not have\. |and that of (\w+)/g)].map(
+        ([, node, other]) => node ?? other ?? '',
+      ),
     );
     const isNew = open !== undefined && open.epoch !== before.transition?.epoch;
     if (isNew && this.isAccepted(open.to, before))

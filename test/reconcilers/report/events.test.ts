@@ -168,6 +168,14 @@ test('a recount is told once, and the copy with it', () => {
   assert.deepEqual(eventsOf(after, after, { wall: agreedWall }), []);
 });
 
+test("a snapshot on the controller's machine is not said to be on its node", () => {
+  const preserved = [{ node: 'c', path: '/other', bytes: 5, epoch: 2, onController: true as const }];
+  assert.deepEqual(
+    eventsOf({}, { preserved }, { wall: agreedWall }).map(({ message }) => message),
+    ["The data of c was copied to /other on the controller's machine (5 bytes)."],
+  );
+});
+
 test('a proof of fencing, a promotion by hand and a cancelled change are reported', () => {
   const fence = { node: 'a', proof: 'PoweredOff', epoch: 2, time: record.startTime } as const;
   const adoption = { ...record, kind: 'Adoption' as const };
