@@ -19,7 +19,7 @@ remember_password() {
 # The groups of /groups stay in force until a commit replaces them, so a fetch that fails drops none.
 copy_groups() {
   if [ -z "$UNDERSTUDY_GIT" ]; then
-    rm -rf /data/groups
+    [ ! -d /data/groups ] || mv /data/groups "/data/groups.$(date +%s)"
   elif [ ! -d /data/groups ]; then
     mkdir /data/groups && cp -RL /groups/* /data/groups
   fi

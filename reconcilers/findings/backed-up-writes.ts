@@ -54,11 +54,10 @@ export function backedUpWrites(group: GroupFacts): Found[] {
     if (id === undefined || loss === undefined) return [];
     const until = instantOf(wall, loss.completionTime) + listedMs;
     if (until <= now) return [];
-    const options = optionsOf({ to: directory });
     const advice = worded({
       fact: `The backup ${id} may have writes that the primary has lost.`,
-      step: say`To list the keys that differ, run: ${understudy(group, 'diff', id, ...options)}`,
-      more: say`To copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN', ...options)}`,
+      step: say`To list the keys that differ, run: ${understudy(group, 'diff', id, ...optionsOf({ to: directory }))}`,
+      more: say`To copy missing keys back, also those deleted since, run: ${understudy(group, 'restore', id, '--keys', 'PATTERN', ...optionsOf({ to: directory }))}`,
     });
     return [
       {

@@ -1,3 +1,4 @@
+import { forCount } from '../../crd/plural.ts';
 import { sharedName } from '../facts/causes/shared-name.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { markOfMovedNodes } from '../facts/replication/group-id.ts';
@@ -53,10 +54,11 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
 }
 
 export function unreachableDns({ nodes }: GroupFacts): Finding | undefined {
-  if (!nodes.some(({ isDnsUnreachable }) => isDnsUnreachable)) return undefined;
+  const names = nodes.filter(({ isDnsUnreachable }) => isDnsUnreachable).map(({ name }) => name);
+  if (names.length === 0) return undefined;
   return worded({
     reason: Reason.DnsSilent,
-    fact: "DNS does not answer for the nodes' names, so the controller uses their last known addresses.",
+    fact: `DNS does not answer for ${names.join(', ')}, so the controller uses the last known ${forCount(names.length, 'address', 'addresses')}.`,
     why: 'It cannot find a node that gets a new one.',
     step: "Check the controller's name servers.",
   });

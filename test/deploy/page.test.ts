@@ -13,7 +13,7 @@ const scripts = [...page.matchAll(/```sh\n([\s\S]*?)```/g)].map(([, script = '']
 test('every block says where it is run, and a shell can read it', () => {
   assert.ok(scripts.length > 10);
   for (const script of scripts) {
-    assert.match(script, /^# on your machine/);
+    assert.match(script, /^# on (your machine|ct100)/);
     execFileSync('sh', ['-n'], { input: script });
   }
 });

@@ -6,7 +6,7 @@
 #
 # The reply's line on the lease is "lease STATE UNTIL TERMS ABILITY...", or "lease absent - -" without a
 # watchdog. For example: "lease armed 5120.25 TERMS wakes-fence refuses-all". UNTIL is an uptime in seconds,
-# and TERMS is the ID of the watchdog's options. docs/design/fencing.md#its-files lists its files in $run.
+# and TERMS is the ID of the watchdog's options. deploy/node/README.md lists its files in $run.
 #
 # Reads: $root, $run, $lib, $conf (group.sh), $installed, $newline, $mark (the timestamp file of
 #   unchanged.sh), the results of states.sh, and $mode: "forced" for the installed script, "piped" for one

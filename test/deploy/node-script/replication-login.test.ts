@@ -77,6 +77,6 @@ onShells('leaving the controller', (stage) => {
   it('uninstall goes on when Redis is down, and says what is left to do', async () => {
     const { code, stdout } = await uninstall({ port: 1, password: 'secret' });
     assert.equal(code, 0);
-    assert.match(stdout, /^warning: .*CONFIG SET masteruser/m);
+    assert.match(stdout, /^warning: .*give masteruser and masterauth your own login/m);
   });
 });

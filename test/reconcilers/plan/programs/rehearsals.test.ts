@@ -107,7 +107,7 @@ test('a check that fails on the standby is a reason why no failover would succee
   assert.deepEqual([ready?.status, ready?.reason], ['False', 'CheckFailed']);
   assert.match(
     ready?.message ?? '',
-    /^bot-a\.service could not run on b: .* No module named 'ccxt'\nTo run it again, run: understudy rehearse$/,
+    /^bot-a\.service could not run on b: .* No module named 'ccxt' To run it again, run: understudy rehearse$/,
   );
   // While it runs again, the last result stands.
   say(view({ unit: check, state: 'running' }));
