@@ -22,7 +22,9 @@ export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFac
     return worded({
       fact: `${name} cannot write its AOF.`,
       why: diskHint,
-      step: 'The Redis log has the cause, such as a full or failing disk.',
+      step: isDiskShort
+        ? `Free disk space on ${name}.`
+        : 'The Redis log has the cause, such as a full or failing disk.',
       more: 'Redis retries by itself.',
     });
   return worded({

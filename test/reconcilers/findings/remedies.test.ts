@@ -49,6 +49,14 @@ test('a failed AOF write names neither a fork nor BGSAVE', () => {
   assert.doesNotMatch(said, /fork|BGSAVE/);
 });
 
+test('a failed AOF write asks for disk space only where a lack of it was measured', () => {
+  const redis = replicaOf('ct100', { diskFailing: true, isAofFailing: true, usedMemoryBytes: 1_000 });
+  const said = (freeDiskBytes: number) =>
+    aboutStandby({ redis, host: machine('stopped', { freeDiskBytes }) });
+  assert.match(said(0), /Free disk space on ct101\./);
+  assert.match(said(1e9), /AOF\. The Redis log has the cause/);
+});
+
 test('a closed port of a running Redis points to bind and port', () => {
   assert.match(aboutStandby({ redis: { state: 'refused' } }), /is active there.*bind, port/);
 });
