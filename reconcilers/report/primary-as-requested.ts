@@ -2,7 +2,7 @@ import { forCount } from '../../crd/plural.ts';
 import type { Transition, TransitionKind } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { nodeOf } from '../facts/derive.ts';
-import { areOthersDrained, howToUndrain, isVacated } from '../facts/drained-nodes.ts';
+import { areOthersDrained, howToUndrain } from '../facts/drained-nodes.ts';
 import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { isRemoved } from '../facts/members.ts';
@@ -15,7 +15,7 @@ import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { trialEnd } from '../transition/roll-back.ts';
+import { canRevert, trialEnd } from '../transition/roll-back.ts';
 
 export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
@@ -65,7 +65,7 @@ function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   const end = trialEnd(nodeOf(group, to), group);
   if (from === undefined || !isPlanned(open) || cause === Reason.PutBack || end === 0) return undefined;
   const fact = `The programs run on ${to}, and the controller watches them until ${stampSecond(group.wall, end)}.`;
-  if (isVacated(group, nodeOf(group, from))) return { fact };
+  if (!canRevert(group, open)) return { fact };
   return { fact, why: `If one of them fails before that, ${from} becomes primary again.` };
 }
 

@@ -14,7 +14,7 @@ import { isPlanned } from './change.ts';
 import { withoutReturn } from './failed-attempt.ts';
 import { withRecord } from './history.ts';
 import { countedLosses } from './lost-writes.ts';
-import { isOnTrial } from './roll-back.ts';
+import { hasNoWayBack, isOnTrial } from './roll-back.ts';
 
 interface UnfinishedSteps {
   /**
@@ -58,7 +58,7 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   // A switchover is reverted if a program crashes within `trialSeconds`. The revert itself has the cause
   // PutBack.
   const isRevert = isPlanned(open) && open.cause === Reason.PutBack;
-  const awaitsTrial = isPlanned(open) && !isRevert && isOnTrial(primary, group);
+  const awaitsTrial = isPlanned(open) && !isRevert && !hasNoWayBack(group, open) && isOnTrial(primary, group);
   const awaitsPrograms = isRevert && areUnitsStarting(primary);
   if (awaitsTrial || awaitsPrograms) return false;
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));

@@ -60,14 +60,30 @@ function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   };
 }
 
-/** Returns why to switch back: writes or programs fail on the new primary, and the old one can take over. */
-function whyRevert(group: GroupFacts, { from, to, cause, kind }: Transition): Cause | undefined {
-  if (from === undefined || !isPlanned({ kind }) || cause === Reason.PutBack) return undefined;
+/**
+ * Whether the old primary has refused writes or cannot save. A switchover away from it has no trial: its
+ * revert could begin only when that fault is fixed, which may be days later.
+ */
+export const hasNoWayBack = (group: GroupFacts, { from, cause }: Transition): boolean =>
+  cause === Reason.PrimaryRefusesWrites ||
+  (from !== undefined && nodeOf(group, from).data?.diskFailing === true);
+
+/** Whether a failed trial would move the primary back now. */
+export function canRevert(group: GroupFacts, open: Transition): boolean {
+  const { from, to, cause } = open;
+  if (from === undefined || !isPlanned(open) || cause === Reason.PutBack) return false;
   const primary = nodeOf(group, to);
   const old = nodeOf(group, from);
-  if (primary.primary === undefined || primary.isLeaving || old.inSyncWith !== to) return undefined;
-  // The old primary is shutting down or drained, so the programs would not even start there.
-  if (old.isLeaving || isVacated(group, old)) return undefined;
+  if (primary.primary === undefined || primary.isLeaving || old.inSyncWith !== to) return false;
+  // The programs would not even start on an old primary that is shutting down or drained.
+  return !old.isLeaving && !isVacated(group, old) && !hasNoWayBack(group, open);
+}
+
+/** Returns why to switch back: writes or programs fail on the new primary, and the old one can take over. */
+function whyRevert(group: GroupFacts, open: Transition): Cause | undefined {
+  if (open.from === undefined || !canRevert(group, open)) return undefined;
+  const primary = nodeOf(group, open.to);
+  const old = nodeOf(group, open.from);
   const refusal = isRefusalExpected(primary, group) ? undefined : group.progress?.unitsRefusal;
   return refusedWrites(group, primary, old) ?? refusal ?? failedTrial(primary, group);
 }
@@ -85,7 +101,7 @@ const refusingMs = ({ writeBlock: block }: NodeFacts['memory'], now: number): nu
 function refusedWrites({ spec, now }: GroupFacts, primary: NodeFacts, old: NodeFacts): Cause | undefined {
   if ((refusingMs(primary.memory, now) ?? 0) < maxRefusalMs || !isRepairOn(spec, 'refusedWrites'))
     return undefined;
-  if (old.data?.diskFailing !== false || old.isNeverPromoted) return undefined;
+  if (old.data === undefined || old.isNeverPromoted) return undefined;
   const reason = Reason.PrimaryRefusesWrites;
   if (primary.memory.writeBlock?.cause === 'disk')
     return { reason, message: `${primary.name} refused all writes, because it could not save its data.` };

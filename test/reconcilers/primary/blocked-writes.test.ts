@@ -88,6 +88,20 @@ test('a primary that cannot save hands over every write, and gets no automatic f
   assert.match(group.condition('PrimaryAsRequested')?.message ?? '', /run: understudy failback/);
 });
 
+test('a program that crashes just after a move off a full disk does not bring the primary back', async () => {
+  const group = await healthy();
+  for (const unit of group.world.host('b').units.values()) unit.hasTrial = true;
+  fill(group, 'a');
+  await runWriting(group, 12);
+  assert.equal(group.status.currentPrimary, 'b');
+  group.world.crashUnit('b', 'bot-a.service');
+  await runWriting(group, 40);
+  assert.deepEqual([group.status.failedAttempt, group.status.lastTransition?.to], [undefined, 'b']);
+  fill(group);
+  await runWriting(group, 30);
+  assert.equal(group.status.currentPrimary, 'b');
+});
+
 test('a refusal that ends within seconds moves nothing', async () => {
   const group = await healthy();
   fill(group, 'a');

@@ -4,7 +4,9 @@ import type { Transition } from '../../../crd/status.ts';
 import { derive, nodeOf } from '../../../reconcilers/facts/derive.ts';
 import type { UnitView } from '../../../reconcilers/facts/observation.ts';
 import { runAfter, runAfterStart, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
+import type { Pass } from '../../../reconcilers/findings/reported.ts';
 import { describeChange } from '../../../reconcilers/report/change-lines.ts';
+import { changeInProgress } from '../../../reconcilers/report/primary-as-requested.ts';
 import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.ts';
 import { isOnTrial, withoutFailedChange } from '../../../reconcilers/transition/roll-back.ts';
 import { simAddressUnit } from '../../support/node/held-address.ts';
@@ -57,6 +59,7 @@ const notStartedYet = {
   },
 };
 const outOfSync = { ...programEnded, ct100: { redis: replicaOf('ct101', { link: 'down' }) } };
+const fullDisk = { ...programEnded, ct100: { redis: replicaOf('ct101', { diskFailing: true }) } };
 
 type End = 'goes on' | 'is rolled back' | 'is rolled back for good' | 'is reverted';
 
@@ -106,6 +109,16 @@ const cases: readonly (readonly [string, GroupOptions, End])[] = [
   [
     'a program ended on ct101, and ct100 would lose writes',
     { ...open(), progress: {}, nodes: outOfSync },
+    'goes on',
+  ],
+  [
+    'a program ended on ct101, and ct100 cannot save',
+    { ...open(), progress: {}, nodes: fullDisk },
+    'goes on',
+  ],
+  [
+    'a program ended on ct101, and ct100 was left because it refused writes',
+    { ...open({ cause: 'PrimaryRefusesWrites' }), progress: {}, nodes: programEnded },
     'goes on',
   ],
   [
@@ -222,4 +235,13 @@ test('a refusal of a moment does not end the trial', async () => {
   group.world.get('b').isDiskBlocking = false;
   await runLoop(group, 10);
   assert.deepEqual([group.status.failedAttempt, group.status.transition?.to], [undefined, 'b']);
+});
+
+test('a trial promises the way back only while the old primary could take over', () => {
+  const said = (nodes: NonNullable<GroupOptions['nodes']>): string => {
+    const group = groupOf({ ...open(), progress: {}, nodes });
+    return changeInProgress({ group, verdict: { current: 'ct101' } } as Pass)?.message ?? '';
+  };
+  assert.match(said(programEnded), /ct100 becomes primary again/);
+  assert.match(said(outOfSync), /watches them until \S+$/);
 });
