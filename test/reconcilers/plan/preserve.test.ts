@@ -84,6 +84,12 @@ for (const [what, ct101, reason, step] of withoutHost)
     assert.deepEqual([keeping?.finding.reason, keeping?.action?.step], [reason, step]);
   });
 
+test('before a snapshot is compared, the node only may have data that the primary lacks', () => {
+  const group = groupOf({ nodes: { ct101: hostless } });
+  const keeping = preserveStep(group, group.nodes[1] ?? assert.fail(), 'ct100');
+  assert.match(keeping?.finding.message ?? '', /^ct101 may have data that ct100 does not have\./);
+});
+
 test('a replica whose source was closed during its save is paused again only when its pause nears the end', () => {
   const data = { runId: 'run', replicationId: 'own', offset: 100 };
   const stepWith = (leftMs: number) => {
