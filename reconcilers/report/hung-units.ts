@@ -200,7 +200,13 @@ function unreadableHeartbeats(group: GroupFacts): Finding[] {
       return [];
     const fact = `It is not known whether ${name} works, and nothing is done because of that.`;
     const why = `The reason: ${beatMemory.problem ?? 'its source does not answer.'}`;
-    return worded({ reason: Reason.HeartbeatUnreadable, subject: name, fact, why });
+    return worded({
+      reason: Reason.HeartbeatUnreadable,
+      subject: name,
+      fact,
+      why,
+      step: 'Check units[].heartbeat and its source.',
+    });
   });
 }
 

@@ -4,9 +4,11 @@
  */
 const inOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
-/** Whether `text` begins with the first clause of `message`. */
+/** Whether `text` begins with the first clause of `message`, after what an outage means for writes. */
 export const beginsWith = (text: string, message: string): boolean =>
-  text.startsWith(message.split(/[.,:;]\s| \(|\.$/)[0] ?? message);
+  text
+    .replace(/^Writes (are|may be) down\. /, '')
+    .startsWith(message.split(/[.,:;]\s| \(|\.$/)[0] ?? message);
 
 /** Whether `text` has all of `message`: each sentence in the headline, or else below it, together and in order. */
 export function hasWhole(text: string, message: string): boolean {

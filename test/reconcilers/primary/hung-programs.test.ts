@@ -132,7 +132,7 @@ test('nothing is done because of a source that cannot be read, however long, nor
   for (const bot of Object.values(story.bots)) bot.writes = false;
   await story.minutes(10);
   assert.deepEqual([story.alive?.status, story.alive?.reason], ['Unknown', 'HeartbeatUnreadable']);
-  assert.match(story.alive?.message ?? '', /^It is not known whether .* the database is away\.$/);
+  assert.match(story.alive?.message ?? '', /^It is not known whether .* the database is away\. Check/);
   assert.equal(story.group.condition('Ready')?.status, 'True');
   // The programs could not write either: their last row is old when the database is back.
   story.problem = undefined;
@@ -170,7 +170,7 @@ test('a sign of life from another node is a second copy, but not right after a s
   story.from = 'b';
   await story.minutes(2);
   assert.equal(story.alive?.reason, 'RunsElsewhere');
-  assert.match(story.alive?.message ?? '', /^A second copy of bot-a\.service runs on b: .*Stop it there/);
+  assert.match(story.alive?.message ?? '', /^A second copy of bot-a\.service runs on b\. .*Stop it there/);
   story.from = 'a';
   await story.minutes(3);
   assert.equal(story.alive?.status, 'True');

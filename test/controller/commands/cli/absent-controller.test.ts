@@ -118,7 +118,10 @@ test('no command trusts a stopped controller or waits for it, even while no Redi
       );
     });
     const { headline } = verdictOf(await new Prober(access, []).probe());
-    assert.match(headline, /^a does not answer\. The controller is stuck.*systemctl restart understudy/);
+    assert.match(
+      headline,
+      /^Writes may be down\. a and its standby are both unreachable\. The controller is stuck.*systemctl restart understudy/,
+    );
     await Promise.all([wait, sync]);
   });
   for (const [at, { out, err }] of (await ended).entries())

@@ -10,6 +10,7 @@ import { Redis } from 'ioredis';
 import type { PageView } from '../../../../controller/serve/page/page-view.ts';
 import type { ReportedFinding } from '../../../../crd/status/finding-status.ts';
 import type { Examination } from '../../../../reconcilers/doctor/examine.ts';
+import { beginsWith, hasWhole } from '../../../support/notice-text.ts';
 import { freePort } from '../../../support/redis/free-port.ts';
 import { until } from '../../../support/redis/until.ts';
 import { GroupStage } from './group-stage.ts';
@@ -83,14 +84,11 @@ test('status, doctor, the web UI, metrics and notifications show the same findin
   const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
   const series = [...metrics.matchAll(/^understudy_finding\{.*reason="(\w+)",subject="([^"]+)"/gm)];
   assert.deepEqual(series.map(([, reason, subject]) => `${reason} ${subject}`).sort(), expected);
-  // The headline of an alert adds the first step to a message that has none.
-  const step = ' Check units[].heartbeat, its source, and that the program writes it.';
-  const alerted = findings.map(
-    ({ reason, message }) => message + (reason === 'HeartbeatUnreadable' ? step : ''),
-  );
+  const alertsWith = (message: string) =>
+    texts.filter((text) => beginsWith(text, message) && hasWhole(text, message));
   await until(
     'one notification for each',
-    async () => alerted.every((message) => texts.filter((text) => text.endsWith(message)).length === 1),
+    async () => findings.every(({ message }) => alertsWith(message).length === 1),
     patiently,
   );
 
