@@ -33,7 +33,9 @@ function stuckSave(group: GroupFacts, node: NodeFacts): Finding | undefined {
 function unloadableAof(group: GroupFacts, node: NodeFacts): Finding | undefined {
   if (node.data?.isAofFailing === true || damagedAof(group, node) === undefined) return undefined;
   const fact = `A write to the AOF on ${node.name} has failed, so Redis there may be unable to start again until the file is rewritten.`;
-  const step = say`Once its disk has room, run there: ${redisCommand(group.spec, node, ['BGREWRITEAOF'])}`;
+  const step = node.data?.isAofRewriting
+    ? 'Wait for the rewrite that is under way.'
+    : say`Once its disk has room, run there: ${redisCommand(group.spec, node, ['BGREWRITEAOF'])}`;
   return worded({ reason: Reason.AofMayBeDamaged, subject: node.name, fact, step });
 }
 

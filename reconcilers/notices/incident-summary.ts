@@ -143,8 +143,9 @@ const clockTime = (wall: Wall, time: string): string => formatTime(restamp(wall,
 function listOf(events: readonly IncidentEvent[], { faults = [] }: Incident, { wall }: Context): string[] {
   const others = faults.map(({ title }) => title);
   return [
+    // The loss is that of one change, while a downtime may span several.
     ...events.map(({ time, title, downtime, loss }) =>
-      [clockTime(wall, time), `${title}.`, downtime, loss].filter((part) => part !== '').join(' '),
+      [clockTime(wall, time), `${title}.`, loss, downtime].filter((part) => part !== '').join(' '),
     ),
     ...(others.length === 0 ? [] : [`Meanwhile: ${others.join('. ')}.`]),
   ];

@@ -238,13 +238,13 @@ function programDowntime(outage: Outage | undefined, writeSeconds: number, units
   if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], outage)];
   const hasEnded = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
-  const start = `the programs were started after ${downtimeFigure(outage, started)}`;
+  const start = `the last program was started after ${downtimeFigure(outage, started)}`;
   if (!hasEnded) return [`${start}, but have written no heartbeat yet`];
   // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would
   // mislead.
   if (started < writeSeconds) return [];
   if (outage?.atLeast) return [`the programs were down for ${downtimeFigure(outage, started)}`];
-  return [`${start} (unit start, not counting their load time)`];
+  return [`${start} (unit start, not counting its load time)`];
 }
 
 function timelineOf(record: TransitionRecord): ChangeText['timeline'] {

@@ -300,7 +300,7 @@ function recoveries({ conditions: known = [] }: Status, after: Status): GroupEve
   return (after.conditions ?? []).filter(isHealthy).flatMap(({ type, reason, message }) => {
     const old = known.find((condition) => condition.type === type);
     const isNew = old === undefined ? type === 'Ready' : !isHealthy(old);
-    const text = type === 'Ready' && openFaults !== '' ? `The group is ready.${openFaults}` : message;
+    const text = type === 'Ready' ? `The group is ready.${openFaults}` : message;
     return isNew ? [observed('info', reason, text)] : [];
   });
 }

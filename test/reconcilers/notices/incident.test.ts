@@ -115,9 +115,9 @@ test('a summary of several events gives each a line with its cause, downtime and
     .filter((line) => /^\d\d:\d\d:\d\dZ /.test(line));
   assert.match(
     failover ?? text,
-    /Failover: b is primary now, because Redis on a had exited\..* No writes for .* bytes of writes lost/,
+    /Failover: b is primary now, because Redis on a had exited\..* bytes of writes lost.* No writes for /,
   );
-  assert.match(exit ?? text, /because a program was not running on b\. The programs were started after/);
+  assert.match(exit ?? text, /because a program was not running on b\. The last program was started after/);
   assert.match(
     switchover ?? text,
     /a is primary now, as requested\. The programs were started .* Nothing lost\.$/,

@@ -265,7 +265,7 @@ test('a rollback names the returning primary and the time of the retry', () => {
 test('a group that is ready beside a warning is not called healthy', () => {
   const conditions = [condition('Ready', 'True', 'Converged', 'Healthy')];
   const warning = { reason: 'SwitchoverFailed', severity: 'warning', subject: 'group', message: '' } as const;
-  assert.equal(eventsOf({}, { conditions }, { wall: agreedWall }).at(-1)?.message, 'Healthy');
+  assert.equal(eventsOf({}, { conditions }, { wall: agreedWall }).at(-1)?.message, 'The group is ready.');
   assert.equal(
     eventsOf({}, { conditions, findings: [warning] }, { wall: agreedWall }).at(-1)?.message,
     'The group is ready. Still open: SwitchoverFailed.',

@@ -141,7 +141,7 @@ test('programs that waited for a lease to expire are down until they start', asy
   group.world.power('a', false);
   await runLoop(group, 90);
   assertLasted(group, 15, 40);
-  assert.match(reported(group), /programs were started after \d\d s/);
+  assert.match(reported(group), /last program was started after \d\d s/);
 });
 
 test('a rollback is one outage from the switchover on, and is not called requested', async () => {
