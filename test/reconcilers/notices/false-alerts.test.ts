@@ -37,7 +37,7 @@ test('an outage of which the controller saw only the end has no figure, and no s
   group.loseController(7);
   await group.run(10);
   assert.match(group.notified, /over after an unknown time.*No writes for an unknown time/);
-  assert.doesNotMatch(group.notified, /at least|programs were started/);
+  assert.doesNotMatch(group.notified, /at least|program was started/);
 });
 
 test('a sink hears once that the group is protected again', async () => {

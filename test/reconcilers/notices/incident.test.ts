@@ -120,7 +120,7 @@ test('a summary of several events gives each a line with its cause, downtime and
   assert.match(exit ?? text, /because a program was not running on b\. The last program was started after/);
   assert.match(
     switchover ?? text,
-    /a is primary now, as requested\. The programs were started .* Nothing lost\.$/,
+    /a is primary now, as requested\. Nothing lost\. The last program was started /,
   );
   assert.deepEqual(more, []);
 });
