@@ -2,6 +2,7 @@ import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { NodeObservation, ReplicaView } from '../observation.ts';
 import type { Situation } from '../situation.ts';
 import { isSameAddress } from './replication-addresses.ts';
+import { isSidelined } from './restoring.ts';
 
 interface Known extends Pick<Situation, 'spec' | 'status'> {
   readonly probes: readonly Pick<NodeObservation, 'name' | 'redis'>[];
@@ -15,8 +16,16 @@ export function followedNode(known: Known, name: string, replica: ReplicaView): 
   const addressed = nodeAt(replica, known.spec);
   // The replica of a replica has the primary's replication ID too, so only its address tells them apart.
   if (addressed !== undefined && addressed !== name) return addressed;
-  return streamSource(known, replica) ?? recordedSource(known, name, replica) ?? addressed;
+  return (
+    (isRedirected(known, name, replica) ? undefined : streamSource(known, replica)) ??
+    recordedSource(known, name, replica) ??
+    addressed
+  );
 }
+
+/** A restore points its standby at the backup. Until that is loaded, it keeps its primary's replication ID. */
+const isRedirected = ({ status }: Known, name: string, { link }: ReplicaView): boolean =>
+  link !== 'up' && (status.restores?.open?.to === name || isSidelined(status, name));
 
 /** Returns the node that has this host and port in the spec. */
 export function nodeAt({ of }: Pick<ReplicaView, 'of'>, { nodes }: FailoverGroupSpec): string | undefined {

@@ -1,13 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Fence } from '../../../crd/status.ts';
+import type { Fence, Status } from '../../../crd/status.ts';
 import { derive, nodeOf, withStatus } from '../../../reconcilers/facts/derive.ts';
 import type { NodeFacts } from '../../../reconcilers/facts/group-facts.ts';
 import type { RedisView } from '../../../reconcilers/facts/observation.ts';
+import { followedNode } from '../../../reconcilers/facts/replication/followed-node.ts';
 import { endProcess, takesWrites } from '../../support/node/server.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { settledGroup } from '../../support/world/sim-steps.ts';
-import { ago, type GroupOptions, groupOf, openSwitchover, primaryView, unreachableFor } from '../group-of.ts';
+import {
+  ago,
+  type GroupOptions,
+  groupOf,
+  openSwitchover,
+  primaryView,
+  replicaOf,
+  unreachableFor,
+} from '../group-of.ts';
 
 const links = ({ name, follows, hearsPrimary, inSyncWith }: NodeFacts) => [
   name,
@@ -187,4 +196,21 @@ test('a node that does not answer the controller explains a replica, and a stand
   group.world.cut('@', 'b', false);
   await pass(group, 10);
   assert.ok(group.status.nodes?.every(({ outsideReplica }) => outsideReplica === undefined));
+});
+
+test('a standby that a restore has pointed at the backup does not follow a primary that has died', () => {
+  const redis = replicaOf('the-backup', { link: 'down', linkDownSeconds: 0 });
+  const follows = (status: Status) =>
+    followedNode(
+      {
+        spec: groupOf({}).spec,
+        status: { currentPrimary: 'ct100', primaryReplicationId: redis.replicationId, ...status },
+        probes: [{ name: 'ct100', redis: { state: 'refused' } }],
+      },
+      'ct101',
+      redis,
+    );
+  assert.equal(follows({}), 'ct100');
+  assert.equal(follows({ restores: { open: { to: 'ct101' } } } as Status), undefined);
+  assert.equal(follows({ internal: { sidelined: [{ node: 'ct101' }] } }), undefined);
 });

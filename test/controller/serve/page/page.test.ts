@@ -105,7 +105,7 @@ test('a primary that is down and nobody to take over: what to do is on top', asy
   const { stage, url } = await served(t);
   await stage.pair.replica.kill();
   await stage.pair.primary.kill();
-  await assertShown(url, 'no-primary', /a does not answer/);
+  await assertShown(url, 'no-primary', /a and its standby are both unreachable/);
   const { page } = await openPage(browser(), url, { width: 390, colorScheme: 'light' });
   await page.locator('#failover', { hasText: 'Not ready for a failover' }).waitFor();
   await page.locator('#lag', { hasText: 'b: lag unknown now' }).waitFor();
