@@ -3,7 +3,10 @@ import { chmod, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { freePort } from '../../../support/redis/free-port.ts';
+import { putRedisOnPath } from '../../../support/redis/redis-binary.ts';
 import { restoreStage, sizes } from './restore-stage.ts';
+
+putRedisOnPath();
 
 test('a full restore through a fixed address, without a temporary directory', async (context) => {
   const env = { UNDERSTUDY_RESTORE_ADDRESS: `127.0.0.1:${await freePort()}`, TMPDIR: '/nonexistent' };
