@@ -1,5 +1,6 @@
 /** Reports a standby that the primary had to leave, unless another finding shows its fault. */
 
+import type { Remedy } from '../../crd/status/finding-status.ts';
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
@@ -9,9 +10,14 @@ import { worded } from '../facts/wording.ts';
 import { lacksMemory, mayLackDisk } from '../primary/left-faults.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
-function programFault(group: GroupFacts, node: NodeFacts, unit: string): Advice {
+/** The command whose success shows that the program works on the node. */
+export function proofFor(group: GroupFacts, node: string, unit: string): Remedy {
   const hasCheck = group.spec.units.some(({ name, check }) => name === unit && check !== undefined);
-  const proof = hasCheck ? understudy(group, 'rehearse') : understudy(group, 'switchover', node.name);
+  return hasCheck ? understudy(group, 'rehearse') : understudy(group, 'switchover', node);
+}
+
+function programFault(group: GroupFacts, node: NodeFacts, unit: string): Advice {
+  const proof = proofFor(group, node.name, unit);
   const fact = `${unit} did not work on ${node.name}, and nothing shows that this is fixed.`;
   return worded({ fact, step: unitLog(node, unit), more: say`To show that it is fixed, run: ${proof}` });
 }

@@ -290,7 +290,7 @@ export function lossTexts(record: TransitionRecord): string[] {
   if (subscribers !== undefined)
     lines.push(`${countText(subscribers, 'subscriber')} had to reconnect, and may have missed messages`);
   const size = preservedBytes === undefined ? '' : ` (${formatBytes(preservedBytes)})`;
-  if (preserved !== undefined) lines.push(`a snapshot of the old primary is kept at ${preserved}${size}`);
+  if (preserved !== undefined) lines.push(`a snapshot of the old primary is kept as ${preserved}${size}`);
   return lines;
 }
 

@@ -7,7 +7,8 @@ import { understudy } from '../facts/operator-command.ts';
 import { overdueSince, scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { paragraph, worded } from '../facts/wording.ts';
 import { withFields } from '../fields.ts';
-import { type Finding, Reason } from '../reasons.ts';
+import { proofFor } from '../findings/left-faults.ts';
+import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
 /**
@@ -53,7 +54,11 @@ export function whyNotDrilled(group: GroupFacts): Finding | undefined {
   if (last?.outcome === 'Failed') {
     const fact = `The drill of ${formatTime(last.startTime)} failed.`;
     const why = paragraph(last.message, 'The schedule waits until one has passed.');
-    return worded({ reason: Reason.DrillFailed, fact, why, step: say`To hold one, run: ${command}` });
+    return worded(
+      { reason: Reason.DrillFailed, fact, why },
+      proofFirst(group),
+      say`To hold one, run: ${command}`,
+    );
   }
   const from = overdueSince(group, lastPassTime ?? since, group.reports.drillDue);
   if (from === undefined) return undefined;
@@ -71,3 +76,11 @@ export const scheduleWarnings = ({ spec }: Pick<GroupFacts, 'spec'>): Finding[] 
     subject: path.join('.'),
     message: `${path.join('.')} ${message}.`,
   }));
+
+/** A drill is refused while a standby's program is unproven, so that proof comes first. */
+function proofFirst(group: GroupFacts): Advice | undefined {
+  const { currentPrimary, internal } = group.status;
+  const { node, unit } = internal?.leftFaults?.find((one) => one.node !== currentPrimary && one.unit) ?? {};
+  if (node === undefined || unit === undefined) return undefined;
+  return say`First, to show that ${unit} is fixed on ${node}, run: ${proofFor(group, node, unit)}`;
+}

@@ -156,7 +156,7 @@ test('a recount is told once, and the copy with it', () => {
       severity: 'warning',
       reason: 'LossRecounted',
       message:
-        'The lost writes of the failover from a to b in epoch 2 were counted again: 42 bytes of writes lost, a snapshot of the old primary is kept at a:/copy (900 B).',
+        'The lost writes of the failover from a to b in epoch 2 were counted again: 42 bytes of writes lost, a snapshot of the old primary is kept as a:/copy (900 B).',
     },
     {
       kind: 'done',

@@ -70,7 +70,7 @@ test('status advises a failback once, whether or not the headline is about it', 
 test('status shows a preserved snapshot in one place, with or without a finding', () => {
   const view = views['failed-over'];
   assert.ok(view !== undefined);
-  const places = (text: string) => text.match(/DataPreserved|Preserved snapshots|is kept at/g);
+  const places = (text: string) => text.match(/DataPreserved|Preserved snapshots|is kept as/g);
   assert.deepEqual(places(statusText(view, page)), ['DataPreserved']);
   const recorded = { ...view.decision.status, findings: [] };
   assert.deepEqual(places(statusText({ ...view, recorded }, page)), ['Preserved snapshots']);
