@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execSync } from 'node:child_process';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -153,7 +152,7 @@ describe('the resync guard', { concurrency: 3 }, () => {
     assert.equal(await group.b.keys(), 3);
   });
 
-  test('a paused primary that restarts empty wipes its replica only by the printed command', async (t) => {
+  test('a paused primary that restarts empty wipes no replica, and the printed command brings the data back', async (t) => {
     const group = await guardedGroup(t);
     assert.equal((await group.command('pause')).code, 0);
     await restartEmpty(group.a);
@@ -164,10 +163,10 @@ describe('the resync guard', { concurrency: 3 }, () => {
     const { message } = await group.until('the finding', ({ findings }) =>
       findings?.find(({ reason }) => reason === 'ResyncHeldBack'),
     );
-    execSync(message.slice(message.indexOf('sh -c')));
-    await group.until('the resync', async () => (await group.b.info('master_link_status')) === 'up');
-    await group.a.fill(3);
-    assert.equal(await group.b.keys(), 3);
+    assert.match(message, /run: understudy resume[^\n]*$/);
+    assert.equal((await group.command('resume')).code, 0);
+    await group.until('the data on a', async () => (await group.a.keys().catch(() => 0)) === 200);
+    assert.equal(await group.b.keys(), 200);
   });
 
   test('after clean restarts of a paused group with AOF, the replica is admitted again', async (t) => {
