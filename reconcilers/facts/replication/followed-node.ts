@@ -23,7 +23,7 @@ export function followedNode(known: Known, name: string, replica: ReplicaView): 
   );
 }
 
-/** A restore points its standby at the backup. Until that is loaded, it keeps its primary's replication ID. */
+/** A restore points its standby at the backup. It keeps its replication ID until that is loaded. */
 const isRedirected = ({ status }: Known, name: string, { link }: ReplicaView): boolean =>
   link !== 'up' && (status.restores?.open?.to === name || isSidelined(status, name));
 
