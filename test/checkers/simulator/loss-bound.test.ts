@@ -20,5 +20,5 @@ test("the manual's example follows from the formula and the defaults", () => {
 
 test('the controller asks short of the bound by the error of its estimate', () => {
   assert.equal(maxUnreplicatedSeconds + estimateErrorSeconds, unreplicatedSeconds);
-  assert.equal(stated(/asks (\d+) s short of the bound/), estimateErrorSeconds);
+  assert.equal(stated(/asks (\d+) s before the bound/), estimateErrorSeconds);
 });
