@@ -7,6 +7,8 @@ const cases: Record<string, [string, string]> = {
     '/** One two three four five six. */\n',
     '/**\n * One two three four\n * five six.\n */\n',
   ],
+  'a block that fits one line becomes one': ['/**\n * One two\n * three.\n */\n', '/** One two three. */\n'],
+  'lines that fit together are joined': ['// One two\n// three\nf();\n', '// One two three\nf();\n'],
   'a marker keeps its own line': [
     '// One two three four five six\n// safeguard: a-name-that-is-long\nf();\n',
     '// One two three four\n// five six\n// safeguard: a-name-that-is-long\nf();\n',

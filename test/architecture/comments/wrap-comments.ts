@@ -24,7 +24,7 @@ function continues(line: string, next: string, width: number): boolean {
   return !/[.:]$/.test(line) || line.length + 1 + (next.trim().split(' ')[0]?.length ?? 0) > width;
 }
 
-/** Refills each paragraph that has a line wider than `width`, and leaves the others as they are. */
+/** Refills each paragraph that is too wide or could be shorter, and leaves the others as they are. */
 function refill(lines: readonly string[], width: number): string[] {
   const paragraphs: string[][] = [];
   for (const line of lines) {
@@ -36,8 +36,10 @@ function refill(lines: readonly string[], width: number): string[] {
   }
   return paragraphs.flatMap((paragraph) => {
     const [first = ''] = paragraph;
-    if (fixed.test(first) || paragraph.every(({ length }) => length <= width)) return paragraph;
-    return fill(paragraph.join(' '), width, ' '.repeat(listItem.exec(first)?.[0].length ?? 0));
+    if (first === '' || fixed.test(first)) return paragraph;
+    const filled = fill(paragraph.join(' '), width, ' '.repeat(listItem.exec(first)?.[0].length ?? 0));
+    const fits = paragraph.every(({ length }) => length <= width);
+    return fits && filled.length >= paragraph.length ? paragraph : filled;
   });
 }
 
@@ -64,13 +66,17 @@ function runsIn(source: string): Run[] {
 }
 
 function wrapRun(text: string, { isBlock, indent }: Run, columns: number): string {
-  if (`${indent}${text}`.split('\n').every(({ length }) => length <= columns)) return text;
+  const fits = (comment: string) =>
+    `${indent}${comment}`.split('\n').every(({ length }) => length <= columns);
+  if (!text.includes('\n') && fits(text)) return text;
   const body = isBlock ? text.replace(/^\/\*+\s*(?:\* )?|\s*\*\/$/g, '') : text;
   const lines = body.split('\n').map((line) => line.replace(isBlock ? /^\s*\* ?/ : /^\s*\/\/ ?/, ''));
-  const marked = refill(lines, columns - indent.length - 3).map((line) =>
-    `${isBlock ? ' *' : '//'} ${line}`.trimEnd(),
-  );
-  return (isBlock ? [text.startsWith('/**') ? '/**' : '/*', ...marked, ' */'] : marked).join(`\n${indent}`);
+  const filled = refill(lines, columns - indent.length - 3);
+  const marked = filled.map((line) => `${isBlock ? ' *' : '//'} ${line}`.trimEnd());
+  if (!isBlock) return marked.join(`\n${indent}`);
+  const opening = text.startsWith('/**') ? '/**' : '/*';
+  const oneLine = `${opening} ${filled[0]} */`;
+  return filled.length === 1 && fits(oneLine) ? oneLine : [opening, ...marked, ' */'].join(`\n${indent}`);
 }
 
 /** Wraps the comments of a TypeScript file, which the formatter leaves alone. No word changes. */
