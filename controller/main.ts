@@ -1,7 +1,6 @@
 import { ownVersion } from './ports/own-version.ts';
 
-// Answer --version before importing the commands, which take several times as long to load as Node takes to
-// start.
+// Answer --version before importing the commands, which take several times as long to load as Node takes to start.
 if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ?? '')) {
   process.stdout.on('error', () => undefined);
   await new Promise((resolve) => process.stdout.write(`${ownVersion()}\n`, resolve));

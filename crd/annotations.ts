@@ -13,22 +13,14 @@ export const failbackAnnotation = 'understudy.dev/failback';
 /** `"<node>@<epoch>"`: an operator confirms that the node is off. */
 export const confirmFencedAnnotation = 'understudy.dev/confirm-fenced';
 /**
- * `"<node>@<epoch>"`: the operator chooses whose data to keep, when the controller cannot prove which data is
- * right.
+ * `"<node>@<epoch>"`: the operator chooses whose data to keep, when the controller cannot prove which data is right.
  */
 export const acceptDataOfAnnotation = 'understudy.dev/accept-data-of';
-/**
- * `"<id>"`: adopt the servers that carry this group ID in `masterauth`. Counts only while status has no
- * `groupId`.
- */
+/** `"<id>"`: adopt the servers that carry this group ID in `masterauth`. Counts only while status has no `groupId`. */
 export const acceptMarkAnnotation = 'understudy.dev/accept-mark';
-/**
- * `"<time>"`: single keys were restored then, so earlier comparisons of preserved snapshots are out of date.
- */
+/** `"<time>"`: single keys were restored then, so earlier comparisons of preserved snapshots are out of date. */
 export const keysRestoredAnnotation = 'understudy.dev/keys-restored';
-/**
- * `"<time>"`: one move that begins within a minute of that time goes on although the standby is not ready.
- */
+/** `"<time>"`: one move that begins within a minute of that time goes on although the standby is not ready. */
 export const forceAnnotation = 'understudy.dev/force';
 /** `"<time>"`: refused SSH logins are tried again now. Any other new request has that effect too. */
 export const retryLoginsAnnotation = 'understudy.dev/retry-logins';

@@ -17,8 +17,7 @@ const listKeys: Readonly<Record<string, string>> = {
 };
 
 /**
- * Enums that the CRD leaves open: a later controller may have new conditions, and the server must accept its
- * status.
+ * Enums that the CRD leaves open: a later controller may have new conditions, and the server must accept its status.
  */
 const openEnums: readonly string[] = ['status.conditions.type'];
 
@@ -34,10 +33,7 @@ function integerFormat(node: Schema): Schema {
   };
 }
 
-/**
- * Converts JSON Schema to a Kubernetes structural schema: translates the allowed keywords, and drops the
- * others.
- */
+/** Converts JSON Schema to a Kubernetes structural schema: translates the allowed keywords, and drops the others. */
 function toStructural(node: Schema, path: readonly string[]): Schema {
   const { additionalProperties, propertyNames: _names, example: _example, ...kept } = node;
   if (openEnums.includes(path.join('.'))) delete kept.enum;
@@ -60,8 +56,7 @@ function toStructural(node: Schema, path: readonly string[]): Schema {
   if (isRecord(additionalProperties) && Object.keys(additionalProperties).length > 0) {
     result.additionalProperties = toStructural(additionalProperties, path);
   }
-  // Only the controller writes status. Tracking an owner for each field would cost the server a fifth of
-  // every write.
+  // Only the controller writes status. Tracking an owner for each field would cost the server a fifth of every write.
   if (path.join('.') === 'status') result['x-kubernetes-map-type'] = 'atomic';
   const key = listKeys[path.join('.')];
   if (key !== undefined && result.type === 'array') {
@@ -70,10 +65,7 @@ function toStructural(node: Schema, path: readonly string[]): Schema {
   return result;
 }
 
-/**
- * Adds a field's old name: the server drops fields that the CRD lacks, and an older controller writes that
- * name.
- */
+/** Adds a field's old name: the server drops fields that the CRD lacks, and an older controller writes that name. */
 function withFormerName(name: string, field: Schema): [string, Schema][] {
   const former = formerNames.get(name);
   if (former === undefined) return [[name, field]];
@@ -160,10 +152,7 @@ const printerColumns = [
   },
 ];
 
-/**
- * Builds the CustomResourceDefinition, for Kubernetes 1.20 and newer, from the zod schema that also parses
- * groups.
- */
+/** Builds the CustomResourceDefinition, for Kubernetes 1.20 and newer, from the zod schema that also parses groups. */
 export function customResourceDefinition(): unknown {
   const { shape } = failoverGroupSchema;
   const descriptionOf = (field: z.ZodType): string => z.globalRegistry.get(field)?.description ?? '';

@@ -13,10 +13,7 @@ interface Subject {
   readonly document: unknown;
 }
 
-/**
- * Only this much of a text is masked; messages cut off the rest. It is longer than any valid value in the
- * spec.
- */
+/** Only this much of a text is masked; messages cut off the rest. It is longer than any valid value in the spec. */
 export const maxMaskedLength = 4_200;
 
 /** The suffixes of names that hold a secret, also in the settings of other programs. */
@@ -41,10 +38,7 @@ const typeNames: Readonly<Record<string, string>> = {
   array: 'a list',
 };
 
-/**
- * Whether messages must hide the value at this path. People often write a secret where only its source
- * belongs.
- */
+/** Whether messages must hide the value at this path. People often write a secret where only its source belongs. */
 function isForSecret(path: Path, { schema }: Subject): boolean {
   const hasSource = schemaFieldAt(schema, path)?.names.some((name) => name.endsWith('From')) === true;
   const isSecret = (key: string): boolean =>
@@ -65,8 +59,7 @@ function valueText(path: Path, subject: Subject): string {
 }
 
 /**
- * Masks secrets in a path for a message. A key can be a secret too, or the rest of one that YAML has split at
- * a comma.
+ * Masks secrets in a path for a message. A key can be a secret too, or the rest of one that YAML has split at a comma.
  */
 export const maskPath = (path: Path, subject: Subject): Path =>
   path.map((key, at) => {
@@ -84,10 +77,7 @@ export const maskPath = (path: Path, subject: Subject): Path =>
     return shortened(value !== undefined && hidesValue ? `${name}${redacted}` : maskInput(key), 100);
   });
 
-/**
- * True if the key may be the tail of a secret: YAML reads `cd` in `{password: ab,cd}` as a key without a
- * value.
- */
+/** True if the key may be the tail of a secret: YAML reads `cd` in `{password: ab,cd}` as a key without a value. */
 const isRestOfSecret = (key: string, map: unknown): boolean =>
   valueAt(map, key) === null &&
   Object.keys(map as object).some((other) => other !== key && secretName.test(other));

@@ -22,9 +22,7 @@ export const dnsSubdomain = z
     'must be lower-case letters, digits, hyphens and dots, each part beginning and ending with a letter or digit',
   );
 
-/**
- * A unit that systemd can start. Not a template without an instance, nor a name that looks like an option.
- */
+/** A unit that systemd can start. Not a template without an instance, nor a name that looks like an option. */
 export const unitName = z
   .string()
   .max(255)
@@ -97,10 +95,7 @@ export const plainLine = z
   .max(lineMaxLength)
   .regex(linePattern, 'must be one line without control characters');
 
-/**
- * `plainLine` as JSON Schema keywords, for a field that also accepts a number. The keywords apply only to
- * strings.
- */
+/** `plainLine` as JSON Schema keywords, for a field that also accepts a number. The keywords apply only to strings. */
 export const plainLineOrInteger = {
   'x-kubernetes-int-or-string': true,
   maxLength: lineMaxLength,

@@ -1,7 +1,6 @@
 /**
- * Maps the old name of each renamed status field to its current one. Status is stored under both: the
- * previous version reads the old names after a rollback, and an older CRD drops the new ones. `--json` prints
- * both, too.
+ * Maps the old name of each renamed status field to its current one. Status is stored under both: the previous version
+ * reads the old names after a rollback, and an older CRD drops the new ones. `--json` prints both, too.
  */
 const renames = {
   handledPrimary: 'lastRequestedPrimary',
@@ -26,8 +25,7 @@ export const formerNames: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * A copy of stored status with the current names only. Old names take precedence: an older version writes
- * only those.
+ * A copy of stored status with the current names only. Old names take precedence: an older version writes only those.
  */
 export function withoutFormerNames(stored: unknown): unknown {
   const hasFormer = Object.hasOwn(Object(stored), 'handledPrimary');
@@ -42,10 +40,7 @@ export function withFormerNames<Stored>(status: Stored): WithFormerNames<Stored>
   return both as WithFormerNames<Stored>;
 }
 
-/**
- * A deep copy in which every field has the names that `namesOf` gives. Each read and write of status makes
- * one.
- */
+/** A deep copy in which every field has the names that `namesOf` gives. Each read and write of status makes one. */
 function mapNames(value: unknown, namesOf: (name: string) => string[]): unknown {
   if (Array.isArray(value)) return value.map((item) => mapNames(item, namesOf));
   if (typeof value !== 'object' || value === null) return value;

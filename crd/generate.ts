@@ -44,10 +44,7 @@ function chartManifests(crd: string): Generated[] {
   }).map(([name, text]) => [inRepository(`deploy/helm/understudy/generated/${name}.yaml`), text]);
 }
 
-/**
- * The pods' scripts for the kustomize example. Its manifests need Helm: see
- * test/deploy/redis-chart/example.ts.
- */
+/** The pods' scripts for the kustomize example. Its manifests need Helm: see test/deploy/redis-chart/example.ts. */
 function podScripts(): Generated[] {
   const [source, example] = ['deploy/helm/understudy-redis/files', 'deploy/kubernetes/statefulset'];
   const names = globSync('*.sh', { cwd: inRepository(source) }).sort();
@@ -94,10 +91,7 @@ function generatedFiles(): Generated[] {
   ];
 }
 
-/**
- * `npm run generate`: writes the CRD, the JSON Schema and the copied manifests. `--check` only reports stale
- * files.
- */
+/** `npm run generate`: writes the CRD, the JSON Schema and the copied manifests. `--check` only reports stale files. */
 function main(args: readonly string[]): number {
   const check = args[0] === '--check';
   if (args.length > (check ? 1 : 0)) {

@@ -2,8 +2,7 @@ import { z } from 'zod';
 import { attempt } from './attempt.ts';
 
 /**
- * Records, as JSON, the Git commit that a stored group comes from. It is in the document, so both change in
- * one write.
+ * Records, as JSON, the Git commit that a stored group comes from. It is in the document, so both change in one write.
  */
 export const originAnnotation = 'source.understudy.dev/git';
 
@@ -29,9 +28,7 @@ const editable = z.strictObject({
   paused: z.boolean().describe('spec.paused, as pause or resume has set it'),
 });
 
-/**
- * `committed`: the values in the repository. `fixedBranch`: the branch that is followed if none was named.
- */
+/** `committed`: the values in the repository. `fixedBranch`: the branch that is followed if none was named. */
 const originSchema = z.object({
   ...repository,
   fixedBranch: z.string().optional(),
@@ -65,10 +62,7 @@ export function gitOriginOf({ metadata }: Group): Origin | undefined {
   );
 }
 
-/**
- * The values with which CLI commands override Git. For a group that Git does not manage yet, only a pause
- * counts.
- */
+/** The values with which CLI commands override Git. For a group that Git does not manage yet, only a pause counts. */
 export function commandEdits(live: Group, origin: Origin | undefined): Partial<Editable> {
   const { primary, paused } = live.spec;
   const committed = origin?.committed ?? { primary, paused: false };

@@ -5,10 +5,7 @@ import { exactlyOneRule, listAt, valueAt } from './partial-check.ts';
 
 type Node = z.core.JSONSchema.BaseSchema;
 
-/**
- * Replaces the keywords of Kubernetes by standard ones. Of the CEL rules, only "exactly one of" has an
- * equivalent.
- */
+/** Replaces the keywords of Kubernetes by standard ones. Of the CEL rules, only "exactly one of" has an equivalent. */
 function standardize(node: Node): void {
   for (const validation of listAt(node, 'x-kubernetes-validations')) {
     const rule = String(valueAt(validation, 'rule'));
@@ -24,9 +21,7 @@ function standardize(node: Node): void {
     if (keyword === 'example' || keyword.startsWith('x-kubernetes-')) delete node[keyword];
 }
 
-/**
- * Builds the JSON Schema of a group's file, in draft 7, which every version of yaml-language-server reads.
- */
+/** Builds the JSON Schema of a group's file, in draft 7, which every version of yaml-language-server reads. */
 export function jsonSchema(): Node {
   const { metadata, status } = failoverGroupSchema.shape;
   // Nobody edits status, but `kubectl get -o yaml` prints it.

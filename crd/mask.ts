@@ -1,7 +1,4 @@
-/**
- * Recognizes secrets by their form, in any field. Each pattern captures the text before a secret, then the
- * secret.
- */
+/** Recognizes secrets by their form, in any field. Each pattern captures the text before a secret, then the secret. */
 
 export const redacted = '[redacted]';
 
@@ -10,10 +7,7 @@ const scheme = /(?<!such as )(?<![\w+.-])[a-z][\w+.-]*:\/\/?(?!user:password@hos
 const passwordKey = /(?:password|passwd|pwd|secret|token|api[_-]?key|signature|\bsig) ?= ?(?!'…')/.source;
 /** A word, without the quote and punctuation that a sentence puts after it. */
 const word = /\S+?(?=["']?[,.;:)]?(?:\s|$))/.source;
-/**
- * A password may contain anything, so it ends at the last @ of its clause. A number after the colon is a
- * port.
- */
+/** A password may contain anything, so it ends at the last @ of its clause. A number after the colon is a port. */
 const urlPassword = /(?!\d{1,5}\b| )[^\n@]{0,2048}(?:@(?:(?![,.;:)'"] |:\/\/).){0,256})?(?=@)|\S{1,256}(?=@)/
   .source;
 const webhook =
@@ -21,8 +15,7 @@ const webhook =
     .source;
 
 /**
- * Patterns for running text, where a value's end is unknown. A URL may have one slash, if it was normalized
- * as a path.
+ * Patterns for running text, where a value's end is unknown. A URL may have one slash, if it was normalized as a path.
  */
 const textPatterns: readonly RegExp[] = [
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----)((?:\\n|\s)+[\w+/-]{9}.*?(?=-----END|$))/gs,
@@ -34,9 +27,7 @@ const textPatterns: readonly RegExp[] = [
   /()((?<!\d)\d{5,}:[A-Z][\w-]{29,}|\b(?:xox[a-z]-|whsec_|tk_|gh[pousr]_|eyJ[\w-]{8,}\.)[\w+/=.-]{16,})/g,
 ];
 
-/**
- * Patterns for one whole value, such as a field or an argument. They would match too much in running text.
- */
+/** Patterns for one whole value, such as a field or an argument. They would match too much in running text. */
 const valuePatterns: readonly RegExp[] = [
   // URL credentials, and user:password@host. A unit name may look like the latter.
   /^([^:]*:\/\/?[^\s:/]*:|[\w./-]*:(?!\/))(.+)(?=@(?!\S*\.(?:service|timer)\b))/gs,
@@ -70,8 +61,7 @@ export const isDistinctive = (secret: string): boolean =>
   secret.length >= 16 || (secret.length >= 6 && !/^(?:[A-Za-z ._-]+|[\d.:]+)$/.test(secret));
 
 /**
- * Maps each string in a JSON value; `field` names the field or list that holds it. Unchanged parts keep their
- * identity.
+ * Maps each string in a JSON value; `field` names the field or list that holds it. Unchanged parts keep their identity.
  */
 export function mapStrings<T>(value: T, change: (text: string, field: string) => string, field = ''): T {
   if (typeof value === 'string') return change(value, field) as T;

@@ -41,18 +41,14 @@ function check(document: unknown): Checked {
   const mistyped = pathsOf(issues.filter(({ code }) => code === 'invalid_type'));
   const tooLong = pathsOf(issues.filter((one) => one.code === 'too_big' && one.origin === 'string'));
   const relevant = issues.filter(({ code, path }) => {
-    // Drop follow-up issues: the length of a value of the wrong type, and any other issue of a string that is
-    // too long.
+    // Drop follow-up issues: the length of a value of the wrong type, and any other issue of a string that is too long.
     if (mistyped.has(path.join('\0'))) return !code.startsWith('too_');
     return code === 'too_big' || !tooLong.has(path.join('\0'));
   });
   return { ok: false, faults: relevant.flatMap((issue) => explainIssue(issue, subject)) };
 }
 
-/**
- * Adds the virtual IP as the first unit, so that it is under the same epoch, lease and proofs as the
- * programs.
- */
+/** Adds the virtual IP as the first unit, so that it is under the same epoch, lease and proofs as the programs. */
 function withAddressUnit(group: FailoverGroup): FailoverGroup {
   const { address, units } = group.spec;
   if (address === undefined) return group;
@@ -103,8 +99,7 @@ function parseText(text: string, file: string): ParsedGroup {
 }
 
 /**
- * Warns of `{password:VALUE}`: a name without a value, dropped like an empty section. That name may hold the
- * secret.
+ * Warns of `{password:VALUE}`: a name without a value, dropped like an empty section. That name may hold the secret.
  */
 const emptySources = (document: unknown): Fault[] =>
   listAt(document, 'spec', 'nodes').flatMap((_node, index) => {
@@ -115,8 +110,7 @@ const emptySources = (document: unknown): Fault[] =>
   });
 
 /**
- * Validates by the rules for files: quoted numbers and empty sections are accepted, and annotations are
- * checked too.
+ * Validates by the rules for files: quoted numbers and empty sections are accepted, and annotations are checked too.
  */
 function checkAsInFile(document: unknown): Checked {
   const strict = check(document);
@@ -175,9 +169,7 @@ function parseValue(
   return { ok: false, problems: sortProblems(problems) };
 }
 
-/**
- * Not dropped when empty: an empty `tls` turns TLS on, and no `days` or `on` (`true` to kubectl) means all.
- */
+/** Not dropped when empty: an empty `tls` turns TLS on, and no `days` or `on` (`true` to kubectl) means all. */
 const ambiguousIfEmpty: readonly PropertyKey[] = ['tls', 'on', 'true', 'days'];
 
 /**

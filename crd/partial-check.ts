@@ -30,9 +30,7 @@ export const checkText = (schema: z.ZodString, why: (text: string) => string | u
     return message === undefined ? [] : [{ path: [], message }];
   });
 
-/**
- * The entries with a duplicate key, each with the index of the first occurrence. Undefined keys are ignored.
- */
+/** The entries with a duplicate key, each with the index of the first occurrence. Undefined keys are ignored. */
 export const repeats = <Key>(keys: readonly Key[]): { key: Key; index: number; first: number }[] =>
   keys
     .map((key, index) => ({ key, index, first: keys.indexOf(key) }))

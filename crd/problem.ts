@@ -1,6 +1,4 @@
-/**
- * One thing that is wrong with a document. Line and column count from 1; 0 when there is no text to point at.
- */
+/** One thing that is wrong with a document. Line and column count from 1; 0 when there is no text to point at. */
 export interface Problem {
   readonly file: string;
   readonly line: number;

@@ -4,9 +4,7 @@ import { type Status, statusSchema } from './status.ts';
 
 export interface ReadStatus {
   readonly status: Status;
-  /**
-   * Fields whose value this version does not understand. They are left out of `status`; all others are kept.
-   */
+  /** Fields whose value this version does not understand. They are left out of `status`; all others are kept. */
   readonly leftOut: readonly string[];
 }
 
@@ -19,8 +17,7 @@ type Issue = z.core.$ZodIssue;
 export function readStatus(written: unknown): ReadStatus | undefined {
   const remaining = withoutFormerNames(written ?? {});
   const leftOut: string[] = [];
-  // Until the rest is valid, remove the top-level field, or the entry of a top-level list, that has an
-  // invalid value.
+  // Until the rest is valid, remove the top-level field, or the entry of a top-level list, that has an invalid value.
   for (;;) {
     const result = statusSchema.safeParse(remaining);
     if (result.success) return { status: result.data, leftOut };

@@ -264,8 +264,7 @@ const hungUnitSchema = z
   .describe('A unit whose heartbeat went stale, or that could not run. Kept for a while after it recovers');
 
 /**
- * The status of a FailoverGroup: everything that a new controller needs to take over. Only the controller
- * writes it.
+ * The status of a FailoverGroup: everything that a new controller needs to take over. Only the controller writes it.
  */
 export const statusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional().describe('The generation of the spec that was last acted on'),

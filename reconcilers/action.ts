@@ -10,10 +10,7 @@ export interface ProvedStopped {
   readonly proof: FencingProof;
 }
 
-/**
- * Maps each node-wide host command to its verb in deploy/understudy-node. An effect of that kind runs the
- * verb.
- */
+/** Maps each node-wide host command to its verb in deploy/understudy-node. An effect of that kind runs the verb. */
 export const hostCommands = {
   /** Stops Redis's own unit so that it stays down; done only when it is proved gone. */
   stopRedis: 'stop-redis',
@@ -26,9 +23,7 @@ export const hostCommands = {
    * writes by then.
    */
   makeRoom: 'make-room',
-  /**
-   * Records on a replaced primary's host that its Redis must refuse writes when it starts. Redis may be down.
-   */
+  /** Records on a replaced primary's host that its Redis must refuse writes when it starts. Redis may be down. */
   assignStandby: 'assign-standby',
   /** Releases a shutdown of Redis that is being delayed until another node is primary. */
   allowStop: 'allow-stop',
@@ -45,8 +40,7 @@ export interface Pruning {
 }
 
 /**
- * Writes status before anything irreversible happens: after a crash, the record is all that the next
- * controller knows.
+ * Writes status before anything irreversible happens: after a crash, the record is all that the next controller knows.
  */
 interface Recording {
   readonly kind: 'record';
@@ -64,27 +58,16 @@ export type Effect =
       readonly kind: 'handOver';
       readonly from: string;
       readonly to: string;
-      /**
-       * The old primary's replication ID at the last probe. Another one means that its Redis has restarted.
-       */
+      /** The old primary's replication ID at the last probe. Another one means that its Redis has restarted. */
       readonly history?: string;
-      /**
-       * The new primary's `unexpected_error_replies` from before a full resync. With more, it has rejected a
-       * write.
-       */
+      /** The new primary's `unexpected_error_replies` from before a full resync. With more, it has rejected a write. */
       readonly knownErrorReplies?: number;
-      /**
-       * The new primary's `evicted_keys` and `maxmemory` (if set) at the last probe, to notice a change
-       * since.
-       */
+      /** The new primary's `evicted_keys` and `maxmemory` (if set) at the last probe, to notice a change since. */
       readonly knownEvictedKeys?: number;
       readonly knownMaxMemoryBytes?: number;
       /** The new primary's `repl-backlog-size` until the old one has connected to it. */
       readonly backlogBytes?: number;
-      /**
-       * The new primary's backlog is too small, so its writes stay paused until the old primary has
-       * connected.
-       */
+      /** The new primary's backlog is too small, so its writes stay paused until the old primary has connected. */
       readonly holdsWrites?: boolean;
       /** How long writes may be paused, which also limits the whole handover: catchUpTimeoutSeconds. */
       readonly budgetMs: number;
@@ -92,24 +75,18 @@ export type Effect =
   | {
       readonly kind: 'promote';
       readonly node: string;
-      /**
-       * Promote the node even while it syncs: it is about to copy a worse data set and still has the better
-       * one.
-       */
+      /** Promote the node even while it syncs: it is about to copy a worse data set and still has the better one. */
       readonly evenWhileSyncing: boolean;
       /**
-       * The old primary was unreachable. If the candidate hears it now, it is alive, and the candidate is not
-       * promoted.
+       * The old primary was unreachable. If the candidate hears it now, it is alive, and the candidate is not promoted.
        */
       readonly onlyIfPrimaryUnreachable?: boolean;
       /**
-       * The position that the node was chosen for. With another replication ID or a lower offset, it is not
-       * promoted.
+       * The position that the node was chosen for. With another replication ID or a lower offset, it is not promoted.
        */
       readonly expectedData?: Omit<History, 'loaded'>;
       /**
-       * The replica's `errorReplies` at the last probe. With more, it has rejected a write since, and is not
-       * promoted.
+       * The replica's `errorReplies` at the last probe. With more, it has rejected a write since, and is not promoted.
        */
       readonly knownErrorReplies?: number;
     }
@@ -120,14 +97,10 @@ export type Effect =
       /** The node was a primary: its paused writers are released and its clients disconnected. */
       readonly wasPrimary: boolean;
       /**
-       * The node's last probed offset, under a replication ID other than `to`'s. With more data, it is not
-       * repointed.
+       * The node's last probed offset, under a replication ID other than `to`'s. With more data, it is not repointed.
        */
       readonly expectedOffset?: number;
-      /**
-       * The node refuses writes, but its offset may have grown by the PINGs that it sends to its own
-       * replicas.
-       */
+      /** The node refuses writes, but its offset may have grown by the PINGs that it sends to its own replicas. */
       readonly closed?: boolean;
       /**
        * Set when this happens before `to` is promoted, so that the unreachable old primary cannot get its
@@ -136,19 +109,13 @@ export type Effect =
       readonly beforePromotion?: boolean;
       /** `to` is down. The resync guard keeps the node from copying it when it is back. */
       readonly whileDown?: boolean;
-      /**
-       * The node's changes and saves at the last probe. While those stay, only expiry has moved its offset.
-       */
+      /** The node's changes and saves at the last probe. While those stay, only expiry has moved its offset. */
       readonly expectedChanges?: Changes;
       /**
-       * Its writes were paused for a snapshot. A paused replica accepts no data from its primary (seen on
-       * Redis 7.0).
+       * Its writes were paused for a snapshot. A paused replica accepts no data from its primary (seen on Redis 7.0).
        */
       readonly unpauseFirst?: boolean;
-      /**
-       * The node has replica-read-only no: as a replica it would accept writes, and drop them with its next
-       * resync.
-       */
+      /** The node has replica-read-only no: as a replica it would accept writes, and drop them with its next resync. */
       readonly makeReadOnly?: boolean;
       /** Sets `masterauth` and `masteruser` first: Redis would retry a rejected login without a pause. */
       readonly setLogin?: boolean;
@@ -162,8 +129,7 @@ export type Effect =
       /** Absent: the port in the spec. */
       readonly port?: number;
       /**
-       * The address in use, which need not be the spec's. A link that works there returns to it if the new
-       * one fails.
+       * The address in use, which need not be the spec's. A link that works there returns to it if the new one fails.
        */
       readonly from?: Address;
     }
@@ -201,10 +167,7 @@ export type Effect =
       readonly from: string;
       readonly units: readonly string[];
     }
-  /**
-   * Starts units on a standby. Their programs load, and then wait at their gates until they are allowed to
-   * work.
-   */
+  /** Starts units on a standby. Their programs load, and then wait at their gates until they are allowed to work. */
   | { readonly kind: 'warmUp'; readonly node: string; readonly units: readonly string[] }
   /** Stops warm units that ignore their gates. They are not started on the node again until it is primary. */
   | { readonly kind: 'shutOut'; readonly node: string; readonly units: readonly string[] }
@@ -234,9 +197,7 @@ export type Effect =
   | { readonly kind: 'allowStop'; readonly node: string }
   /** For a drill: kills units without warning (SIGKILL). */
   | { readonly kind: 'kill'; readonly node: string; readonly units: readonly string[] }
-  /**
-   * For a drill: powers the node off through its fence. The controller has to detect the failure by itself.
-   */
+  /** For a drill: powers the node off through its fence. The controller has to detect the failure by itself. */
   | { readonly kind: 'cutPower'; readonly node: string }
   /** Asks the node's power fence whether the node is already off. Changes nothing. */
   | { readonly kind: 'askWhetherOff'; readonly node: string }
@@ -304,14 +265,10 @@ export type Effect =
       readonly hash: string;
       readonly isAccepted: boolean;
     }
-  /**
-   * Disconnects clients after a password rotation, so that they authenticate again. `rotation`: its start
-   * time.
-   */
+  /** Disconnects clients after a password rotation, so that they authenticate again. `rotation`: its start time. */
   | { readonly kind: 'disconnectClients'; readonly node: string; readonly rotation: string }
   /**
-   * accept: the group's password and the previous one both work. retire: only the group's. No action holds a
-   * password.
+   * accept: the group's password and the previous one both work. retire: only the group's. No action holds a password.
    */
   | { readonly kind: 'rotatePassword'; readonly node: string; readonly stage: 'accept' | 'retire' };
 

@@ -23,14 +23,11 @@ import { opensToWrites } from './plan/settings/write-fence.ts';
 import { isPermanent } from './transition/failed-attempt.ts';
 import { type CompletedStep, isAliveThere, noteProgress, withProgress } from './transition/progress.ts';
 
-// Refusals from controller/adapters/redis/refusals.ts: Redis rejects a value, or a snapshot is still being
-// written.
+// Refusals from controller/adapters/redis/refusals.ts: Redis rejects a value, or a snapshot is still being written.
 const invalidSetting = 'InvalidSetting';
 const saveBusy = 'SaveBusy';
 
-/**
- * Updates the planner's memory with the outcome of one executed action, for what the next probe cannot show.
- */
+/** Updates the planner's memory with the outcome of one executed action, for what the next probe cannot show. */
 export function noteOutcome(memory: Memory, action: Action, outcome: Outcome, step: CompletedStep): Memory {
   const { endedAt } = step;
   if (action.kind === 'record') {
@@ -58,20 +55,14 @@ function notePromotion(memory: Memory, action: Effect, outcome: Outcome): Memory
   return { ...memory, ledger: withPromotion(memory.ledger ?? [], node, outcome.promoted) };
 }
 
-/**
- * Assumes that an action took effect where that is the safe assumption. Also called while its outcome is
- * pending.
- */
+/** Assumes that an action took effect where that is the safe assumption. Also called while its outcome is pending. */
 export function noteSent(memory: Memory, action: Action): Memory {
   if (action.kind === 'record' && action.opens === true) return { ...memory, isChangeInDoubt: true };
   if (isPowerOff(action)) return notePowerOffSent(memory, action.node);
   return opensToWrites(action) ? noteMaybeUnfenced(memory, action.node) : memory;
 }
 
-/**
- * Assumes until the next probe that the node accepts writes without a replica, since such a setting was sent
- * to it.
- */
+/** Assumes until the next probe that the node accepts writes without a replica, since such a setting was sent to it. */
 function noteMaybeUnfenced(memory: Memory, node: string): Memory {
   const { lastSeen } = nodeMemory(memory, node);
   if (lastSeen === undefined) return memory;
@@ -79,8 +70,7 @@ function noteMaybeUnfenced(memory: Memory, node: string): Memory {
 }
 
 /**
- * Notes what is specific to each kind of action. A refused start or setting is kept, for its backoff and its
- * finding.
+ * Notes what is specific to each kind of action. A refused start or setting is kept, for its backoff and its finding.
  */
 function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: CompletedStep): Memory {
   const { endedAt: now, begunAt: sentAt = now } = step;
@@ -204,10 +194,7 @@ type Preserve = EffectOf<'preserve'>;
 
 const stepUnderWay = { hold: 'paused', save: 'saving', copy: 'copying', pull: 'copying' } as const;
 
-/**
- * Records a step of preserving diverged data: pause writes (`hold`), save, copy or pull. A `path` means it is
- * done.
- */
+/** Records a step of preserving diverged data: pause writes (`hold`), save, copy or pull. A `path` means it is done. */
 function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: number): Memory {
   const before = preservingOf(memory, action, now);
   if (outcome.kind === 'unknown') return memory;
@@ -235,19 +222,14 @@ function notePreserve(memory: Memory, action: Preserve, outcome: Outcome, now: n
   return withNodeMemory(memory, action.node, { preserving: { ...preserving, failures: 0 }, preserved });
 }
 
-/**
- * Returns the recorded progress if it belongs to the same Redis process and replication ID. Otherwise starts
- * over.
- */
+/** Returns the recorded progress if it belongs to the same Redis process and replication ID. Otherwise starts over. */
 function preservingOf(memory: Memory, { node, data }: Preserve, now: number): Preserving {
   const before = nodeMemory(memory, node).preserving;
   const isSame = before?.runId === data.runId && before.replicationId === data.replicationId;
   return isSame ? before : { ...data, step: 'paused', at: now, pausedUntil: now, failures: 0 };
 }
 
-/**
- * True if all the units had exited cleanly. Starting them is then no retry, and adds nothing to the backoff.
- */
+/** True if all the units had exited cleanly. Starting them is then no retry, and adds nothing to the backoff. */
 const haveExitedCleanly = (known: NodeMemory, { units }: EffectOf<'startUnits' | 'warmUp'>): boolean =>
   units.every((unit) => isResting(known, unit));
 
@@ -257,8 +239,7 @@ function runsAfterStart(
   now: number,
 ): NonNullable<NodeMemory['unitRuns']> {
   const { unitRuns = {}, unitStarts } = nodeMemory(memory, node);
-  // If the controller's last start succeeded only recently, the units have crashed since, so keep their crash
-  // count.
+  // If the controller's last start succeeded only recently, the units have crashed since, so keep their crash count.
   const isRestart =
     unitStarts?.refusal === undefined && nextStart(unitStarts, now, retriedWithinMs).count > 1;
   const begun = (unit: string) => (isRestart ? runRetried : runAfterStart)(unitRuns[unit], now);
@@ -266,8 +247,7 @@ function runsAfterStart(
 }
 
 /**
- * Counts consecutive starts, for the backoff. A start more than `withinMs` after the last is no retry, and
- * counts as 1.
+ * Counts consecutive starts, for the backoff. A start more than `withinMs` after the last is no retry, and counts as 1.
  */
 const nextStart = (before: Attempts | undefined, now: number, withinMs: number): Attempts => ({
   count: before === undefined || now - before.at > withinMs ? 1 : before.count + 1,
@@ -275,8 +255,7 @@ const nextStart = (before: Attempts | undefined, now: number, withinMs: number):
 });
 
 /**
- * Notes that another controller, even a dead one, has claimed a newer epoch. Without hosts, only a refusal
- * shows that.
+ * Notes that another controller, even a dead one, has claimed a newer epoch. Without hosts, only a refusal shows that.
  */
 function noteNewerEpoch(memory: Memory, action: Effect, outcome: Outcome): Memory {
   if (outcome.kind !== 'refused' || outcome.newerEpoch === undefined) return memory;

@@ -48,8 +48,7 @@ import { closedAtNow, lostSince } from './primary/evidence.ts';
 import { expectedPrimary } from './primary/expected-primary.ts';
 
 /**
- * Updates the planner's memory after a probe. Each helper named `…Now` returns the new value of a part of
- * that memory.
+ * Updates the planner's memory after a probe. Each helper named `…Now` returns the new value of a part of that memory.
  */
 export function noteProbe(probed: GroupFacts): Memory {
   const group = withProbedLedger(probed);
@@ -91,10 +90,7 @@ function heartbeatsNow(
   return entries.length === 0 ? {} : { heartbeats: Object.fromEntries(entries) };
 }
 
-/**
- * Takes the controller's own downtime off a heartbeat's age, because the program may have been paused with
- * it.
- */
+/** Takes the controller's own downtime off a heartbeat's age, because the program may have been paused with it. */
 function withoutAbsence(
   known: HeartbeatMemory,
   readAt: number,
@@ -104,10 +100,7 @@ function withoutAbsence(
   return unobservedMs === 0 ? known : { ...known, movedAt: known.movedAt + unobservedMs };
 }
 
-/**
- * Returns a node's memory with every field updated that a probe changes. `facts/memory.ts` describes the
- * fields.
- */
+/** Returns a node's memory with every field updated that a probe changes. `facts/memory.ts` describes the fields. */
 function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefined): NodeMemory {
   const { now, begunAt, nodes } = group;
   const { memory: before, host, data } = node;
@@ -192,28 +185,19 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
   return fillMissing(before, updated);
 }
 
-/**
- * For a config file that could not be written, notes that its host is back. That ends the backoff before a
- * retry.
- */
+/** For a config file that could not be written, notes that its host is back. That ends the backoff before a retry. */
 function unwritableNow({ host, memory: { unwritable, hostAnswers } }: NodeFacts): NodeMemory['unwritable'] {
   const isBack = host.state === 'answers' && hostAnswers === false;
   return unwritable !== undefined && isBack ? { ...unwritable, isHostBack: true } : unwritable;
 }
 
-/**
- * When (ms) the machine last seemed to boot: port closed, host unreachable. Cleared when Redis or the host
- * answers.
- */
+/** When (ms) the machine last seemed to boot: port closed, host unreachable. Cleared when Redis or the host answers. */
 function restartingAt({ memory, redis, host }: NodeFacts, now: number): number | undefined {
   if (host.state === 'answers' || redis.state === 'answers') return undefined;
   return redis.state === 'refused' && host.state === 'silent' ? now : memory.restartingAt;
 }
 
-/**
- * True if the node has keys. Stays true while `accept-data-of` names the node, to detect that it comes back
- * empty.
- */
+/** True if the node has keys. Stays true while `accept-data-of` names the node, to detect that it comes back empty. */
 function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: before } }: NodeFacts) {
   if (data === undefined) return before;
   return data.keys > 0 || (before === true && overrides.acceptDataOf?.node === name);
@@ -222,10 +206,7 @@ function hadKeys({ overrides }: GroupFacts, { name, data, memory: { hadKeys: bef
 /** A config file that still holds an old role is marked for another rewrite at most this often (ms). */
 const roleRecheckMs = 600_000;
 
-/**
- * Notes the node's role. Marks its config file for a rewrite if the role has changed, or the file holds an
- * old one.
- */
+/** Notes the node's role. Marks its config file for a rewrite if the role has changed, or the file holds an old one. */
 function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: number): ConfigMemory {
   const { knownRole, isRoleWritten, saved, oldRoleFoundAt } = memory;
   if (data === undefined) return { knownRole, isRoleWritten, saved, oldRoleFoundAt };
@@ -238,13 +219,11 @@ function roleNow({ data, follows, memory, startsInOldRole }: NodeFacts, at: numb
 }
 
 /**
- * Since when (ms) Redis has been loading. A crash meanwhile does not reset it: clients have waited since the
- * first try.
+ * Since when (ms) Redis has been loading. A crash meanwhile does not reset it: clients have waited since the first try.
  */
 function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): number | undefined {
   const isStarting = redisUnitOn(host)?.state === 'starting';
-  // An unreachable Redis counts as loading while its systemd unit is starting, which lasts until the load is
-  // done.
+  // An unreachable Redis counts as loading while its systemd unit is starting, which lasts until the load is done.
   const isLoading = redis.state === 'loading' || (redis.state === 'silent' && isStarting);
   const uptimeMs = redis.state === 'loading' ? (redis.uptimeSeconds ?? 0) * 1000 : 0;
   // INFO counts whole seconds, and may show one too many.
@@ -256,8 +235,7 @@ function loadingSince({ memory, redis, host }: NodeFacts, begunAt: number): numb
 const busyAfterMs = 5_000;
 
 /**
- * When (ms) the blocking script began: when Redis stopped answering, but at most `busyAfterMs` before its
- * first BUSY.
+ * When (ms) the blocking script began: when Redis stopped answering, but at most `busyAfterMs` before its first BUSY.
  */
 function busySince({ memory, redis }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state !== 'busy') return undefined;
@@ -270,20 +248,16 @@ function reportedBusyAt({ memory, redis, data }: NodeFacts, begunAt: number): nu
 }
 
 /**
- * When (ms) Redis went down. A timeout is dated back to the last reply, but by at most the usual gap between
- * probes.
+ * When (ms) Redis went down. A timeout is dated back to the last reply, but by at most the usual gap between probes.
  */
 function downSince({ memory: { redisHeardAt }, redis, redisAt }: NodeFacts, begunAt: number): number {
-  // Count at most 2.5 s of a probe: more is the controller's own delay, and its login may have reached Redis
-  // meanwhile.
+  // Count at most 2.5 s of a probe: more is the controller's own delay, and its login may have reached Redis meanwhile.
   const askedAt = Math.max(begunAt, (redisAt ?? begunAt) - 2_500);
   if (redis.state !== 'silent' || redisHeardAt === undefined) return askedAt;
   return Math.max(redisHeardAt, askedAt - maxProbeGapMs);
 }
 
-/**
- * When (ms) a probe of Redis last got no answer. Cleared once Redis is a primary, or a replica with a link.
- */
+/** When (ms) a probe of Redis last got no answer. Cleared once Redis is a primary, or a replica with a link. */
 function unreachableAt({ memory, redis, data }: NodeFacts, begunAt: number): number | undefined {
   if (redis.state === 'silent') return begunAt;
   const isLinked = data !== undefined && (data.role === 'primary' || data.link !== 'down');
@@ -335,10 +309,7 @@ function heardNow({ memory, replica }: NodeFacts, begunAt: number): NodeMemory['
   return { of: addressOf(replica), at: begunAt - replica.lastIoSeconds * 1000 };
 }
 
-/**
- * Notes what CONFIG GET first shows for each setting that was applied, because Redis may show it in another
- * form.
- */
+/** Notes what CONFIG GET first shows for each setting that was applied, because Redis may show it in another form. */
 function withShownValues(
   accepted: NodeMemory['acceptedConfig'],
   config: Readonly<Record<string, string>>,
@@ -353,10 +324,7 @@ function withShownValues(
   );
 }
 
-/**
- * Why a healthy program could not write its heartbeat to this Redis. An unchanged heartbeat then proves
- * nothing.
- */
+/** Why a healthy program could not write its heartbeat to this Redis. An unchanged heartbeat then proves nothing. */
 function whyKeyIsUnwritable({ name, data, primary, memory }: NodeFacts, since: number): string | undefined {
   if (data === undefined) return undefined;
   if (primary === undefined) return `Redis on ${name} is a replica, which takes no writes.`;

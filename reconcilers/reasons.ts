@@ -4,8 +4,7 @@ import { catalogue } from './reasons/catalogue.ts';
 export type Reason = keyof typeof catalogue;
 
 /**
- * Every reason, shared by findings, conditions, events, logs and metrics. Each is defined in a YAML file in
- * ./reasons.
+ * Every reason, shared by findings, conditions, events, logs and metrics. Each is defined in a YAML file in ./reasons.
  */
 export const Reason = Object.fromEntries(Object.keys(catalogue).map((name) => [name, name])) as {
   readonly [Name in Reason]: Name;
@@ -18,8 +17,7 @@ interface Traits {
   readonly step?: string;
   readonly severity?: Severity;
   /**
-   * The kind of commands that it advises. `safe`: they fix it and lose no write. `judgement`: an operator
-   * must decide.
+   * The kind of commands that it advises. `safe`: they fix it and lose no write. `judgement`: an operator must decide.
    */
   readonly advice?: 'safe' | 'judgement';
   /** It follows from a node's configuration alone, parts of which the controller reads only now and then. */
@@ -27,13 +25,11 @@ interface Traits {
   /** `doctor` lists it as a problem even with severity info, which is otherwise a note. */
   readonly failsDoctor?: true;
   /**
-   * What `doctor --json` prints in place of the reason's name and severity, to stay compatible with earlier
-   * releases.
+   * What `doctor --json` prints in place of the reason's name and severity, to stay compatible with earlier releases.
    */
   readonly inDoctor?: { readonly subject?: string; readonly reason?: string; readonly urgency?: 1 | 2 | 3 };
   /**
-   * The reason for which this `doctor` check has more detail. The check replaces that finding, and takes its
-   * reason.
+   * The reason for which this `doctor` check has more detail. The check replaces that finding, and takes its reason.
    */
   readonly sameFault?: Reason;
   /**
@@ -46,8 +42,7 @@ interface Traits {
 }
 
 /**
- * Looks a reason up in the catalogue. Returns no traits for an unknown one, which another version may have
- * recorded.
+ * Looks a reason up in the catalogue. Returns no traits for an unknown one, which another version may have recorded.
  */
 export const traitsOf = (reason: string): Traits =>
   Object.hasOwn(catalogue, reason) ? catalogue[reason as Reason] : {};
@@ -71,10 +66,7 @@ export interface Finding extends Advice {
   readonly subject?: string;
   /** Default: that of the reason, usually warning. */
   readonly severity?: Severity;
-  /**
-   * True if it waits for `accept-data-of`. The operator's choice stays valid for as long as such a finding
-   * lasts.
-   */
+  /** True if it waits for `accept-data-of`. The operator's choice stays valid for as long as such a finding lasts. */
   readonly asksForData?: boolean;
   /** The node whose data the operator is asked to give up without a snapshot. */
   readonly uncopied?: string;

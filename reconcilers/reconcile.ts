@@ -42,10 +42,7 @@ import { withoutFailedChange } from './transition/roll-back.ts';
 export interface Decision {
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /**
-   * What to execute, in order. `record` writes status, and only turning off `min-replicas-to-write` may
-   * precede it.
-   */
+  /** What to execute, in order. `record` writes status, and only turning off `min-replicas-to-write` may precede it. */
   readonly actions: readonly Action[];
   /** All actions are done under this epoch: a node that has seen a higher one refuses. */
   readonly epoch: number;
@@ -55,10 +52,7 @@ export interface Decision {
   readonly lookAgainInMs?: number;
 }
 
-/**
- * The steps that advance long-running work in status, in order. Of two conflicting requests, the earlier step
- * wins.
- */
+/** The steps that advance long-running work in status, in order. Of two conflicting requests, the earlier step wins. */
 const recordedWork: readonly ((group: GroupFacts) => Status)[] = [
   withoutFailedChange,
   withKeyCollapse,
@@ -113,10 +107,7 @@ interface Planned {
   readonly group: GroupFacts;
   readonly verdict: PrimaryVerdict;
   readonly plan: Plan;
-  /**
-   * Status with the change of primary that the plan begins or ends, and the nodes that wait for
-   * `accept-data-of`.
-   */
+  /** Status with the change of primary that the plan begins or ends, and the nodes that wait for `accept-data-of`. */
   readonly outcome: Status;
 }
 
@@ -147,10 +138,7 @@ function withSource({ observation }: Situation, { source: recorded, ...status }:
   return source === 'none' ? status : { ...status, source };
 }
 
-/**
- * Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next
- * probe.
- */
+/** Leaves out the actions in backoff, and adds the status write, if one is due, and the time of the next probe. */
 function buildDecision(
   situation: Situation,
   { group, verdict, plan, outcome }: Planned,
@@ -161,8 +149,7 @@ function buildDecision(
     hasChanged && plan.actions.length === 0 && isMomentary(situation.status, group, verdict);
   const duePlan = withoutBackedOff(group, plan);
   const waits = waitsOf(group, verdict, duePlan, defersWrite);
-  // If lifting the write fence risks a split brain, first write status, even unchanged, to prove this
-  // controller leads.
+  // If lifting the write fence risks a split brain, first write status, even unchanged, to prove this controller leads.
   const needsStore =
     situation.isElected === true && duePlan.actions.some((action) => isRiskyLift(group, action));
   // Only a recorded change makes another controller rely on the write fence. Without one, the lift need not
@@ -190,10 +177,7 @@ const hasStablePrimary = ({ status: before, memory }: Situation, after: Status):
   before.transition === undefined &&
   memory.isChangeInDoubt !== true;
 
-/**
- * Takes over a change of primary that another controller began, by raising its epoch. undefined: there is
- * none.
- */
+/** Takes over a change of primary that another controller began, by raising its epoch. undefined: there is none. */
 function takeOver(situation: Situation): Decision | undefined {
   if (situation.status.transition === undefined) return undefined;
   const facts = derive(situation);
@@ -225,10 +209,7 @@ function recordAction(before: Status, status: Status): Action {
   return { kind: 'record', status, ...(opens ? { opens } : {}) };
 }
 
-/**
- * Returns the next memory. It tracks the open change, even another controller's, once the target is the
- * primary.
- */
+/** Returns the next memory. It tracks the open change, even another controller's, once the target is the primary. */
 function memoryAfter({ status, memory, now }: GroupFacts, verdict: PrimaryVerdict): Memory {
   const open = status.transition;
   const isPrimary = isServing(verdict) && open?.to === verdict.current;

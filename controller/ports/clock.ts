@@ -6,14 +6,10 @@ export interface Clock {
   now(): number;
   sleep(milliseconds: number): Promise<void>;
   /**
-   * How far (ms) the wall clock is ahead of `now`. It changes only when the wall clock steps. Absent: it
-   * never does.
+   * How far (ms) the wall clock is ahead of `now`. It changes only when the wall clock steps. Absent: it never does.
    */
   wallAheadMs?(): number;
-  /**
-   * Returns the recent periods in which this process was frozen, oldest first. Without this method, it never
-   * is.
-   */
+  /** Returns the recent periods in which this process was frozen, oldest first. Without this method, it never is. */
   absences?(): readonly Absence[];
 }
 

@@ -8,10 +8,7 @@ export const codeOf = (cause: unknown): string => (cause as NodeJS.ErrnoExceptio
 
 export const errorText = (cause: unknown): string => (cause instanceof Error ? cause.message : String(cause));
 
-/**
- * Unwraps an AggregateError, which has no message. Connecting to a name with several addresses fails with
- * one.
- */
+/** Unwraps an AggregateError, which has no message. Connecting to a name with several addresses fails with one. */
 export function firstError(cause: unknown): unknown {
   return cause instanceof AggregateError && cause.errors.length > 0 ? firstError(cause.errors[0]) : cause;
 }

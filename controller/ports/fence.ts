@@ -10,12 +10,10 @@ import type { Outcome } from '../../reconcilers/action.ts';
 export interface FencePort {
   /**
    * Powers the node off, and waits for the device to confirm it. Safe to repeat. The outcomes:
-   * - done: the node is off. `switchedOff`: this command caused that. A saved VM is off too, and a start
-   *   resumes it.
+   * - done: the node is off. `switchedOff`: this command caused that. A saved VM is off too, and a start resumes it.
    * - refused: the command has no effect, because it was never sent or the device rejected it.
    * - unknown: it may have been sent, and may yet act.
-   * Sends nothing once `leftMs` returns 0. It is a function because the leader's lease is renewed during a
-   * slow login.
+   * Sends nothing once `leftMs` returns 0. It is a function because the leader's lease is renewed during a slow login.
    */
   powerOff(leftMs?: () => number): Promise<Outcome>;
   /**

@@ -60,9 +60,7 @@ export interface WritableSecret {
   write(value: string): Promise<void>;
 }
 
-/**
- * How commands and the web UI reach one group, wherever it is stored. Methods reject with UnderstudyError.
- */
+/** How commands and the web UI reach one group, wherever it is stored. Methods reject with UnderstudyError. */
 export interface GroupAccess {
   /** The result of `read` when the group was opened. */
   readonly group: FailoverGroup;
@@ -90,9 +88,7 @@ export interface GroupAccess {
   read(): Promise<FailoverGroup>;
   /** Reads the stored status, even while the spec is invalid. */
   record(): Promise<RecordedStatus>;
-  /**
-   * Calls `onChange` whenever spec, requests or status may have changed. Returns a function that stops it.
-   */
+  /** Calls `onChange` whenever spec, requests or status may have changed. Returns a function that stops it. */
   watch(onChange: () => void): () => void;
   /** Changes all given fields or none. Resolves with whether anything changed. */
   editSpec(edit: SpecEdit): Promise<boolean>;
@@ -105,14 +101,9 @@ export interface GroupAccess {
   writableSecret(source: SecretSource): Promise<WritableSecret>;
   /** False only if it is known that no controller would act on a request. */
   isControllerRunning(): Promise<boolean>;
-  /**
-   * Whether the controller holds its lock but does not answer. Absent where it has a lease, which expires.
-   */
+  /** Whether the controller holds its lock but does not answer. Absent where it has a lease, which expires. */
   readonly isUnresponsive?: () => Promise<boolean>;
-  /**
-   * The tool whose next sync would undo this edit, such as "Argo CD" or `byApply`. Ask before making the
-   * edit.
-   */
+  /** The tool whose next sync would undo this edit, such as "Argo CD" or `byApply`. Ask before making the edit. */
   revertedBy(edit: SpecEdit): Promise<string | undefined>;
   close(): void;
 }

@@ -14,13 +14,10 @@ import type { Endpoint, RedisNodePort, Reply, UserAccessPort } from './redis-nod
 /** Tests a login over a new connection, which changes nothing and is closed afterwards. */
 export interface NewLogin<Fault> {
   /**
-   * Resolves with the fault that a probe would get after a reconnect, or undefined if the login works. Never
-   * rejects.
+   * Resolves with the fault that a probe would get after a reconnect, or undefined if the login works. Never rejects.
    */
   attempt(): Promise<Fault | undefined>;
-  /**
-   * Equal for SSH logins of the same user with the same keys, in any group. One attempt answers for them all.
-   */
+  /** Equal for SSH logins of the same user with the same keys, in any group. One attempt answers for them all. */
   readonly id?: string;
 }
 
@@ -29,9 +26,7 @@ export type NewLogins = {
 };
 
 export interface ComparisonRequest {
-  /**
-   * The replica has become a primary, whose keys keep changing. None is read, and the result is `different`.
-   */
+  /** The replica has become a primary, whose keys keep changing. None is read, and the result is `different`. */
   readonly isPromoted?: boolean;
   readonly replicaRunId: string;
   readonly primaryRunId: string;
@@ -71,21 +66,15 @@ export interface GroupNode {
   readonly direct?: (login?: OtherLogin) => DirectClient;
   /** Connects a pipeline for reading or writing many keys. */
   readonly bulk?: (login?: OtherLogin) => Promise<BulkClient>;
-  /**
-   * Streams an RDB of its data, as in a full resync. With `range`: that part of its replication backlog
-   * instead.
-   */
+  /** Streams an RDB of its data, as in a full resync. With `range`: that part of its replication backlog instead. */
   readonly snapshot?: (range?: StreamRange, signal?: AbortSignal) => Promise<RdbStream>;
   /** Compares this replica's keys with a primary's, if both still have the requested run IDs. May reject. */
   readonly compareWith?: (primary: GroupNode, request: ComparisonRequest) => Promise<ContentResult>;
   /**
-   * Whether their AOFs prove that a restarted primary has every write of this replica. Absent: no access to
-   * its files.
+   * Whether their AOFs prove that a restarted primary has every write of this replica. Absent: no access to its files.
    */
   readonly hasSameAppends?: (primary: GroupNode, since: SinceInSync) => Promise<boolean>;
-  /**
-   * Compares a preserved snapshot with this primary's keys, if it still has the requested run ID. May reject.
-   */
+  /** Compares a preserved snapshot with this primary's keys, if it still has the requested run ID. May reject. */
   readonly compareSnapshot?: (request: SnapshotRequest) => Promise<Omit<SnapshotContent, 'time'>>;
   /** What CONFIG REWRITE would write. */
   readonly loadedConfig?: () => Promise<Reply<LoadedConfig>>;
@@ -107,10 +96,7 @@ export interface GroupNode {
 export interface Reach {
   readonly nodes: ReadonlyMap<string, GroupNode>;
   readonly clock: Clock;
-  /**
-   * After this long (ms) and the node's `allowanceMs()` without an answer, a Redis command's outcome is
-   * unknown.
-   */
+  /** After this long (ms) and the node's `allowanceMs()` without an answer, a Redis command's outcome is unknown. */
   readonly commandTimeoutMs: number;
   /** Called in a handover just before the primary's clients are disconnected and it is demoted. */
   readonly demoting?: (node: string) => void;
@@ -118,10 +104,7 @@ export interface Reach {
   readonly promoted?: (node: string) => void;
 }
 
-/**
- * Returns the port that can read or delete a preserved snapshot: the node's host, or the controller's own
- * storage.
- */
+/** Returns the port that can read or delete a preserved snapshot: the node's host, or the controller's own storage. */
 export function holderOf(
   nodes: readonly Pick<GroupNode, 'name' | 'host' | 'pulled'>[],
   { node, onController }: PreservedSnapshot,
@@ -137,9 +120,7 @@ export function closeNode({ redis, host, pulled, fence }: GroupNode): void {
   fence?.close();
 }
 
-/**
- * Runs CONFIG GET for each name over a new connection. An unknown setting is undefined. Rejects on failure.
- */
+/** Runs CONFIG GET for each name over a new connection. An unknown setting is undefined. Rejects on failure. */
 export async function settingsOf(
   node: Pick<GroupNode, 'direct'>,
   names: readonly string[],

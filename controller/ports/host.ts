@@ -82,28 +82,20 @@ export interface CopiedFile {
  */
 export interface HostPort {
   /**
-   * Reads the state of the group's units and of Redis's own unit, and the epoch. With `lease`, the same round
-   * trip renews the dead-man lease, counted from the moment of this call. Never rejects, and takes a limited
-   * time.
+   * Reads the state of the group's units and of Redis's own unit, and the epoch. With `lease`, the same round trip
+   * renews the dead-man lease, counted from the moment of this call. Never rejects, and takes a limited time.
    */
   observe(lease?: LeaseOptions): Promise<HostView>;
-  /**
-   * Starts the units and opens their gates. done only when all of them run; one that already runs is left
-   * alone.
-   */
+  /** Starts the units and opens their gates. done only when all of them run; one that already runs is left alone. */
   startUnits(units: readonly string[], epoch: number): Promise<Outcome>;
   /**
    * Stops the units. done only when every main process and its children are gone. A unit that waits at a
    * closed gate keeps waiting, since it has done nothing yet.
    */
   stopUnits(units: readonly string[], epoch: number): Promise<Outcome>;
-  /**
-   * done when the host has begun to stop them: a later probe shows the result. A program may take minutes.
-   */
+  /** done when the host has begun to stop them: a later probe shows the result. A program may take minutes. */
   beginStop(units: readonly string[], epoch: number): Promise<Outcome>;
-  /**
-   * Starts units with closed gates, without waiting for them to load. A unit past its gate is stopped first.
-   */
+  /** Starts units with closed gates, without waiting for them to load. A unit past its gate is stopped first. */
   warmUp(units: readonly string[], epoch: number): Promise<Outcome>;
   /** Stops units that ignore their gates. They are not warmed up again there before `node install` is run. */
   shutOut(units: readonly string[], epoch: number): Promise<Outcome>;
@@ -116,9 +108,8 @@ export interface HostPort {
   /** Carries out one of `hostCommands`, for the node as a whole. */
   runCommand(command: HostCommand, epoch: number): Promise<Outcome>;
   /**
-   * Begins to copy a file on the node under a dated name, and waits for at most a second. underway: the copy
-   * goes on, and later probes show its progress. On a remote machine it goes on even if this controller
-   * exits.
+   * Begins to copy a file on the node under a dated name, and waits for at most a second. underway: the copy goes on,
+   * and later probes show its progress. On a remote machine it goes on even if this controller exits.
    */
   copyAside(command: CopyCommand): Promise<Reply<CopiedFile | 'underway'>>;
   /**
@@ -133,20 +124,16 @@ export interface HostPort {
   reaches?(peer: Endpoint): Promise<boolean>;
   /** The programs there that are connected to a Redis on these ports. */
   clients?(ports: readonly number[]): Promise<Reply<readonly ConnectedProgram[]>>;
-  /**
-   * What is wrong with the containers that these units, or their timers' jobs, start. Empty also if unknown.
-   */
+  /** What is wrong with the containers that these units, or their timers' jobs, start. Empty also if unknown. */
   containerUnits?(units: readonly string[]): Promise<readonly ContainerFault[]>;
   /** The last lines that a unit of the group wrote. */
   logOf?(unit: string): Promise<Reply<readonly string[]>>;
   /**
-   * What CONFIG REWRITE has left in this config file, by default that of Redis's unit. undefined: the host
-   * cannot say.
+   * What CONFIG REWRITE has left in this config file, by default that of Redis's unit. undefined: the host cannot say.
    */
   configLeftovers?(configFile?: string): Promise<readonly Leftover[] | undefined>;
   /**
-   * The content of a preserved snapshot on its disk. Throws UnderstudyError. Hosts of older versions lack
-   * this call.
+   * The content of a preserved snapshot on its disk. Throws UnderstudyError. Hosts of older versions lack this call.
    */
   readCopy?(path: string): AsyncIterable<Buffer>;
   /**
@@ -167,8 +154,7 @@ export interface HostPort {
   recordStart?(record: StartRecord, epoch: number): Promise<void>;
   startHook?(): StartHook | undefined;
   /**
-   * When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack
-   * this call.
+   * When a program last touched a file there, or whether its URL answers now. Hosts of older versions lack this call.
    */
   liveness?(source: HostSource): Promise<Reply<Liveness>>;
   /** Called when a unit's state may have changed by itself. */

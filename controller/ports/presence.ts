@@ -16,9 +16,8 @@ export const isLive = ({ idleSeconds }: ControllerConnection): boolean => idleSe
 /** Shows which controllers use a Redis server. Lists are undefined when the server is unreachable. */
 export interface PresencePort {
   /**
-   * Lists the controllers over our own connection, which they can see. A full CLIENT LIST is slow with many
-   * clients, so there a newer controller shows only once it claims an epoch. `hasArrived` (we just connected)
-   * asks for them all.
+   * Lists the controllers over our own connection, which they can see. A full CLIENT LIST is slow with many clients, so
+   * there a newer controller shows only once it claims an epoch. `hasArrived` (we just connected) asks for them all.
    */
   list(hasArrived?: boolean): Promise<readonly ControllerConnection[] | undefined>;
   /** Lists the controllers over a temporary connection, which they do not take for a controller's. */

@@ -36,14 +36,10 @@ export interface RedisNodePort {
   claim(epoch: number): Promise<Outcome>;
   position(): Promise<Reply<ReplicationPosition>>;
   /**
-   * A hint that a handover is about to pause writes here: finds out which clients its demotion must
-   * disconnect first.
+   * A hint that a handover is about to pause writes here: finds out which clients its demotion must disconnect first.
    */
   surveyClients?(): Promise<void>;
-  /**
-   * CLIENT PAUSE ms WRITE. Gives the node's position after it, in the same round trip, since writers are
-   * waiting.
-   */
+  /** CLIENT PAUSE ms WRITE. Gives the node's position after it, in the same round trip, since writers are waiting. */
   pauseWrites(milliseconds: number): Promise<Reply<ReplicationPosition>>;
   /** CLIENT UNPAUSE, or FAILOVER ABORT if a FAILOVER blocks the writes. */
   resumeWrites(blockedBy?: 'pause' | 'failover'): Promise<Outcome>;
@@ -53,65 +49,44 @@ export interface RedisNodePort {
    */
   follow(primary: Endpoint, how?: 'verbatim'): Promise<Outcome>;
   /**
-   * REPLICAOF NO ONE. Refused when the connection is not that of the last probe: the server may have
-   * restarted since. `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if
-   * it is 0.
+   * REPLICAOF NO ONE. Refused when the connection is not that of the last probe: the server may have restarted since.
+   * `pauseMs`: in the same round trip, writes are first paused for this long, or resumed if it is 0.
    */
   promote(pauseMs?: number): Promise<Outcome>;
   /**
-   * Makes StackExchange.Redis clients reread the role, as `promote` does. Each promotion gets at most three
-   * notices and one disconnect. Unless the change `isUnderWay`, the controller that completed it has
-   * disconnected them already.
+   * Makes StackExchange.Redis clients reread the role, as `promote` does. Each promotion gets at most three notices and
+   * one disconnect. Unless the change `isUnderWay`, the controller that completed it has disconnected them already.
    */
   announcePromotion?(isUnderWay?: boolean): Promise<Outcome>;
   /**
-   * Disconnects all clients but the caller. After `demoted`, `dropLateClients` disconnects those that come
-   * back. On a replica, `detail.subscribers` counts the Pub/Sub clients that were disconnected, if there were
-   * any.
+   * Disconnects all clients but the caller. After `demoted`, `dropLateClients` disconnects those that come back. On a
+   * replica, `detail.subscribers` counts the Pub/Sub clients that were disconnected, if there were any.
    */
   dropClients(why?: 'demoted'): Promise<Outcome>;
-  /**
-   * Disconnects clients that still use a demoted primary. `seconds` is the time since it was replaced, if
-   * known.
-   */
+  /** Disconnects clients that still use a demoted primary. `seconds` is the time since it was replaced, if known. */
   dropLateClients?(seconds?: number): Promise<Outcome>;
   /**
-   * Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there
-   * was one.
+   * Closes a replica's connection to its primary. `detail.address`: its own end of that connection, if there was one.
    */
   dropLink?(): Promise<Outcome>;
   /** Forces a full resync from this primary. Refused when the connection is not that of the last probe. */
   resyncFrom?(primary: Endpoint): Promise<Outcome>;
   /** Closes the connection of the replica at this `ip:port`, if there is one. */
   dropReplica?(address: string): Promise<Outcome>;
-  /**
-   * CONFIG REWRITE. It saves no admissions while the resync guard is on. Refused (NoConfigFile) without a
-   * file.
-   */
+  /** CONFIG REWRITE. It saves no admissions while the resync guard is on. Refused (NoConfigFile) without a file. */
   persistConfig(): Promise<Outcome>;
-  /**
-   * Lets only these nodes through the resync guard, until the server restarts. Refused if its run ID has
-   * changed.
-   */
+  /** Lets only these nodes through the resync guard, until the server restarts. Refused if its run ID has changed. */
   admitReplicas(replicas: readonly string[], runId: string): Promise<Outcome>;
-  /**
-   * Turns the resync guard on, so that the node replicates as its own ACL user, or off, to use the group's
-   * user.
-   */
+  /** Turns the resync guard on, so that the node replicates as its own ACL user, or off, to use the group's user. */
   setGuard(on: boolean): Promise<Outcome>;
   /** Sets masterauth and masteruser to the group's login; the secret stays in the adapter. */
   setReplicationLogin(): Promise<Outcome>;
-  /**
-   * Makes the node accept the group's password beside the previous one (ACL SETUSER), and logs in with it.
-   */
+  /** Makes the node accept the group's password beside the previous one (ACL SETUSER), and logs in with it. */
   acceptPassword(): Promise<Outcome>;
-  /**
-   * Makes the group's password the only one that the node accepts (requirepass, or the ACL user's passwords).
-   */
+  /** Makes the group's password the only one that the node accepts (requirepass, or the ACL user's passwords). */
   retirePassword(): Promise<Outcome>;
   /**
-   * Adds or removes a password by its SHA-256; never removes the group's. `detail.aclFile`: where it was
-   * saved, or ''.
+   * Adds or removes a password by its SHA-256; never removes the group's. `detail.aclFile`: where it was saved, or ''.
    */
   setPasswordHash?(hash: string, isAccepted: boolean): Promise<Outcome>;
   setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome>;
@@ -121,19 +96,14 @@ export interface RedisNodePort {
    */
   endScript(): Promise<Outcome>;
   /**
-   * Begins a snapshot (BGSAVE) or an AOF rewrite, and does not wait for it. Refused with SaveBusy while one
-   * is written.
+   * Begins a snapshot (BGSAVE) or an AOF rewrite, and does not wait for it. Refused with SaveBusy while one is written.
    */
   startSave(command?: 'bgrewriteaof'): Promise<Outcome>;
   /**
-   * Path of the last snapshot, on the node. Refused while a snapshot is being written, and when the last one
-   * failed.
+   * Path of the last snapshot, on the node. Refused while a snapshot is being written, and when the last one failed.
    */
   savedFile(): Promise<Reply<string>>;
-  /**
-   * Reads a heartbeat key. Its time is the timestamp in its value, or now if the key exists with any other
-   * value.
-   */
+  /** Reads a heartbeat key. Its time is the timestamp in its value, or now if the key exists with any other value. */
   liveness?(key: string): Promise<Reply<Liveness>>;
   /** A hint that a role change may follow in two round trips, so that the connection is ready for it. */
   expectRoleChange?(): void;

@@ -3,9 +3,7 @@ import { unescape as unescapeUrl } from 'node:querystring';
 import { inspect } from 'node:util';
 import { isDistinctive, mapStrings, maskText, redacted, secretsIn } from '../../crd/mask.ts';
 
-/**
- * Shorter secrets are not searched for in a server's reply, because they occur in ordinary text by chance.
- */
+/** Shorter secrets are not searched for in a server's reply, because they occur in ordinary text by chance. */
 const minSecretChars = 4;
 const minBase64Chars = 5;
 const entities: Readonly<Record<string, string>> = {
@@ -31,10 +29,7 @@ function spellingsOf(secret: string): string[] {
   ];
 }
 
-/**
- * Returns the fragments by which the secret shows inside a longer base64 text, for each of its three
- * alignments.
- */
+/** Returns the fragments by which the secret shows inside a longer base64 text, for each of its three alignments. */
 const base64PartsOf = (secret: string): string[] =>
   [0, 1, 2].flatMap((offset) => {
     const bytes = Buffer.from(' '.repeat(offset) + secret);
@@ -76,8 +71,7 @@ const proxyLogins = (): string[] =>
   });
 
 /**
- * Redacts from a server's reply the secrets that were sent to it or to a proxy. Apply it before truncating
- * the reply.
+ * Redacts from a server's reply the secrets that were sent to it or to a proxy. Apply it before truncating the reply.
  */
 export function redactReply(reply: string, sent: readonly string[]): string {
   const secrets = [...sent, ...proxyLogins()].flatMap((one) => [one, unescapeUrl(one)]);
@@ -115,10 +109,7 @@ export class Secret {
   }
 }
 
-/**
- * How long (ms) an unused secret stays masked after it was last seen. Longer than any task that may still
- * hold it.
- */
+/** How long (ms) an unused secret stays masked after it was last seen. Longer than any task that may still hold it. */
 const unusedMs = 86_400_000;
 
 const withParts = (secret: string): string[] => [secret.trim(), ...secretsIn(secret.trim())];
@@ -135,10 +126,7 @@ interface KnownSecret {
 const prefixAt = (text: string, at: number): number =>
   (text.charCodeAt(at) << 14) ^ (text.charCodeAt(at + 1) << 7) ^ text.charCodeAt(at + 2);
 
-/**
- * Returns a function that lists the secrets in a text. It reads the text once, however many secrets there
- * are.
- */
+/** Returns a function that lists the secrets in a text. It reads the text once, however many secrets there are. */
 function secretFinder(known: ReadonlyMap<string, KnownSecret>): (text: string) => Map<string, KnownSecret> {
   const all = [...known].flatMap(([secret, use]) => use.forms.map((form) => ({ form, secret, use })));
   const index = Map.groupBy(all, ({ form }) => prefixAt(form, 0));
@@ -153,10 +141,7 @@ function secretFinder(known: ReadonlyMap<string, KnownSecret>): (text: string) =
   };
 }
 
-/**
- * Removes secrets from text that leaves the process: those that were added, and those recognisable by their
- * form.
- */
+/** Removes secrets from text that leaves the process: those that were added, and those recognisable by their form. */
 export class Masker {
   readonly #known = new Map<string, KnownSecret>();
   readonly #now: () => number;
@@ -167,8 +152,7 @@ export class Masker {
   }
 
   /**
-   * Registers a secret and its secret parts, such as a URL's password. Without a `holder` (its user) it never
-   * expires.
+   * Registers a secret and its secret parts, such as a URL's password. Without a `holder` (its user) it never expires.
    */
   add(secret: Secret, holder: object = this): void {
     this.#add(withParts(secret.reveal()), holder);
@@ -185,10 +169,7 @@ export class Masker {
     }
   }
 
-  /**
-   * Registers the secrets in a command line, including one typed in place of the file name of a `--…-from`
-   * option.
-   */
+  /** Registers the secrets in a command line, including one typed in place of the file name of a `--…-from` option. */
   addArguments(args: readonly string[]): void {
     const tokens = args.flatMap((arg) => /^(--[a-z-]+)=(.*)$/s.exec(arg)?.slice(1) ?? arg);
     const isLiteral = (word: string, at: number): boolean =>

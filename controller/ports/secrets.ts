@@ -3,16 +3,11 @@ import type { Secret } from './secret.ts';
 
 export interface SecretValue {
   readonly current: Secret;
-  /**
-   * The group's previous passwords, from any source, the newest first. Set only for a read with `passwordOf`.
-   */
+  /** The group's previous passwords, from any source, the newest first. Set only for a read with `passwordOf`. */
   readonly former?: readonly Secret[];
   /** The value exactly as its source has it. It may differ from `current` in surrounding white space. */
   readonly saved?: Secret;
-  /**
-   * Redis may accept the password only with other outer white space. This makes later reads return that
-   * variant.
-   */
+  /** Redis may accept the password only with other outer white space. This makes later reads return that variant. */
   readonly respell?: (accepted: Secret) => void;
 }
 
@@ -27,9 +22,7 @@ export interface SecretPlace {
   readonly passwordOf?: FailoverGroup;
 }
 
-/**
- * By HOST:PORT. `allowRetry` gives one attempt to each login whose last refusal is at least that old (ms).
- */
+/** By HOST:PORT. `allowRetry` gives one attempt to each login whose last refusal is at least that old (ms). */
 export type LoginBackoffs = Map<string, { allowRetry(minAgeMs: number): void }>;
 
 /** Where passwords, keys and certificates come from. */
@@ -42,8 +35,7 @@ export interface SecretsPort {
   /** The groups belong to a cluster's users, who may not use the controller's own credentials. */
   readonly inCluster?: boolean;
   /**
-   * The backoff after refused SSH keys, by host. All groups share it, since a host bans the controller's
-   * whole address.
+   * The backoff after refused SSH keys, by host. All groups share it, since a host bans the controller's whole address.
    */
   readonly loginBackoffs?: LoginBackoffs;
   /** A value that changes whenever a secret of the group's connections does. Cheap. */

@@ -20,9 +20,7 @@ export function shippedFile(...path: readonly string[]): string {
   return join(root, ...path);
 }
 
-/**
- * The JSON Schema of a group's file. A URL, because an editor's modeline ends at the first space of a path.
- */
+/** The JSON Schema of a group's file. A URL, because an editor's modeline ends at the first space of a path. */
 export function groupSchemaUrl(): URL {
   return pathToFileURL(shippedFile('deploy/schema/failovergroup.json'));
 }

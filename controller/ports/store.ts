@@ -42,8 +42,7 @@ export interface RejectedGroup extends Pick<StoredGroup, 'key' | 'status' | 'ver
  */
 export interface StorePort {
   /**
-   * Starts watching; resolves with the first listing. `onChange` gets the key of each added, changed or
-   * deleted group.
+   * Starts watching; resolves with the first listing. `onChange` gets the key of each added, changed or deleted group.
    */
   start(onChange: (key: string) => void): Promise<void>;
   keys(): readonly string[];
@@ -51,8 +50,7 @@ export interface StorePort {
   /** A group without a valid document, in stores that report that in its status. */
   rejected(key: string): RejectedGroup | undefined;
   /**
-   * Adds a finalizer, so that the group does not disappear before `letGo`. A store without finalizers answers
-   * `done`.
+   * Adds a finalizer, so that the group does not disappear before `letGo`. A store without finalizers answers `done`.
    */
   claim(key: string): Promise<Outcome>;
   /** Removes the finalizer of a deleted group, once its nodes are cleaned up. */
@@ -63,8 +61,7 @@ export interface StorePort {
    */
   handOver?(key: string): void;
   /**
-   * Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown if
-   * in doubt.
+   * Writes are atomic, and durable (fsync) once `done`. Refused with Conflict or StoreUnavailable; unknown if in doubt.
    */
   writeStatus(key: string, status: Status, version: string): Promise<Outcome>;
   stop(): Promise<void>;

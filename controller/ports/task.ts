@@ -23,10 +23,7 @@ export interface TaskContext {
   /** The queue in which this process verifies backups by loading them, one at a time. */
   readonly loads: SerialQueue;
   readonly runBy: 'controller' | 'command';
-  /**
-   * Opens the task's own connections, which claim no epoch. They are closed when it ends. Throws
-   * UnderstudyError.
-   */
+  /** Opens the task's own connections, which claim no epoch. They are closed when it ends. Throws UnderstudyError. */
   connect(): Promise<readonly GroupNode[]>;
   /** Reports progress. The text goes into status, so it must hold no secret. */
   say(step: string): void;

@@ -4,19 +4,13 @@ const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r
 
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 
-/**
- * Escapes one character. From DEL upwards the form is also valid in JSON, since JSON.stringify leaves those
- * alone.
- */
+/** Escapes one character. From DEL upwards the form is also valid in JSON, since JSON.stringify leaves those alone. */
 function escaped(character: string): string {
   const code = character.charCodeAt(0);
   return shortEscapes[character] ?? (code < 0x20 ? `\\x${hex(code, 2)}` : `\\u${hex(code, 4)}`);
 }
 
-/**
- * Escapes untrusted text into one line that a terminal never interprets. Bytes that are not UTF-8 appear as
- * `\xff`.
- */
+/** Escapes untrusted text into one line that a terminal never interprets. Bytes that are not UTF-8 appear as `\xff`. */
 export function terminalText(value: string | Buffer): string {
   const text = value.toString();
   if (typeof value === 'string' || value.equals(Buffer.from(text))) return text.replace(unsafe, escaped);
@@ -29,8 +23,7 @@ export function terminalText(value: string | Buffer): string {
 const layoutAndColours = /([\n\t]|\x1b\[(?:1|2|22|3[1239])m)/;
 
 /**
- * Like `terminalText`, for a command's whole output: line breaks and tabs stay, and so do our colours if they
- * are on.
+ * Like `terminalText`, for a command's whole output: line breaks and tabs stay, and so do our colours if they are on.
  */
 export const terminalOutput = (text: string, hasColours: boolean): string =>
   text

@@ -25,9 +25,7 @@ export type UnderstudyErrorCode =
   /** The user interrupted the command. */
   | 'Interrupted';
 
-/**
- * An expected failure. Its message is for a person: the fact, then the next step. Secrets in it are masked.
- */
+/** An expected failure. Its message is for a person: the fact, then the next step. Secrets in it are masked. */
 export class UnderstudyError extends Error {
   readonly code: UnderstudyErrorCode;
 

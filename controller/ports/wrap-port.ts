@@ -16,17 +16,14 @@ export type Intercept = <Answer extends { readonly kind: string }>(
 interface Wrapping<Port, Direct extends keyof Port> {
   /** These methods go straight to the port. */
   readonly direct: readonly Direct[];
-  /**
-   * Replacement methods. The type requires one for each method that is neither in `direct` nor `Fallible`.
-   */
+  /** Replacement methods. The type requires one for each method that is neither in `direct` nor `Fallible`. */
   readonly replaced: NoInfer<Partial<Port> & Required<Omit<Port, Direct | Fallible<Port>>>>;
   /** Gets the calls of all other methods. */
   readonly intercept: Intercept;
 }
 
 /**
- * Returns a proxy that passes a port's calls through `intercept`, so no method is forgotten. Absent ones stay
- * absent.
+ * Returns a proxy that passes a port's calls through `intercept`, so no method is forgotten. Absent ones stay absent.
  */
 export function wrapPort<Port extends object, Direct extends keyof Port>(
   port: Port,

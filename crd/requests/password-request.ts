@@ -10,10 +10,7 @@ export interface PasswordRequest {
   readonly isCancelled: boolean;
 }
 
-/**
- * Reads the value of `understudy.dev/new-password`. The problem never quotes it: it might be the password
- * itself.
- */
+/** Reads the value of `understudy.dev/new-password`. The problem never quotes it: it might be the password itself. */
 export function parsePasswordRequest(value: string): Parsed<PasswordRequest> {
   const [, hash, time = '', cancel] = /^sha256:([0-9a-f]{64}) (\S+Z)( cancel)?$/.exec(value) ?? [];
   const at = Date.parse(time);

@@ -13,28 +13,16 @@ const failureSchema = recordOf('Why the group keeps the data that it had before 
   inStore: flag('The backup store could not be used, and nothing was stopped'),
 });
 
-/**
- * The result of a step's background work (docs/design/restore.md). Each comment names the step that sets the
- * field.
- */
+/** The result of a step's background work (docs/design/restore.md). Each comment names the step that sets the field. */
 const jobSchema = z.strictObject({
   /** Identifies the step that this result belongs to (`jobKey`). */
   key: z.string(),
   failure: failureSchema.optional(),
-  /**
-   * Prepare: the backup to restore, once checked. SaveCurrent: the new backup of the data that will be
-   * replaced.
-   */
+  /** Prepare: the backup to restore, once checked. SaveCurrent: the new backup of the data that will be replaced. */
   backup: z.strictObject({ id: z.string(), memoryBytes: z.int().min(0) }).optional(),
-  /**
-   * Prepare: the ID of an early backup of the current data. SaveCurrent then usually adds only the latest
-   * writes.
-   */
+  /** Prepare: the ID of an early backup of the current data. SaveCurrent then usually adds only the latest writes. */
   ahead: z.string().optional(),
-  /**
-   * Load: the address from which the standby replicates the RDB, and its position once it has loaded all of
-   * it.
-   */
+  /** Load: the address from which the standby replicates the RDB, and its position once it has loaded all of it. */
   feed: z
     .strictObject({ host: z.string(), port: z.int(), replicationId: z.string(), offset: z.int().optional() })
     .optional(),
@@ -51,13 +39,11 @@ const requestSchema = z
     node: z.string().optional(),
     directory: z.string().optional(),
     /**
-     * Set if the CLI command does the background work, because only it can reach the backups. `time` is its
-     * heartbeat.
+     * Set if the CLI command does the background work, because only it can reach the backups. `time` is its heartbeat.
      */
     supplier: z.strictObject({ time: z.iso.datetime(), job: jobSchema.optional() }).optional(),
     /**
-     * Cancels the restore. Removing the annotation does not, because a GitOps sync may do that while the
-     * restore runs.
+     * Cancels the restore. Removing the annotation does not, because a GitOps sync may do that while the restore runs.
      */
     cancel: z.literal(true).optional(),
   })

@@ -3,15 +3,11 @@ import { attempt } from '../attempt.ts';
 import { recordOf } from '../field-formats.ts';
 
 /**
- * A CLI command requests a task with an annotation of this prefix and an ID, so concurrent commands do not
- * interfere.
+ * A CLI command requests a task with an annotation of this prefix and an ID, so concurrent commands do not interfere.
  */
 export const taskAnnotationPrefix = 'task.understudy.dev/';
 
-/**
- * A request is started within this time (ms) or never, so one that a killed command left behind does not run
- * later.
- */
+/** A request is started within this time (ms) or never, so one that a killed command left behind does not run later. */
 export const taskRequestMs = 300_000;
 
 /** The kinds of task, by the command that asks for each. */
@@ -28,10 +24,7 @@ const requestSchema = z.object({
   kind: z.enum(kinds),
   /** The node to back up. */
   from: z.string().optional(),
-  /**
-   * Take no new backup. Only merge each two-part backup (an RDB and the writes after it) into an ordinary
-   * one.
-   */
+  /** Take no new backup. Only merge each two-part backup (an RDB and the writes after it) into an ordinary one. */
   onlyJoin: z.boolean().optional(),
   /** The only sink to test. */
   sink: z.string().optional(),
@@ -53,8 +46,7 @@ export type TaskRequest = z.infer<typeof requestSchema>;
 export type Task = Omit<TaskRequest, 'time' | 'replyKey'>;
 
 /**
- * The requests by ID. Those that this version cannot parse are left out; their commands then do the work
- * themselves.
+ * The requests by ID. Those that this version cannot parse are left out; their commands then do the work themselves.
  */
 export function taskRequestsIn(
   annotations: Readonly<Record<string, string>> = {},

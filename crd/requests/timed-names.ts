@@ -1,7 +1,4 @@
-/**
- * A name in the `hold` annotation (a unit to keep stopped) or the `drain` annotation (a node), with its
- * expiry.
- */
+/** A name in the `hold` annotation (a unit to keep stopped) or the `drain` annotation (a node), with its expiry. */
 export interface TimedName {
   readonly name: string;
   /** When the request expires (RFC 3339). Absent: it lasts until it is withdrawn. */
@@ -44,8 +41,7 @@ export function parseHolds(value: string): ParsedNames {
 }
 
 /**
- * Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each with an
- * optional expiry.
+ * Reads the value of `understudy.dev/drain`: nodes that an operator wants to switch off, each with an optional expiry.
  */
 export function parseDrains(value: string): ParsedNames {
   const complaint = 'must list nodes, such as "ct100, ct101 until 2026-12-24T18:00:00Z"';

@@ -4,9 +4,7 @@ import { checkText } from '../partial-check.ts';
 const isCidr = (text: string): boolean =>
   [z.cidrv4(), z.cidrv6()].some((format) => format.safeParse(text).success);
 
-/**
- * Why the address cannot be a virtual IP: it is a loopback, multicast or network address. undefined: it can.
- */
+/** Why the address cannot be a virtual IP: it is a loopback, multicast or network address. undefined: it can. */
 function whyUnusableIp(text: string): string | undefined {
   const [ip = '', length] = text.split('/');
   if (/^(0\.|127\.|::1?$)/.test(ip)) return 'leads to the machine itself';

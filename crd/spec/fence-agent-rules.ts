@@ -1,9 +1,8 @@
 import { nearest } from '../nearest-name.ts';
 
 /*
- * The allow-list for fence agents and their parameters. A spec may come from Git, and some parameters run
- * programs or open files. So each is allowed by name: one that a later agent adds is refused until somebody
- * has read its code.
+ * The allow-list for fence agents and their parameters. A spec may come from Git, and some parameters run programs or
+ * open files. So each is allowed by name: one that a later agent adds is refused until somebody has read its code.
  */
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
@@ -36,9 +35,7 @@ export const plainParameters: readonly string[] = [
     tenantId tenant_name user_domain_name username vmtype vmware_datacenter vmware_type zone`),
 ];
 
-/**
- * True if agents read this parameter as a number or boolean. Any other is a name, in which 1.10 is not 1.1.
- */
+/** True if agents read this parameter as a number or boolean. Any other is a name, in which 1.10 is not 1.1. */
 export const isQuantity = (name: string): boolean =>
   flagParameters.includes(name) ||
   /(timeout|wait|sleep|retries|port)$|^(cipher|(drac|hmc|snmp)_version|lanplus|limit|page|retry_on|skip_os_shutdown|target)$/.test(
@@ -93,8 +90,7 @@ export function nameFault(name: string): { message: string; suggestion?: string 
 }
 
 /**
- * One comma-separated part of a value. Agents put it into command lines unquoted, so it must not be or add an
- * option.
+ * One comma-separated part of a value. Agents put it into command lines unquoted, so it must not be or add an option.
  */
 const word = '[A-Za-z0-9_/:\\[][A-Za-z0-9_/:.@=+\\[\\]-]*';
 export const valuePattern = new RegExp(`^${word}(,${word})*$`);

@@ -59,8 +59,7 @@ function agentConflicts(fence: unknown): readonly Fault[] {
 }
 
 /**
- * Requires `sshParts` in a fence without `agent`. Reports them as missing fields, to get their description
- * and example.
+ * Requires `sshParts` in a fence without `agent`. Reports them as missing fields, to get their description and example.
  */
 const hasSshParts = z.superRefine(
   (fence: unknown, context) => {
@@ -93,9 +92,6 @@ export const fenceLimitMs = ({ timeoutSeconds = defaultFenceTimeoutSeconds }: Fe
 export const canPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent !== undefined || powerOn !== undefined;
 
-/**
- * True if the node is to be powered on again after a failover. With an agent, that is possible but off by
- * default.
- */
+/** True if the node is to be powered on again after a failover. With an agent, that is possible but off by default. */
 export const wantsPowerOn = ({ agent, powerOn }: FenceSpec): boolean =>
   agent?.powerOn === true || powerOn !== undefined;

@@ -223,10 +223,7 @@ export const sinkName = (sink: SinkSpec): string => sink.name ?? kindOf(sink);
 
 export const sinkNames = (sinks: readonly SinkSpec[]): readonly string[] => sinks.map(sinkName);
 
-/**
- * Rejects duplicate sink names. Notifications are queued by name, so a name must not depend on the list
- * order.
- */
+/** Rejects duplicate sink names. Notifications are queued by name, so a name must not depend on the list order. */
 export function sinkFaults(sinks: readonly unknown[]): readonly Fault[] {
   const names = sinks.map(
     (sink) => valueAt(sink, 'name') ?? sinkKinds.find((kind) => valueAt(sink, kind) !== undefined),

@@ -71,9 +71,7 @@ const datedSchedules = (spec: unknown): readonly Fault[] =>
       message: `${formatHint}: with a date, no ${section} ever starts`,
     }));
 
-/**
- * Safe zone abbreviations. Node.js reads others as Java did: BST is Bangladesh, and EST has no summer time.
- */
+/** Safe zone abbreviations. Node.js reads others as Java did: BST is Bangladesh, and EST has no summer time. */
 const unambiguous = /^(UTC|UCT|GMT|[CEMW]ET|JST|HST|[CE]AT|PRC|RO[CK])$/i;
 
 /**

@@ -81,8 +81,7 @@ function maxLengthOf(schema: Schema | undefined): number {
 }
 
 /**
- * Truncates each overlong string to its limit plus one character. It still fails, but no other check sees all
- * of it.
+ * Truncates each overlong string to its limit plus one character. It still fails, but no other check sees all of it.
  */
 export function truncateStrings(value: unknown, schema: Schema | undefined): unknown {
   if (schema instanceof z.ZodUnknown) return value;

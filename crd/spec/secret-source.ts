@@ -41,10 +41,7 @@ export const secretSource = checkAcross(fields, (value) =>
 
 export type SecretSource = z.infer<typeof secretSource>;
 
-/**
- * Every secret source below a value, by field. Such fields are named `…From`, so a new one is found
- * automatically.
- */
+/** Every secret source below a value, by field. Such fields are named `…From`, so a new one is found automatically. */
 export function secretSourcesIn(
   value: unknown,
   field = 'spec',

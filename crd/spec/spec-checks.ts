@@ -25,9 +25,7 @@ function repeatedNames(spec: unknown, list: 'nodes' | 'units'): readonly Fault[]
     }));
 }
 
-/**
- * Two nodes must not share a folder of unit files: a program started for one would count as running on both.
- */
+/** Two nodes must not share a folder of unit files: a program started for one would count as running on both. */
 function sharedFolders(nodes: readonly unknown[]): readonly Fault[] {
   const folders = nodes.map((node) => {
     const directory = valueAt(node, 'local', 'directory');
@@ -104,10 +102,7 @@ function sshFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   return [{ path: ['ssh'], message }];
 }
 
-/**
- * The virtual IP must differ from each node's own address, which never moves. Every node needs ssh to receive
- * it.
- */
+/** The virtual IP must differ from each node's own address, which never moves. Every node needs ssh to receive it. */
 function addressFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault[] {
   const ip = valueAt(spec, 'address', 'ip');
   if (typeof ip !== 'string') return [];
@@ -123,10 +118,7 @@ function addressFaults(spec: unknown, nodes: readonly unknown[]): readonly Fault
   });
 }
 
-/**
- * Checks the rules that span several fields of a spec. It also runs on an invalid spec, so it assumes no
- * shape.
- */
+/** Checks the rules that span several fields of a spec. It also runs on an invalid spec, so it assumes no shape. */
 export function specFaults(spec: unknown): readonly Fault[] {
   const nodes = listAt(spec, 'nodes');
   return [

@@ -50,8 +50,7 @@ const sinceMidnightMs = (time: string): number =>
   (Number(time.slice(0, 2)) * 60 + Number(time.slice(3))) * minuteMs;
 
 /**
- * Returns the time (ms) until the window opens, ignoring daylight saving. `local` is the local time, read as
- * if in UTC.
+ * Returns the time (ms) until the window opens, ignoring daylight saving. `local` is the local time, read as if in UTC.
  */
 function waitMs({ days = [...weekdays], from, to }: Window, local: number): number {
   const [opens, closes] = [sinceMidnightMs(from), sinceMidnightMs(to)];

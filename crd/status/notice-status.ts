@@ -1,14 +1,11 @@
 /**
- * The stored state of notifications. A notice is one queued message. An alert is one problem, tracked from
- * its first finding until it is resolved. An incident spans the events and alerts of one failure, and ends
- * with a summary. A group has many alerts, but at most one incident. An alert about a failed node or program
- * opens the incident or joins it (`ofIncident`). An alert about a mere risk, such as a missing backup, stays
- * outside. An alert has three stages:
- * 1. Pending: `as` is absent. The grace period counts from `reasonSince`, and pauses while `wellSince` is
- *    set.
- * 2. Firing: `as` is the last notification, `toldReason` its findings, and `told` the sinks that know of the
- *    alert. `reasonSince` now equals `since`. When the findings change, it is set to that time, and an update
- *    waits from then.
+ * The stored state of notifications. A notice is one queued message. An alert is one problem, tracked from its first
+ * finding until it is resolved. An incident spans the events and alerts of one failure, and ends with a summary. A
+ * group has many alerts, but at most one incident. An alert about a failed node or program opens the incident or joins
+ * it (`ofIncident`). An alert about a mere risk, such as a missing backup, stays outside. An alert has three stages:
+ * 1. Pending: `as` is absent. The grace period counts from `reasonSince`, and pauses while `wellSince` is set.
+ * 2. Firing: `as` is the last notification, `toldReason` its findings, and `told` the sinks that know of the alert.
+ *    `reasonSince` now equals `since`. When the findings change, it is set to that time, and an update waits from then.
  * 3. Clearing: the findings are gone, so `reason` is ''. `wellSince` is set once no related finding keeps the
  *    alert open. After 30 s more it is resolved and deleted. An alert of the incident waits for the summary,
  *    for up to 3 minutes.

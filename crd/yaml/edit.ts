@@ -142,9 +142,7 @@ export function setSpecField(text: string, field: 'primary' | 'paused', value: V
   throw new EditError(`spec.${field} cannot be changed without changing something else: edit it by hand`);
 }
 
-/**
- * The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor.
- */
+/** The text is not one valid YAML map, or a value cannot be changed without others, as behind a shared anchor. */
 export class EditError extends Error {
   override readonly name = 'EditError';
 }

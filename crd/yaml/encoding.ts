@@ -2,9 +2,7 @@ import { isUtf8 } from 'node:buffer';
 
 type Encoding = 'utf8' | 'utf16le' | 'utf16be' | 'latin1';
 
-/**
- * YAML 1.2, section 5.2: a byte order mark, or the zero byte of a first ASCII character, identifies UTF-16.
- */
+/** YAML 1.2, section 5.2: a byte order mark, or the zero byte of a first ASCII character, identifies UTF-16. */
 function encodingOf(bytes: Buffer): Encoding {
   const [first, second] = bytes;
   if (bytes.length % 2 === 0) {

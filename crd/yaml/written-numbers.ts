@@ -1,7 +1,4 @@
-/*
- * Keeps fence agent parameters as they are written: YAML would read `plug: 1.10` as 1.1, which is another
- * outlet.
- */
+/* Keeps fence agent parameters as they are written: YAML would read `plug: 1.10` as 1.1, which is another outlet. */
 
 import { type Document, isScalar, visit } from 'yaml';
 import { isRecord, listAt, valueAt } from '../partial-check.ts';

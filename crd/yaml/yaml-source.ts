@@ -33,18 +33,13 @@ interface YamlSource {
   readonly value: unknown;
   /** The paths where YAML parses a number, but `value` has the source text instead. */
   readonly unquoted: readonly Path[];
-  /**
-   * The place of a field's name or list entry. If it is missing: the place of its nearest existing parent.
-   */
+  /** The place of a field's name or list entry. If it is missing: the place of its nearest existing parent. */
   locate(path: Path): Position;
 }
 
 export type YamlReading = YamlSource | { readonly ok: false; readonly faults: readonly YamlFault[] };
 
-/**
- * Our own messages for syntax errors. Those of the YAML package may quote the file, which may contain
- * secrets.
- */
+/** Our own messages for syntax errors. Those of the YAML package may quote the file, which may contain secrets. */
 const messages: Readonly<Record<string, string>> = {
   DUPLICATE_KEY: 'this name stands twice in the same map: put what belongs together under one of them',
   TAB_AS_INDENT: 'a tab: YAML is indented with spaces only',
@@ -152,8 +147,7 @@ function readDocument(text: string, document: Document.Parsed): YamlReading {
 }
 
 /**
- * Looks in an invalid text for a cause, such as a Git conflict marker, that would be reported as an unrelated
- * mistake.
+ * Looks in an invalid text for a cause, such as a Git conflict marker, that would be reported as an unrelated mistake.
  */
 export function hiddenCause(text: string): YamlFault | undefined {
   const causes: readonly (readonly [RegExp, string])[] = [
@@ -171,10 +165,7 @@ export function hiddenCause(text: string): YamlFault | undefined {
   return found && { ...positionsIn(text)(text.search(found[0])), message: found[1] };
 }
 
-/**
- * Parses a text into its documents, leaving out those with nothing in them. Throws RangeError on absurd
- * nesting.
- */
+/** Parses a text into its documents, leaving out those with nothing in them. Throws RangeError on absurd nesting. */
 export function yamlDocuments(text: string, { keepSourceTokens = false } = {}): readonly Document.Parsed[] {
   const documents = parseAllDocuments(text, {
     merge: true,
@@ -190,10 +181,7 @@ export function yamlDocuments(text: string, { keepSourceTokens = false } = {}): 
   });
 }
 
-/**
- * Reads a text that must hold exactly one YAML map. Never throws; every syntax error is reported with its
- * place.
- */
+/** Reads a text that must hold exactly one YAML map. Never throws; every syntax error is reported with its place. */
 export function readYaml(text: string): YamlReading {
   const limit = exceededLimit(text);
   if (limit !== undefined) return failure(text, limit);

@@ -7,10 +7,7 @@ const operands = ({ command, subcommands }: CommandEntry): string[] => [
   ...command.registeredArguments.flatMap(({ argChoices }) => argChoices ?? []),
 ];
 
-/**
- * Generates shell code that sets $candidates from $typed, $previous and $current. It is valid in both bash
- * and zsh.
- */
+/** Generates shell code that sets $candidates from $typed, $previous and $current. It is valid in both bash and zsh. */
 function lookup(program: Command): string {
   const tree = commandTree(program);
   const cases = tree.flatMap((entry) => [

@@ -14,8 +14,7 @@ const docs = 'usr/share/doc/understudy';
 const unusedInLibrary =
   /(^|\/)(\.[^/]+|node_modules|tests?|examples?|benchmarks?)$|\.([cm]?ts|map|md|exe|c|cc|gyp|sh|png|html)$/;
 /**
- * Generated code that is left out, since it is never loaded
- * (controller/adapters/stores/kubernetes/kube-library.ts).
+ * Generated code that is left out, since it is never loaded (controller/adapters/stores/kubernetes/kube-library.ts).
  */
 const generatedApis = /\/@kubernetes\/client-node\/dist\/gen\/(apis|models|types)$/;
 /** Where there is a compiler, npm builds optional addons, which fit only that machine and its Node. */
@@ -43,10 +42,7 @@ function link(target: string, file: string): void {
   symlinkSync(target, file);
 }
 
-/**
- * Copies in the program, its libraries and Node. `shippedFile` finds files by path, so the layout is that of
- * npm.
- */
+/** Copies in the program, its libraries and Node. `shippedFile` finds files by path, so the layout is that of npm. */
 function addProgram(tree: string, node: string): void {
   const files: string[] = JSON.parse(source('package.json')).files;
   const excluded = [
@@ -76,15 +72,11 @@ function addProgram(tree: string, node: string): void {
   chmodSync(join(tree, home, 'node_modules/.bin/node'), 0o755);
   write(join(tree, 'usr/bin/understudy'), source('deploy/debian/understudy.sh'), 0o755);
   link('understudy', join(tree, 'usr/bin/kubectl-understudy'));
-  // The redis-check-rdb of redis-tools is the whole Redis server. Under this name it runs as one, to verify
-  // backups.
+  // The redis-check-rdb of redis-tools is the whole Redis server. Under this name it runs as one, to verify backups.
   link('../../../bin/redis-check-rdb', join(tree, home, 'bin/redis-server'));
 }
 
-/**
- * Adapts a unit to the package's paths. Drops LoadCredential=, as understudy-secrets.service supplies the
- * secrets.
- */
+/** Adapts a unit to the package's paths. Drops LoadCredential=, as understudy-secrets.service supplies the secrets. */
 export function packagedUnit(name: string): string {
   return source(`deploy/systemd/${name}`)
     .replaceAll('/opt/understudy/deploy/understudy', '/usr/bin/understudy')

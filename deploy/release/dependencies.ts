@@ -27,8 +27,7 @@ function lockedPackages(): Dependency[] {
 }
 
 /**
- * Lists the npm libraries that a release ships. Omits type declarations and the Bare runtime's shims, which
- * never load.
+ * Lists the npm libraries that a release ships. Omits type declarations and the Bare runtime's shims, which never load.
  */
 export function libraries(): Dependency[] {
   return lockedPackages()
@@ -46,10 +45,7 @@ export function nodeRuntime(architecture: Architecture): Dependency {
   return runtime;
 }
 
-/**
- * The folder with bin/node and its LICENSE. npm installs only this machine's; another is fetched into
- * `scratch`.
- */
+/** The folder with bin/node and its LICENSE. npm installs only this machine's; another is fetched into `scratch`. */
 export function nodeFolder(architecture: Architecture, scratch: string): string {
   const { name, path, version, integrity } = nodeRuntime(architecture);
   if (existsSync(join(repository, path, 'bin/node'))) return join(repository, path);

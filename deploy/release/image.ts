@@ -24,8 +24,7 @@ function buildah(args: readonly string[], remedy = ''): string {
 }
 
 /**
- * Builds the image as an OCI archive, for the base image's architecture. Pulls nothing: the releaser chooses
- * the base.
+ * Builds the image as an OCI archive, for the base image's architecture. Pulls nothing: the releaser chooses the base.
  */
 export function imageArchive({ out, image, baseImage }: Build): string {
   const qualified = baseImage.includes('/') ? baseImage : `docker.io/library/${baseImage}`;

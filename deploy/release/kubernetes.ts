@@ -22,8 +22,7 @@ export function installManifest({ out, image }: Build): string {
 }
 
 /**
- * Packs both Helm charts. The first keeps its released name; the second's suffix avoids a clash with the npm
- * tarball.
+ * Packs both Helm charts. The first keeps its released name; the second's suffix avoids a clash with the npm tarball.
  */
 export function helmCharts(build: Build): string[] {
   return [

@@ -45,9 +45,7 @@ function lastCommit(format: string, variable: string): string {
   }
 }
 
-/**
- * Returns the timestamp for all artifacts: that of the last commit, so that a rebuild gives the same bytes.
- */
+/** Returns the timestamp for all artifacts: that of the last commit, so that a rebuild gives the same bytes. */
 export const releaseDate = (): Date =>
   new Date(1000 * Number(process.env.SOURCE_DATE_EPOCH ?? lastCommit('%ct', 'SOURCE_DATE_EPOCH')));
 

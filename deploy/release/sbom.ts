@@ -19,8 +19,7 @@ function component({ name, path, version, license, integrity }: Dependency): obj
 }
 
 /**
- * Writes the software bill of materials (CycloneDX), from the same list of libraries that fills the Debian
- * packages.
+ * Writes the software bill of materials (CycloneDX), from the same list of libraries that fills the Debian packages.
  */
 export function sbom({ out }: Build): string {
   const { name, version, description, license } = manifest;

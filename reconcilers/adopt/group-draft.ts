@@ -23,8 +23,7 @@ interface DraftOptions {
   /** If set, the draft is a Kubernetes manifest in this namespace. */
   readonly namespace?: string | undefined;
   /**
-   * Copy the primary's limits and persistence settings into the spec, for review. Otherwise they stay with
-   * redis.conf.
+   * Copy the primary's limits and persistence settings into the spec, for review. Otherwise they stay with redis.conf.
    */
   readonly copiesSettings?: boolean;
   /** Whether the group has leases even without programs. */
@@ -209,8 +208,7 @@ function programLines(hosts: readonly SurveyedHost[]): string[] {
 }
 
 /**
- * The fastest failover that a wired LAN and a controller on a third machine allow. docs/two-hosts.md has the
- * trade-off.
+ * The fastest failover that a wired LAN and a controller on a third machine allow. docs/two-hosts.md has the trade-off.
  */
 export const lanFailover = { unreachableAfterSeconds: 2, leaseSeconds: 5, killAfterSeconds: 2 } as const;
 

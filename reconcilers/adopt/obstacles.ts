@@ -1,7 +1,4 @@
-/**
- * The checks of `understudy adopt`: each finds one problem that keeps running hosts from becoming a working
- * group.
- */
+/** The checks of `understudy adopt`: each finds one problem that keeps running hosts from becoming a working group. */
 import { plural } from '../../crd/plural.ts';
 import { leftoverFindings, rewriteNotes } from '../doctor/config-leftovers.ts';
 import {
@@ -58,8 +55,7 @@ const severalServers: HostCheck = ({ name, ports }, _hosts, rerun) =>
 const answersPing = ({ answer }: SurveyedRedis): boolean => answer === 'PONG';
 
 /**
- * Finds a `user default` line that makes Redis need no password, or reject the `requirepass` of its own
- * config file.
+ * Finds a `user default` line that makes Redis need no password, or reject the `requirepass` of its own config file.
  */
 const overriddenPassword: HostCheck = ({ name, redis }) => {
   if (redis === undefined) return undefined;
@@ -265,10 +261,7 @@ export const redisObstacles = (hosts: readonly SurveyedHost[], rerun: RerunComma
   others: runChecks([tooOld, scriptsBypassFence, twoPrimaries], hosts, rerun),
 });
 
-/**
- * Returns every problem that keeps these hosts from forming a group that can fail over, the most urgent
- * first.
- */
+/** Returns every problem that keeps these hosts from forming a group that can fail over, the most urgent first. */
 export function obstaclesOf(
   hosts: readonly SurveyedHost[],
   rerun: RerunCommand,
@@ -279,10 +272,7 @@ export function obstaclesOf(
   return [...all, ...programObstacles(hosts).map(asObstacle)].sort(byUrgency);
 }
 
-/**
- * Reports what CONFIG REWRITE has done, or will do, to the hosts' config files. None of it prevents a
- * failover.
- */
+/** Reports what CONFIG REWRITE has done, or will do, to the hosts' config files. None of it prevents a failover. */
 export function configNotes(hosts: readonly SurveyedHost[]): readonly DoctorFinding[] {
   const withoutStartHook = hosts.filter(({ redis }) => redis?.lacksStartHook).map(({ name }) => name);
   return [

@@ -4,10 +4,7 @@ import type { Finding } from '../reasons.ts';
 import { type FoundProgram, foundPrograms, isSingleton, serviceOf } from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
-/**
- * A program without `peers` has no connection to Redis now, and was found only because its unit starts after
- * Redis.
- */
+/** A program without `peers` has no connection to Redis now, and was found only because its unit starts after Redis. */
 type ProgramCheck = (
   program: FoundProgram,
   hosts: readonly SurveyedHost[],
@@ -73,9 +70,7 @@ const checksOf = (program: FoundProgram): readonly ProgramCheck[] =>
     ? [notInstalled, enabledAtBoot, fixedAddress, onStandby]
     : [runsTwice, notConnected, idleTimer];
 
-/**
- * Reports Redis clients that belong to no system service, such as those in a login session or a container.
- */
+/** Reports Redis clients that belong to no system service, such as those in a login session or a container. */
 const unitlessPrograms = (hosts: readonly SurveyedHost[]): Finding[] =>
   hosts.flatMap(({ name, programs }) =>
     [
@@ -98,8 +93,7 @@ function externalClients(hosts: readonly SurveyedHost[]): Finding[] {
 }
 
 /**
- * Returns the problems that `understudy adopt` finds with Redis's client programs, such as one that runs on
- * two hosts.
+ * Returns the problems that `understudy adopt` finds with Redis's client programs, such as one that runs on two hosts.
  */
 export const programObstacles = (hosts: readonly SurveyedHost[]): readonly WithFix<Finding>[] => [
   ...foundPrograms(hosts).flatMap((program) => checksOf(program).flatMap((check) => check(program, hosts))),

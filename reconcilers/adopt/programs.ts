@@ -4,8 +4,7 @@ const isRedisOrUnderstudy = (unit: string, hosts: readonly SurveyedHost[]): bool
   unit.startsWith('understudy') || hosts.some(({ redis }) => redis?.unit === unit);
 
 /**
- * True for a Sentinel unit. The name counts too: a stopped Sentinel is still among the units that start after
- * Redis.
+ * True for a Sentinel unit. The name counts too: a stopped Sentinel is still among the units that start after Redis.
  */
 const isSentinel = (unit: string, hosts: readonly SurveyedHost[]): boolean =>
   /^(redis|valkey|keydb)-sentinel[@.]/.test(unit) || hosts.some(({ sentinels }) => sentinels?.includes(unit));
@@ -35,9 +34,7 @@ export interface FoundProgram {
   /** The hosts on which the unit is active, and those on which it is not installed. */
   readonly on: readonly SurveyedHost[];
   readonly missingOn: readonly SurveyedHost[];
-  /**
-   * The Redis addresses that it is connected to. undefined: it is not connected now, but starts after Redis.
-   */
+  /** The Redis addresses that it is connected to. undefined: it is not connected now, but starts after Redis. */
   readonly peers: readonly string[] | undefined;
 }
 
@@ -69,8 +66,5 @@ export function foundPrograms(hosts: readonly SurveyedHost[]): readonly FoundPro
   }));
 }
 
-/**
- * True if the program is connected to Redis and runs on at most one host, so that it may have to run exactly
- * once.
- */
+/** True if the program is connected to Redis and runs on at most one host, so that it may have to run exactly once. */
 export const isSingleton = ({ on, peers }: FoundProgram): boolean => peers !== undefined && on.length <= 1;

@@ -33,9 +33,7 @@ export interface SurveyedServer {
 const answerOf = ({ view }: SurveyedServer): ServerView | undefined =>
   view.state === 'answers' ? view : undefined;
 
-/**
- * Describes the servers as hosts. A replica's source becomes a node's name, or else a URL with this scheme.
- */
+/** Describes the servers as hosts. A replica's source becomes a node's name, or else a URL with this scheme. */
 export function asHosts(servers: readonly SurveyedServer[], scheme: string): readonly SurveyedHost[] {
   const infoOf = ({ info, primaryPort, replicationId }: ServerView): SurveyedInfo => {
     if (info.follows === undefined) return info;

@@ -26,8 +26,7 @@ export interface SurveyedRedis extends ConfigState {
   readonly listens: readonly string[];
   readonly restart: string;
   /**
-   * The options that redis-cli needs on its host if the port speaks TLS. `--cert`: it asks for a client
-   * certificate.
+   * The options that redis-cli needs on its host if the port speaks TLS. `--cert`: it asks for a client certificate.
    */
   readonly tlsOptions?: readonly string[];
   /** Its reply to PING. */
@@ -55,10 +54,7 @@ export interface SurveyedUnit {
   readonly startsAtBoot: boolean;
 }
 
-/**
- * What `understudy adopt` has found on a host that is not in a group yet: its Redis, client programs and
- * units.
- */
+/** What `understudy adopt` has found on a host that is not in a group yet: its Redis, client programs and units. */
 export interface SurveyedHost {
   readonly name: string;
   readonly address: string;

@@ -1,9 +1,6 @@
 import { lanLines, pairLines } from './group-draft.ts';
 
-/**
- * A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings
- * allow.
- */
+/** A link with a longer round trip (ms) leaves the site, and may stall for longer than the fast settings allow. */
 const maxLanRttMs = 20;
 
 export interface MeasuredLink {
@@ -20,8 +17,7 @@ export interface Timings {
 }
 
 /**
- * Chooses a new group's failover timings: fast ones if every round trip is known to be a LAN's, otherwise the
- * defaults.
+ * Chooses a new group's failover timings: fast ones if every round trip is known to be a LAN's, otherwise the defaults.
  */
 export function timingsFor(links: readonly MeasuredLink[], controllers: 'one' | 'onEachNode'): Timings {
   const [slowest] = links.toSorted((one, other) => rttOrMax(other) - rttOrMax(one));

@@ -1,17 +1,11 @@
-/**
- * Reports side effects ("leftovers") of CONFIG REWRITE in redis.conf, such as a line that overrides
- * `requirepass`.
- */
+/** Reports side effects ("leftovers") of CONFIG REWRITE in redis.conf, such as a line that overrides `requirepass`. */
 import { commandLine, rewriteHazard } from '../plan/settings/config-rewrite.ts';
 import { implicitSettings } from '../plan/settings/imposed-settings.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import type { WithFix } from './doctor-finding.ts';
 import type { ConfigLine, ConfigState, ExaminedGroup, ExaminedNode, Leftover } from './examined-group.ts';
 
-/**
- * The controller always sets these. If redis.conf overrides an included file on one of them, that is
- * intended.
- */
+/** The controller always sets these. If redis.conf overrides an included file on one of them, that is intended. */
 const managedAlways = [
   ...implicitSettings,
   'replicaof',
@@ -65,10 +59,7 @@ function findingOf(node: string, { kind, name, at, overrides }: Leftover): Findi
   }
 }
 
-/**
- * Returns a finding for each leftover on the node. `managed`: the names of the settings in
- * `spec.redis.config`.
- */
+/** Returns a finding for each leftover on the node. `managed`: the names of the settings in `spec.redis.config`. */
 export function leftoverFindings(
   node: string,
   { leftovers = [], ignoresRequirepass }: ConfigState,
@@ -106,8 +97,7 @@ export function rewriteNotes(nodes: readonly string[]): Finding[] {
 }
 
 /**
- * Suggests a `user default` line as the cause of a rejected login. Without a login, the config file cannot be
- * located.
+ * Suggests a `user default` line as the cause of a rejected login. Without a login, the config file cannot be located.
  */
 function possibleCause({ facts, leftovers, ignoresRequirepass }: ExaminedNode): Finding[] {
   if (facts.redis.state !== 'unauthorised' || leftovers !== undefined || ignoresRequirepass) return [];

@@ -4,10 +4,7 @@ import { warmUnitsOf } from '../facts/programs/rolling-out.ts';
 import type { Finding } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
-/**
- * Reports each unit whose container could outlive it, and each warm one whose container cannot wait at its
- * gate.
- */
+/** Reports each unit whose container could outlive it, and each warm one whose container cannot wait at its gate. */
 export function containerFindingsOn(
   spec: FailoverGroupSpec,
   node: Pick<NodeSpec, 'name' | 'local'>,

@@ -15,10 +15,7 @@ export interface DoctorFinding {
   readonly command?: string;
   /** The commands as data. `on` and `command` show the first. */
   readonly remedies?: readonly Remedy[] | undefined;
-  /**
-   * The reason and subject (`about`) to list in `spec.acknowledge`. If `reason` is absent, `subject` is the
-   * reason.
-   */
+  /** The reason and subject (`about`) to list in `spec.acknowledge`. If `reason` is absent, `subject` is the reason. */
   readonly reason?: string;
   readonly about?: string;
 }
@@ -46,10 +43,7 @@ export function withDefaults(finding: WithFix<Finding>): WithFix<ReportedFinding
   return { ...toReportedFinding({}, finding), ...(on && { on }) };
 }
 
-/**
- * Converts a finding for `adopt`. Its own checks name no subject, and are printed without `reason` and
- * `about`.
- */
+/** Converts a finding for `adopt`. Its own checks name no subject, and are printed without `reason` and `about`. */
 export function asObstacle(finding: WithFix<Finding>): DoctorFinding {
   const { reason, subject, message, on, command } = finding;
   if (subject !== undefined) return asDoctorFinding(withDefaults(finding));

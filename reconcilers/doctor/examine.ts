@@ -18,8 +18,7 @@ import { machineFindings } from './machine-checks.ts';
 import { redisFindings } from './redis-checks.ts';
 
 /**
- * The result of `understudy doctor`. Each finding, from status or doctor's checks, is in one of the first
- * three lists.
+ * The result of `understudy doctor`. Each finding, from status or doctor's checks, is in one of the first three lists.
  */
 export interface Examination {
   /** The findings that need fixing, the most urgent first. */
@@ -30,17 +29,11 @@ export interface Examination {
   readonly findings: readonly ReportedFinding[];
 }
 
-/**
- * True for an `info` finding that needs no fix: it blocks no failover, and its reason is not marked
- * `failsDoctor`.
- */
+/** True for an `info` finding that needs no fix: it blocks no failover, and its reason is not marked `failsDoctor`. */
 const isNote = ({ severity, reason, condition }: ReportedFinding): boolean =>
   severity === 'info' && condition !== 'FailoverReady' && traitsOf(reason).failsDoctor !== true;
 
-/**
- * Sorts findings into the lists. Doctor's more detailed ones replace those of status on the same fault and
- * subject.
- */
+/** Sorts findings into the lists. Doctor's more detailed ones replace those of status on the same fault and subject. */
 export function examination(
   findings: readonly ReportedFinding[],
   fromDoctor: readonly WithFix<ReportedFinding>[] = [],
@@ -73,10 +66,7 @@ const withLogs = (findings: readonly ReportedFinding[], { nodes }: ExaminedGroup
     return { ...notRunning, reason: 'program', message: [notRunning.message, ...tails].join('\n') };
   });
 
-/**
- * Runs doctor's checks, and merges them with the `findings` of status. `more`: the results of checks that
- * need I/O.
- */
+/** Runs doctor's checks, and merges them with the `findings` of status. `more`: the results of checks that need I/O. */
 export function examine(
   examined: ExaminedGroup,
   findings: readonly ReportedFinding[],
@@ -97,8 +87,7 @@ export function examine(
     ...more,
   ].map((one) => {
     const finding = withDefaults(one);
-    // Doctor's newer query of a power fence replaces `FenceFailing`. It is as urgent, and either name
-    // acknowledges it.
+    // Doctor's newer query of a power fence replaces `FenceFailing`. It is as urgent, and either name acknowledges it.
     const superseded =
       one.reason === 'fence' ? oldFenceFailures.find(({ subject }) => subject === one.subject) : undefined;
     const acknowledged =

@@ -1,7 +1,4 @@
-/**
- * The data that `understudy doctor` collects from each host, Redis and power fence. Its checks read these
- * types.
- */
+/** The data that `understudy doctor` collects from each host, Redis and power fence. Its checks read these types. */
 
 import type { Outcome } from '../action.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -19,9 +16,7 @@ export interface MachineExam {
   readonly freeDisk?: number;
   /** The state of the unit that delays Redis's stop until another node has taken over. */
   readonly handover?: 'active' | 'inactive' | 'missing';
-  /**
-   * True if the installed node script is the one that this controller ships. undefined: none is installed.
-   */
+  /** True if the installed node script is the one that this controller ships. undefined: none is installed. */
   readonly isScriptCurrent?: boolean;
   /** The installed version of the Redis package, and the version that an upgrade would install. */
   readonly package?: { readonly installed: string; readonly candidate: string };
@@ -34,8 +29,7 @@ export interface MachineExam {
  * - open: a `user default on nopass` line overrides `requirepass`, so Redis needs no password.
  * - password: a `user default` line overrides `requirepass` with another password.
  * - pinned: a `user default` line does no harm yet, but would override a new `requirepass`.
- * - copied, overriding: a setting of an included file is repeated below the include, with the same or another
- *   value.
+ * - copied, overriding: a setting of an included file is repeated below the include, with the same or another value.
  * - readable: every user of the host can read a password in the file.
  */
 export const leftoverKinds = ['open', 'password', 'pinned', 'copied', 'overriding', 'readable'] as const;
@@ -45,10 +39,7 @@ export interface ConfigLine {
   readonly line: number;
 }
 
-/**
- * One such side effect, on the directive `name` in line `at`. The value is left out, since it may be a
- * secret.
- */
+/** One such side effect, on the directive `name` in line `at`. The value is left out, since it may be a secret. */
 export interface Leftover {
   readonly kind: (typeof leftoverKinds)[number];
   readonly name: string;
@@ -62,8 +53,7 @@ export interface ConfigState {
   /** True if `requirepass` is set, but Redis accepts commands without a password. */
   readonly ignoresRequirepass?: boolean;
   /**
-   * True if no start hook sets Redis's role when it starts, so the controller has to save the role with
-   * CONFIG REWRITE.
+   * True if no start hook sets Redis's role when it starts, so the controller has to save the role with CONFIG REWRITE.
    */
   readonly lacksStartHook?: boolean;
 }
@@ -71,9 +61,7 @@ export interface ConfigState {
 export interface FenceExam {
   /** The fence's reply when asked whether the node is off. */
   readonly answer: Outcome;
-  /**
-   * True if the node was seen running both before the query and after a reply of "off", which is then wrong.
-   */
+  /** True if the node was seen running both before the query and after a reply of "off", which is then wrong. */
   readonly ranThroughout: boolean;
 }
 
@@ -96,15 +84,13 @@ export interface ExaminedGroup {
   readonly group: GroupFacts;
   readonly nodes: readonly ExaminedNode[];
   /**
-   * The clients whose password a node has rejected in the last minutes (ACL LOG). `who` includes the client's
-   * address.
+   * The clients whose password a node has rejected in the last minutes (ACL LOG). `who` includes the client's address.
    */
   readonly refusedLogins: readonly { readonly node: string; readonly who: string }[];
   /** The paths of secret files that every user of the controller's machine can read. */
   readonly openSecrets: readonly string[];
   /**
-   * True if doctor's results hold for the controller too: none is running with other permissions or on
-   * another network.
+   * True if doctor's results hold for the controller too: none is running with other permissions or on another network.
    */
   readonly isOwnView?: boolean;
 }

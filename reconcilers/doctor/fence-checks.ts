@@ -10,17 +10,11 @@ const wrongOffReasons: readonly string[] = Object.values(fenceFaults).filter(
   (one) => one !== Reason.FenceFailing,
 );
 
-/**
- * Whether a finding says that a failover cannot count on a fence. 'fence' is doctor's reason for a failed
- * query.
- */
+/** Whether a finding says that a failover cannot count on a fence. 'fence' is doctor's reason for a failed query. */
 export const isFenceFault = ({ reason = '' }: { readonly reason?: string }): boolean =>
   ['fence', Reason.FenceFailing, ...wrongOffReasons].includes(reason);
 
-/**
- * Reports each power fence that failed doctor's query, or said "off" of a node seen running before and after
- * it.
- */
+/** Reports each power fence that failed doctor's query, or said "off" of a node seen running before and after it. */
 export const fenceQueryFindings = (
   { group, nodes }: ExaminedGroup,
   statusFindings: readonly ReportedFinding[],
@@ -41,9 +35,8 @@ export const fenceQueryFindings = (
   });
 
 /**
- * True if doctor's newer query supersedes a `FenceFailing` finding in status. A failed query ('none') always
- * does. A successful one counts only with the controller's access (`isOwnView`), because the CLI may have
- * more permissions.
+ * True if doctor's newer query supersedes a `FenceFailing` finding in status. A failed query ('none') always does. A
+ * successful one counts only with the controller's access (`isOwnView`), because the CLI may have more permissions.
  */
 export function isOutdatedFailure({ reason, subject }: ReportedFinding, examined: ExaminedGroup): boolean {
   const answer = examined.nodes.find(({ facts }) => facts.name === subject)?.fence?.answer;

@@ -4,8 +4,7 @@ import type { Finding } from '../reasons.ts';
 import type { ExaminedGroup } from './examined-group.ts';
 
 /**
- * Runs doctor's checks for timer jobs that fail or start at boot, rejected client logins and world-readable
- * secrets.
+ * Runs doctor's checks for timer jobs that fail or start at boot, rejected client logins and world-readable secrets.
  */
 export const groupFindings = (examined: ExaminedGroup): Finding[] => [
   ...timerFindings(examined),

@@ -134,10 +134,7 @@ const checks: readonly MachineCheck[] = [
   pendingUpdate,
 ];
 
-/**
- * Runs doctor's checks of each node's machine: network, kernel settings, disk, clock, systemd units and
- * packages.
- */
+/** Runs doctor's checks of each node's machine: network, kernel settings, disk, clock, systemd units and packages. */
 export const machineFindings = (examined: ExaminedGroup): Finding[] =>
   examined.nodes
     .flatMap((node): Finding[] =>

@@ -136,10 +136,7 @@ function riskFinding(risk: RiskySetting, node: ExaminedNode, examined: ExaminedG
   return { ...found(`The command changes the setting. ${keepInConfig}`), remedies: [command] };
 }
 
-/**
- * Reports config files that Redis cannot start from, or else an unsafe CONFIG REWRITE if no start hook sets
- * roles.
- */
+/** Reports config files that Redis cannot start from, or else an unsafe CONFIG REWRITE if no start hook sets roles. */
 const configFindings = ({ nodes }: ExaminedGroup): WithFix<Finding>[] =>
   nodes.flatMap(({ facts: { name }, config, lacksStartHook }) => {
     if (config === undefined) return [];
@@ -168,8 +165,7 @@ function usersBesideAclFile(node: string, { declared = [] }: StartupConfig): Fin
 }
 
 function unsafeRewrite(node: string, { loaded, declared }: StartupConfig): Finding[] {
-  // If the files could not be read, an earlier rewrite does not prove that one is safe: it may have done the
-  // damage.
+  // If the files could not be read, an earlier rewrite does not prove that one is safe: it may have done the damage.
   const wasRewritten = loaded.wasRewritten && declared !== undefined;
   const hazard = rewriteHazard({ loaded: { ...loaded, wasRewritten }, declared });
   if (hazard === undefined) return [];

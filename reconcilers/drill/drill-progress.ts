@@ -46,8 +46,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
   const { spec, status, now, wall } = group;
   const end = (outcome: 'Failed' | 'Stopped', message: string) => endDrill(group, drills, outcome, message);
   const attempt = status.failedAttempt;
-  // Check for a rollback first: it changes `lastRequestedPrimary`, and would look like an operator's request
-  // below.
+  // Check for a rollback first: it changes `lastRequestedPrimary`, and would look like an operator's request below.
   if (attempt !== undefined && pastInstantOf(group, attempt.time) >= instantOf(wall, open.startTime))
     return end('Failed', `The switchover to ${attempt.to} was rolled back: ${attempt.message}`);
   if (spec.paused || isPrimaryRequested(group))
@@ -69,8 +68,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
 /** Whether a step is done, judged by the status that the pass before this one recorded. */
 const isStepDone: Readonly<Record<DrillStep, (group: GroupFacts, drill: Drill) => boolean>> = {
   Watch: ({ now, wall }, { stepTime }) => now - instantOf(wall, stepTime) >= baselineMs,
-  // Only the pass that recorded this step injects the fault, so a restarted controller never injects it
-  // twice.
+  // Only the pass that recorded this step injects the fault, so a restarted controller never injects it twice.
   Strike: () => true,
   TakeOver: ({ status }, { from }) =>
     status.currentPrimary !== from && isSettled(status, ['PrimaryAvailable', 'UnitsPlaced']),
@@ -142,9 +140,7 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
   return `It took longer than ${limitSeconds} s until ${stepGoalTexts[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
 }
 
-/**
- * Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure.
- */
+/** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */
 function endDrill(
   group: GroupFacts,
   { open, ...drills }: Drills & { readonly open: Drill },

@@ -18,17 +18,13 @@ import { withAnswer } from '../requests/accept.ts';
 import { blocker, mayStart, type Recorded } from '../requests/exclusions.ts';
 import { stepsOf } from '../transition/drill.ts';
 
-/**
- * How late (ms) a scheduled drill may begin. After that it is skipped, so that it never runs at an unexpected
- * time.
- */
+/** How late (ms) a scheduled drill may begin. After that it is skipped, so that it never runs at an unexpected time. */
 const maxDelayMs = 600_000;
 
 type DrillOptions = Pick<Drill, 'kind' | 'maxSeconds' | 'request'>;
 
 /**
- * Starts or refuses a requested drill (a failover test), or starts a scheduled one. Returns the new
- * `status.drills`.
+ * Starts or refuses a requested drill (a failover test), or starts a scheduled one. Returns the new `status.drills`.
  */
 export function withDueDrill(group: GroupFacts, known: Drills | undefined): Drills | undefined {
   const { drill: asked } = group.overrides;
@@ -41,10 +37,7 @@ export function withDueDrill(group: GroupFacts, known: Drills | undefined): Dril
   return open === undefined || 'reason' in open ? answered : { ...known, open };
 }
 
-/**
- * The record of a new drill, or the finding that refuses it. undefined: the group is not ready, so the drill
- * waits.
- */
+/** The record of a new drill, or the finding that refuses it. undefined: the group is not ready, so the drill waits. */
 function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | undefined {
   const from = group.status.currentPrimary;
   if (from === undefined || whyNoDrill(group, wanted.kind) !== undefined)
@@ -62,10 +55,7 @@ function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | u
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };
 }
 
-/**
- * The scheduled drill that is due. A failure needs a diagnosis, so none is due while the last drill has
- * failed.
- */
+/** The scheduled drill that is due. A failure needs a diagnosis, so none is due while the last drill has failed. */
 function dueBySchedule(group: GroupFacts): DrillOptions | undefined {
   const { spec, status, now, wall } = group;
   const due = group.reports.drillDue;

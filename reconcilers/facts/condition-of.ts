@@ -34,8 +34,7 @@ export function isBlockedOnlyBy(status: Report, reasons: readonly string[]): boo
 }
 
 /**
- * The reasons that matter only if a whole machine is lost. A missing watchdog is not excused if the spec
- * requires one.
+ * The reasons that matter only if a whole machine is lost. A missing watchdog is not excused if the spec requires one.
  */
 const machineLossReasons = (spec: Policy): readonly string[] => [
   ...(leaseSecondsOf(spec) > 0 && spec.failover.fencing === 'Required' ? [] : [Reason.FencingMissing]),

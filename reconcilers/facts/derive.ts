@@ -30,10 +30,7 @@ const unreachableProbe = (name: string): NodeObservation => ({
   host: { state: 'silent' },
 });
 
-/**
- * Returns the node's probe. The host of another group's Redis counts as unreachable: a clone has the same SSH
- * keys.
- */
+/** Returns the node's probe. The host of another group's Redis counts as unreachable: a clone has the same SSH keys. */
 function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeObservation {
   const probe = nodes.find((node) => node.name === name) ?? unreachableProbe(name);
   return 'isForeign' in probe.redis && ssh?.host === redis.host
@@ -41,10 +38,7 @@ function probeOf({ name, redis, ssh }: NodeSpec, { nodes }: Observation): NodeOb
     : probe;
 }
 
-/**
- * Combines spec, status, memory and the latest probes into the `GroupFacts` that every decision of a pass
- * reads.
- */
+/** Combines spec, status, memory and the latest probes into the `GroupFacts` that every decision of a pass reads. */
 export function derive(situation: Situation): GroupFacts {
   const { spec, generation, overrides, status, observation, memory, now } = situation;
   const probes = spec.nodes.map((node) => withOrigin(probeOf(node, observation), memory.nodes[node.name]));
@@ -114,10 +108,7 @@ interface ProbeContext extends Pick<GroupFacts, 'spec' | 'status' | 'drained'> {
   readonly comparisons?: Observation['comparisons'];
 }
 
-/**
- * Derives a node's facts from the probes alone. `withNodeRecords` later fills in those from memory and
- * status.
- */
+/** Derives a node's facts from the probes alone. `withNodeRecords` later fills in those from memory and status. */
 function fromProbe(
   probe: NodeObservation,
   spec: NodeSpec | undefined,
@@ -174,9 +165,7 @@ function fromProbe(
   };
 }
 
-/**
- * Drops the state of Redis's unit if Redis runs outside that unit, since it then says nothing about Redis.
- */
+/** Drops the state of Redis's unit if Redis runs outside that unit, since it then says nothing about Redis. */
 function withoutUnusedUnit(node: NodeFacts, { status, memory }: Situation): NodeFacts {
   const { name, host, data } = node;
   const wasOutside = status.nodes?.find((known) => known.name === name)?.redisOutsideUnit === true;
@@ -193,8 +182,7 @@ const knownIntegrity = (name: string, { status, memory }: Situation): KnownInteg
   memory.nodes[name]?.integrity ?? integrityFromRecord(status.nodes?.find((one) => one.name === name));
 
 /**
- * Adds `integrity`: whether the replica has dropped writes. If it has, or may have, it is not in sync at any
- * offset.
+ * Adds `integrity`: whether the replica has dropped writes. If it has, or may have, it is not in sync at any offset.
  */
 function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: Situation): NodeFacts {
   const { name, data, follows } = node;
@@ -214,8 +202,7 @@ function withIntegrity(node: NodeFacts, nodes: readonly NodeFacts[], situation: 
 }
 
 /**
- * True if the unit is running, starting or stopping, unless it is not set up or its gate still keeps it from
- * working.
+ * True if the unit is running, starting or stopping, unless it is not set up or its gate still keeps it from working.
  */
 function isActive(unit: UnitView): boolean {
   const { notSetUp, state } = unit;
@@ -261,8 +248,7 @@ function withNodeRecords(node: NodeFacts, group: GroupFacts): NodeFacts {
 }
 
 /**
- * Returns the proof that the whole node is off, if there is one. A reply from its host or its Redis voids any
- * proof.
+ * Returns the proof that the whole node is off, if there is one. A reply from its host or its Redis voids any proof.
  */
 function proofOfPowerOff(
   node: NodeFacts,
@@ -283,8 +269,7 @@ function proofOfPowerOff(
 }
 
 /**
- * A replica that has not acknowledged for longer than this (s) is probably an old connection that has been
- * replaced.
+ * A replica that has not acknowledged for longer than this (s) is probably an old connection that has been replaced.
  */
 const maxAckAgeSeconds = 10;
 

@@ -7,8 +7,7 @@ import { isRemoved } from './members.ts';
 import { understudy } from './operator-command.ts';
 
 /**
- * Returns the nodes that the primary and programs must avoid: drained by the spec or `understudy drain`, or
- * removed.
+ * Returns the nodes that the primary and programs must avoid: drained by the spec or `understudy drain`, or removed.
  */
 export const drainedNodes = (situation: Requests): InForce[] => {
   const { spec, overrides, status } = situation;
@@ -27,9 +26,8 @@ export const drainedNodes = (situation: Requests): InForce[] => {
 };
 
 /**
- * Whether the node has been a standby during its drain. Maintenance may have left its programs half
- * installed, so none starts there, even if it is promoted for its data. A drained primary keeps its programs
- * until it has handed over.
+ * Whether the node has been a standby during its drain. Maintenance may have left its programs half installed, so none
+ * starts there, even if it is promoted for its data. A drained primary keeps its programs until it has handed over.
  */
 export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }: NodeFacts): boolean {
   if (!isDrained) return false;
@@ -40,9 +38,8 @@ export function isVacated(group: Pick<GroupFacts, 'status'>, { name, isDrained }
 }
 
 /**
- * Whether all other nodes are drained, so that none may take over. This node must then survive the loss of
- * the others and of a controller on them: it neither refuses writes nor stops its programs when it is
- * isolated.
+ * Whether all other nodes are drained, so that none may take over. This node must then survive the loss of the others
+ * and of a controller on them: it neither refuses writes nor stops its programs when it is isolated.
  */
 export const areOthersDrained = (
   nodes: readonly { readonly name: string }[],

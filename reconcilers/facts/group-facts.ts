@@ -20,10 +20,7 @@ import type { KnownIntegrity } from './replication/integrity.ts';
 import { epochOf, type Situation } from './situation.ts';
 import type { Absence } from './time/observed-time.ts';
 
-/**
- * Everything that a reconcile pass knows about one node, from its probe, the spec, status and memory. See
- * `derive`.
- */
+/** Everything that a reconcile pass knows about one node, from its probe, the spec, status and memory. See `derive`. */
 export interface NodeFacts {
   readonly name: string;
   /** undefined: the node was taken out of the spec, and status still names it. */
@@ -34,8 +31,7 @@ export interface NodeFacts {
   /** Has no `redisUnit` if Redis runs outside that unit. */
   readonly host: HostView;
   /**
-   * The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage
-   * for them.
+   * The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage for them.
    */
   readonly pulled: SnapshotDisk | undefined;
   /** Its Redis is not run by spec.redis.unit, or was not when it last answered. */
@@ -54,18 +50,14 @@ export interface NodeFacts {
   /** The name of the node that it replicates from, or tries to. See `followedNode`. */
   readonly follows: string | undefined;
   /**
-   * Whether it heard its primary just now. The link's state is no proof: it stays up for a minute after a
-   * power loss.
+   * Whether it heard its primary just now. The link's state is no proof: it stays up for a minute after a power loss.
    */
   readonly hearsPrimary: boolean;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary: boolean;
   /** No name server answers for its host name. */
   readonly isDnsUnreachable: boolean;
-  /**
-   * The name of its primary, if it is a connected replica that has all data, up to
-   * `spec.failover.maxLagBytes`.
-   */
+  /** The name of its primary, if it is a connected replica that has all data, up to `spec.failover.maxLagBytes`. */
   readonly inSyncWith: string | undefined;
   /** The comparison of its keys with those of the primary that it replicates from, if there is one. */
   readonly content: ContentComparison | undefined;
@@ -78,14 +70,9 @@ export interface NodeFacts {
    * nothing was read.
    */
   readonly startsInOldRole: boolean | undefined;
-  /**
-   * The `tcp-keepalive` of its config files, to be restored where an earlier Understudy release has
-   * overridden it.
-   */
+  /** The `tcp-keepalive` of its config files, to be restored where an earlier Understudy release has overridden it. */
   readonly ownKeepalive: string | undefined;
-  /**
-   * The group's units that are active there, and not behind their gates; undefined: its host does not say.
-   */
+  /** The group's units that are active there, and not behind their gates; undefined: its host does not say. */
   readonly activeUnits: readonly string[] | undefined;
   readonly memory: NodeMemory;
   /** The node's entry in `status.nodes`. */
@@ -95,8 +82,7 @@ export interface NodeFacts {
   /** Its entry in `status.fences`: the recorded proof that it was fenced. */
   readonly fence: Fence | undefined;
   /**
-   * The node as a primary, when it was last seen alive: by this process, or by the one that began the change
-   * under way.
+   * The node as a primary, when it was last seen alive: by this process, or by the one that began the change under way.
    */
   readonly lastSeen: LastSeen | undefined;
   /** The proof that the whole node is off. */
@@ -114,10 +100,7 @@ export interface GroupFacts
   /** The group's units that an operator keeps stopped. */
   readonly held: readonly InForce[];
   readonly drained: readonly InForce[];
-  /**
-   * By node: the results of the programs' `check` units and the hashes of their `sameFiles`, if just
-   * reported.
-   */
+  /** By node: the results of the programs' `check` units and the hashes of their `sameFiles`, if just reported. */
   readonly rehearsals: Readonly<Record<string, RehearsalView>>;
   /** The results of the controller's background work, such as backups, heartbeats and fence checks. */
   readonly reports: Omit<Observation, 'nodes'>;
@@ -127,10 +110,7 @@ export interface GroupFacts
   readonly whyIdle: string | undefined;
   /** In the order of the spec. */
   readonly nodes: readonly NodeFacts[];
-  /**
-   * This process's progress with `status.transition`. undefined if there is none, or if another process began
-   * it.
-   */
+  /** This process's progress with `status.transition`. undefined if there is none, or if another process began it. */
   readonly progress: Progress | undefined;
 }
 
@@ -142,16 +122,12 @@ export function othersThan(nodes: readonly NodeFacts[], { name }: Pick<NodeFacts
 export const ledgerOf = ({ memory, status }: Pick<GroupFacts, 'memory' | 'status'>): Ledger =>
   memory.ledger ?? status.lineage ?? [];
 
-/**
- * Returns the role that a controller has stored on the host for Redis's next start. Epoch 0 is only a
- * default.
- */
+/** Returns the role that a controller has stored on the host for Redis's next start. Epoch 0 is only a default. */
 export const assignmentOf = ({ host }: NodeFacts): Extract<HostView, { state: 'answers' }>['assignment'] =>
   host.state === 'answers' && host.assignment?.epoch !== 0 ? host.assignment : undefined;
 
 /**
- * `activeUnits` without those that only have a queued systemd job. They have not run, and the job may even be
- * a stop.
+ * `activeUnits` without those that only have a queued systemd job. They have not run, and the job may even be a stop.
  */
 export const startedUnits = ({ activeUnits = [], host }: NodeFacts): string[] =>
   activeUnits.filter((name) => !unitsOn(host).some((unit) => unit.name === name && unit.isQueued === true));
@@ -170,9 +146,8 @@ export function highestEpoch({ nodes, status }: Pick<GroupFacts, 'nodes' | 'stat
 }
 
 /**
- * Returns the epoch that an operator's `accept-data-of` must name. If status is lost, the hosts still know
- * the epoch. Example: the group's file still contains `a@0`, which chose the first primary. That must not
- * choose node a again.
+ * Returns the epoch that an operator's `accept-data-of` must name. If status is lost, the hosts still know the epoch.
+ * Example: the group's file still contains `a@0`, which chose the first primary. That must not choose node a again.
  */
 export function askedEpoch(group: Pick<GroupFacts, 'nodes' | 'status'>): number {
   const { status } = group;

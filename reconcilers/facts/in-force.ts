@@ -3,9 +3,7 @@ import { wholeSecond } from './iso-time.ts';
 import type { Situation } from './situation.ts';
 import { instantOf, offWall } from './time/wall-clock.ts';
 
-/**
- * An active hold (an operator keeps a program stopped) or drain (of a node). `name` is the unit or the node.
- */
+/** An active hold (an operator keeps a program stopped) or drain (of a node). `name` is the unit or the node. */
 export interface InForce {
   readonly name: string;
   /** When it expires (ms). Absent: it lasts until it is withdrawn. */
@@ -27,18 +25,15 @@ interface Subject {
   readonly recorded: Status['heldUnits'];
 }
 
-/**
- * Formats the entry of `status.expiredOverrides` for an expired hold or drain. `until`: ms of the wall clock.
- */
+/** Formats the entry of `status.expiredOverrides` for an expired hold or drain. `until`: ms of the wall clock. */
 export const expiredOverrideKey = (annotation: string, name: string, until: number): string =>
   `${annotation}=${name} until ${wholeSecond(until)}`;
 
 /**
- * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or
- * else the CLI command that lasts longest. It ends at its expiry by the wall clock or, once status has
- * recorded it, by the monotonic clock if that comes first. The command's annotation may remain afterwards, so
- * `status.expiredOverrides` keeps a wall clock that is set back from reviving it
- * (docs/design/clocks.md#holds-and-drains).
+ * Returns the active hold or drain of a unit or node, as a list of at most one. It comes from the spec, or else the CLI
+ * command that lasts longest. It ends at its expiry by the wall clock or, once status has recorded it, by the monotonic
+ * clock if that comes first. The command's annotation may remain afterwards, so `status.expiredOverrides` keeps a wall
+ * clock that is set back from reviving it (docs/design/clocks.md#holds-and-drains).
  */
 export function inForce(
   { name, bySpec, annotation, recorded = [] }: Subject,

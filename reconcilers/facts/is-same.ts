@@ -1,7 +1,4 @@
-/**
- * Differences to ignore, by field name at any depth. `number`: all numbers are equal. `anything`: skip the
- * field.
- */
+/** Differences to ignore, by field name at any depth. `number`: all numbers are equal. `anything`: skip the field. */
 export type Tolerance = ReadonlyMap<string, 'number' | 'anything'>;
 
 type Fields = Readonly<Record<string, unknown>>;

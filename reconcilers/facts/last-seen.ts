@@ -1,6 +1,5 @@
 /**
- * Tracks a primary's last observed replication position, key count and write rate, which are needed once it
- * has failed.
+ * Tracks a primary's last observed replication position, key count and write rate, which are needed once it has failed.
  */
 import type { LastSeen, Status } from '../../crd/status.ts';
 import { isShortOf } from '../lineage/compare.ts';
@@ -25,10 +24,7 @@ export function lastSeenOnRecord(status: Status, node: string): LastSeen | undef
 export const lastSeenOf = (status: Status, { name, lastSeen }: NodeFacts) =>
   lastSeen ?? lastSeenOnRecord(status, name);
 
-/**
- * The recorded position of the primary `node`, if `copy` is behind it, under the same or an earlier
- * replication ID.
- */
+/** The recorded position of the primary `node`, if `copy` is behind it, under the same or an earlier replication ID. */
 export function lastSeenAheadOf(status: Status, node: string, copy: History): LastSeen | undefined {
   const seen = lastSeenOnRecord(status, node);
   if (seen === undefined) return undefined;
@@ -38,8 +34,7 @@ export function lastSeenAheadOf(status: Status, node: string, copy: History): La
 }
 
 /**
- * Returns a demoted primary's last observation, raised to its final offset, which it shows as a replica until
- * a resync.
+ * Returns a demoted primary's last observation, raised to its final offset, which it shows as a replica until a resync.
  */
 export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts): LastSeen | undefined {
   if (lastSeen === undefined || replica === undefined || !isShortOf(lastSeen, replica)) return lastSeen;
@@ -47,8 +42,7 @@ export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts)
 }
 
 /**
- * True if the observation is newer than `status.primaryLastSeen`, so status cannot have recorded a loss of
- * its data.
+ * True if the observation is newer than `status.primaryLastSeen`, so status cannot have recorded a loss of its data.
  */
 const isUnrecorded = (
   { status: { primaryLastSeen: seen }, wall }: GroupRecords,
@@ -63,9 +57,8 @@ const latestFirst =
     instantOf(wall, other.time) - instantOf(wall, one.time);
 
 /**
- * Returns the node's last observation under each replication ID that a restart or demotion has ended, latest
- * first. Lost writes are counted from these. It omits an ID that status has moved on from, unless the
- * observation is newer.
+ * Returns the node's last observation under each replication ID that a restart or demotion has ended, latest first.
+ * Lost writes are counted from these. It omits an ID that status has moved on from, unless the observation is newer.
  */
 export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
   const { status } = group;
@@ -75,10 +68,7 @@ export function endedHistories(group: GroupRecords, name: string): LastSeen[] {
     .sort(latestFirst(group));
 }
 
-/**
- * Like `endedHistories`, but returns what the node's replicas held, in case no probe saw the node before a
- * restart.
- */
+/** Like `endedHistories`, but returns what the node's replicas held, in case no probe saw the node before a restart. */
 export function lastSeenOnReplicas(group: GroupRecords, name: string): LastSeen[] {
   // Skip a replication ID that itself began with a restart in which data was lost.
   return ledgerOf(group)
@@ -100,10 +90,9 @@ export const pastOf = (group: GroupFacts): Past => ({
 });
 
 /**
- * Updates the last observation of a primary. Its `refusesAlone` tells a later failover that the node will
- * refuse writes if isolated, and is withdrawn once the write fence is in doubt. The observation is dropped
- * when the node has synced from another primary. It stays while status names the node as primary, to compare
- * a manual promotion against.
+ * Updates the last observation of a primary. Its `refusesAlone` tells a later failover that the node will refuse writes
+ * if isolated, and is withdrawn once the write fence is in doubt. The observation is dropped when the node has synced
+ * from another primary. It stays while status names the node as primary, to compare a manual promotion against.
  */
 export function lastSeenNow(
   { status, now, wall, nodes }: GroupFacts,
@@ -126,8 +115,7 @@ export function lastSeenNow(
     ...toLastSeen(primary, run, { now, wall }),
     ...(pace.bytesPerSecond === undefined ? {} : { bytesPerSecond: pace.bytesPerSecond }),
     ...replicaFiles(primary, nodes),
-    // A replica outside the group may go on acknowledging its writes, even when the whole group has lost
-    // contact.
+    // A replica outside the group may go on acknowledging its writes, even when the whole group has lost contact.
     refusesAlone:
       hasWriteFence(primary) && (!needsWaker || (canReconnect && wouldWakeFence(node))) && !hasOutsideReplica,
   };
@@ -135,8 +123,7 @@ export function lastSeenNow(
 }
 
 /**
- * True if the write fence may stay dormant: the watchdog can activate it, or stop Redis if its connection is
- * rejected.
+ * True if the write fence may stay dormant: the watchdog can activate it, or stop Redis if its connection is rejected.
  */
 export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memory): boolean {
   const { host } = node;
@@ -147,16 +134,14 @@ export function mayBeDormant(node: NodeFacts, access: WatchdogAccess = node.memo
 
 /** Whether the watchdog would activate a dormant write fence if the node were cut off. */
 function wouldWakeFence({ host, memory }: NodeFacts): boolean {
-  // A partition may begin during a probe. So the first time that the host does not answer, the last result
-  // stands.
+  // A partition may begin during a probe. So the first time that the host does not answer, the last result stands.
   if (host.state !== 'answers') return memory.hostAnswers === true && memory.lastSeen?.refusesAlone === true;
   // safeguard: fence-waker
   return host.lease?.wakesFence === true;
 }
 
 /**
- * Notes each replica's AOF size and offset. An AOF has no PINGs, so its growth gives the exact size of later
- * writes.
+ * Notes each replica's AOF size and offset. An AOF has no PINGs, so its growth gives the exact size of later writes.
  */
 function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<LastSeen, 'replicaFiles'> {
   if (primary.aofBytes === undefined) return {};
@@ -171,8 +156,7 @@ function replicaFiles(primary: PrimaryView, nodes: readonly NodeFacts[]): Pick<L
 }
 
 /**
- * Builds the `LastSeen` record of a server's current position. `run`: what earlier probes have shown of its
- * process.
+ * Builds the `LastSeen` record of a server's current position. `run`: what earlier probes have shown of its process.
  */
 export function toLastSeen(view: ServerView, run: Run | undefined, { now, wall }: Clocks): LastSeen {
   const { keys, persistentKeys = keys } = view;
@@ -188,17 +172,12 @@ export function toLastSeen(view: ServerView, run: Run | undefined, { now, wall }
   };
 }
 
-/**
- * How long (ms) a peak write rate counts. The latest rate may be too low: writes often stall before a
- * failure.
- */
+/** How long (ms) a peak write rate counts. The latest rate may be too low: writes often stall before a failure. */
 const peakWindowMs = 60_000;
 
 const minSampleGapMs = 500;
 
-/**
- * The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none.
- */
+/** The highest write speed (bytes/s) measured on any node in the last minute; undefined when there is none. */
 export function peakWriteRate(memory: Memory, now: number): number | undefined {
   const speeds = Object.values(memory.nodes).flatMap(({ pace }) => {
     const isRecent = pace?.measuredAt !== undefined && now - pace.measuredAt <= peakWindowMs;
@@ -207,10 +186,7 @@ export function peakWriteRate(memory: Memory, now: number): number | undefined {
   return speeds.length === 0 ? undefined : Math.max(...speeds);
 }
 
-/**
- * Updates a primary's write rate from the growth of its offset. A higher rate of the last `peakWindowMs` is
- * kept.
- */
+/** Updates a primary's write rate from the growth of its offset. A higher rate of the last `peakWindowMs` is kept. */
 export function measurePace(
   before: Pace | undefined,
   { replicationId, offset }: PrimaryView,

@@ -20,10 +20,9 @@ export const isSameMachine = (one: NodeSpec, other: NodeSpec): boolean =>
   (one.local !== undefined && isSame(one.local, other.local));
 
 /**
- * Returns the effective spec, and status to match. A node that was deleted from `spec.nodes` stays, as
- * drained, while `status.internal.members` lists it as needed. If a new entry has its address, it is renamed
- * in status instead. `previous` is the last effective spec. It supplies a power fence over SSH, which status
- * does not store.
+ * Returns the effective spec, and status to match. A node that was deleted from `spec.nodes` stays, as drained, while
+ * `status.internal.members` lists it as needed. If a new entry has its address, it is renamed in status instead.
+ * `previous` is the last effective spec. It supplies a power fence over SSH, which status does not store.
  */
 export function withMembers({ spec, status }: SpecAndStatus, previous?: FailoverGroupSpec): SpecAndStatus {
   const removed: Member[] = [];
@@ -63,9 +62,7 @@ export const withoutRemoved = (group: FailoverGroup): FailoverGroup => ({
   spec: { ...group.spec, nodes: group.spec.nodes.filter((node) => !isRemoved(node)) },
 });
 
-/**
- * A node as status stores it. An SSH fence is omitted: unlike an agent, its commands may contain a password.
- */
+/** A node as status stores it. An SSH fence is omitted: unlike an agent, its commands may contain a password. */
 export const memberOnRecord = ({ name, redis, ssh, local, fence }: NodeSpec) => ({
   name,
   node: JSON.stringify({ redis, ssh, local, fence: fence?.agent && fence }),

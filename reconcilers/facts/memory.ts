@@ -1,6 +1,5 @@
 /**
- * What the controller remembers between reconcile passes. Unlike status, it is lost on exit, which must
- * always be safe.
+ * What the controller remembers between reconcile passes. Unlike status, it is lost on exit, which must always be safe.
  */
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
 import type { PowerFence } from '../../crd/status/power-fence-status.ts';
@@ -18,10 +17,7 @@ import type { UnitFailure, UnitRun } from './programs/unit-run.ts';
 import type { KnownIntegrity } from './replication/integrity.ts';
 import type { ClosedData, Preserving } from './replication/preserving.ts';
 
-/**
- * The progress of a started change of primary. If the controller dies, this is lost, and the steps are done
- * again.
- */
+/** The progress of a started change of primary. If the controller dies, this is lost, and the steps are done again. */
 export interface Progress {
   readonly epoch: number;
   /** The old primary was demoted, its writes were resumed and its clients disconnected. */
@@ -64,8 +60,7 @@ interface RefusedConfig extends Attempts {
 }
 
 /**
- * A config file that could not be updated. `count` and `at`: the write attempts since, and the time (ms) of
- * the last.
+ * A config file that could not be updated. `count` and `at`: the write attempts since, and the time (ms) of the last.
  */
 export interface Unwritable extends Attempts {
   /** Redis's error from writing its config file, or the line of `includedFile` that gives it another role. */
@@ -87,16 +82,13 @@ interface KeptCopy {
   readonly at: number;
 }
 
-/**
- * A primary's replication offset at one probe, how fast it grew, and the sample before this one (`earlier`).
- */
+/** A primary's replication offset at one probe, how fast it grew, and the sample before this one (`earlier`). */
 export interface Pace {
   readonly replicationId: string;
   readonly offset: number;
   readonly at: number;
   /**
-   * The peak rate of the last minute, and when it was measured (ms). Absent until one replication ID is
-   * probed twice.
+   * The peak rate of the last minute, and when it was measured (ms). Absent until one replication ID is probed twice.
    */
   readonly bytesPerSecond?: number;
   readonly measuredAt?: number;
@@ -104,22 +96,17 @@ export interface Pace {
 }
 
 /**
- * By peer: until when (ms) it may have acknowledged this node's writes, and whether that had ended at the
- * last probe.
+ * By peer: until when (ms) it may have acknowledged this node's writes, and whether that had ended at the last probe.
  */
 export type ReplicaContact = Readonly<Record<string, { readonly until: number; readonly isOver: boolean }>>;
 
-/**
- * By other node: since when (ms) it has received nothing of this node's replication stream, and its position
- * in it.
- */
+/** By other node: since when (ms) it has received nothing of this node's replication stream, and its position in it. */
 export type Reception = Readonly<
   Record<string, { readonly until: number; readonly position?: History | 'unknown' }>
 >;
 
 /**
- * The last lease renewal that an unreachable host may have received: its latest possible start (ms), and its
- * options.
+ * The last lease renewal that an unreachable host may have received: its latest possible start (ms), and its options.
  */
 export interface LastRenewal {
   readonly at: number;
@@ -158,9 +145,7 @@ export interface Setbacks {
   readonly fullResyncs: number | undefined;
 }
 
-/**
- * A fence has reported "off": after our power-off command (PoweredOff), or without one (OperatorConfirmed).
- */
+/** A fence has reported "off": after our power-off command (PoweredOff), or without one (OperatorConfirmed). */
 type OffProof = 'PoweredOff' | 'OperatorConfirmed';
 
 export interface FenceMemory extends PowerFence {
@@ -170,10 +155,7 @@ export interface FenceMemory extends PowerFence {
   readonly endedAt?: number | undefined;
   /** A power-off command has returned, but may still take effect. */
   readonly isInDoubt?: boolean | undefined;
-  /**
-   * The fence has reported the node as off at this time (ms), and no probe has confirmed or disproved that
-   * yet.
-   */
+  /** The fence has reported the node as off at this time (ms), and no probe has confirmed or disproved that yet. */
   readonly claim?: { readonly proof: OffProof; readonly at: number } | undefined;
   /** The proof that the node is off, once a probe has confirmed `claim`. */
   readonly off?: OffProof | undefined;
@@ -205,15 +187,9 @@ export interface PodAbsence {
   readonly position: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
-/**
- * What probes have shown of one node ("it" below). Written by `note-probe.ts`. A resync also amends
- * `integrity`.
- */
+/** What probes have shown of one node ("it" below). Written by `note-probe.ts`. A resync also amends `integrity`. */
 interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemory, ProgramMemory {
-  /**
-   * Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next
-   * probe.
-   */
+  /** Its Redis at the previous probe. Decisions read it too, such as the renewal of leases before the next probe. */
   readonly previousView?: ServerView | undefined;
   readonly manualChanges?: readonly ManualChange[] | undefined;
   /** When (ms) it last refused writes for lack of memory. */
@@ -237,10 +213,7 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   readonly busySince?: number | undefined;
   /** When (ms) its Redis last replied LOADING or BUSY. Cleared once it serves clients again. */
   readonly reportedBusyAt?: number | undefined;
-  /**
-   * When (ms) a probe last found its Redis unreachable. Cleared once it is a primary, or has a link to one
-   * again.
-   */
+  /** When (ms) a probe last found its Redis unreachable. Cleared once it is a primary, or has a link to one again. */
   readonly redisUnreachableAt?: number | undefined;
   /** When (ms) the last probe began that its Redis answered. */
   readonly redisHeardAt?: number | undefined;
@@ -254,13 +227,11 @@ interface ProbeMemory extends WitnessMemory, LastSeenMemory, PortMemory, KeyMemo
   /** Whether its watchdog stops a Redis that it cannot make refuse writes, as its host last reported. */
   readonly stopsRedis?: boolean | undefined;
   /**
-   * For a standby whose Redis has exited since it last answered: whether the next process refuses writes
-   * (`closed`).
+   * For a standby whose Redis has exited since it last answered: whether the next process refuses writes (`closed`).
    */
   readonly restartsAs?: 'closed' | 'open' | undefined;
   /**
-   * Since when (ms) all other nodes have been reachable and none was its replica, so that none acknowledges
-   * its writes.
+   * Since when (ms) all other nodes have been reachable and none was its replica, so that none acknowledges its writes.
    */
   readonly aloneSince?: number | undefined;
   /** The primary that it was last seen to hear as a replica, and when it last did (ms). */
@@ -342,9 +313,8 @@ export interface ConfigMemory {
   /** false: its role has changed, and its config file may have another one. */
   readonly isRoleWritten?: boolean | undefined;
   /**
-   * When (ms) its config file was last marked for a rewrite because it named an old role. Cleared when it
-   * names the right one. A file that never changes belongs to another Redis, so not every read triggers a
-   * rewrite.
+   * When (ms) its config file was last marked for a rewrite because it named an old role. Cleared when it names the
+   * right one. A file that never changes belongs to another Redis, so not every read triggers a rewrite.
    */
   readonly oldRoleFoundAt?: number | undefined;
   /** Its config file was written after the last change of role or settings, whoever made that change. */
@@ -362,19 +332,13 @@ export interface ConfigMemory {
  * five fields.
  */
 export interface OutcomeMemory {
-  /**
-   * A Lua script cannot be killed (SCRIPT KILL), since it has written. Cleared when its Redis answers again.
-   */
+  /** A Lua script cannot be killed (SCRIPT KILL), since it has written. Cleared when its Redis answers again. */
   readonly scriptStays?: boolean | undefined;
-  /**
-   * The new primary for which this previous primary was completely demoted: clients disconnected, role saved.
-   */
+  /** The new primary for which this previous primary was completely demoted: clients disconnected, role saved. */
   readonly demotedFor?: string | undefined;
   /** The progress of preserving a snapshot of its diverged data. */
   readonly preserving?: Preserving | undefined;
-  /**
-   * The controller's consecutive starts of units that did not stay up. The last was sent at `sentAt` (ms).
-   */
+  /** The controller's consecutive starts of units that did not stay up. The last was sent at `sentAt` (ms). */
   readonly unitStarts?: (Attempts & { readonly refusal?: string; readonly sentAt?: number }) | undefined;
   /** By kind of action: the starts and stops that have failed in a row, and the last error. */
   readonly failedCommands?: Readonly<Record<string, Attempts & { readonly message: string }>> | undefined;
@@ -399,8 +363,7 @@ export interface OutcomeMemory {
   /** When its host last found that its Redis answers there, though nobody else reaches it (ms). */
   readonly aliveThereAt?: number | undefined;
   /**
-   * Our starts of its Redis, for backoff in an outage. Unlike `status.repairs`, they need not wait for a
-   * status write.
+   * Our starts of its Redis, for backoff in an outage. Unlike `status.repairs`, they need not wait for a status write.
    */
   readonly redisStarts?: Attempts | undefined;
   /** When (ms) its power fence was last asked to power it on, and last asked whether it is off. */
@@ -417,17 +380,12 @@ export interface OutcomeMemory {
 
 /** Written by the modules in `fencing`. */
 interface FencingMemory {
-  /**
-   * Its Redis has restarted since its host last answered. If the whole machine has, no watchdog runs there.
-   */
+  /** Its Redis has restarted since its host last answered. If the whole machine has, no watchdog runs there. */
   readonly mayLackWatchdog?: boolean | undefined;
   /** The length (s) of the lease that a probe last sent to its watchdog. */
   readonly leaseSent?: number | undefined;
   readonly lastRenewal?: LastRenewal | undefined;
-  /**
-   * When (ms) it was last without acknowledgements under a write fence. Once lifted, that stays off for a
-   * while.
-   */
+  /** When (ms) it was last without acknowledgements under a write fence. Once lifted, that stays off for a while. */
   readonly quietAt?: number | undefined;
   readonly replicaContact?: ReplicaContact | undefined;
   readonly reception?: Reception | undefined;
@@ -457,10 +415,7 @@ export interface Repetition {
 export interface Memory {
   readonly nodes: Readonly<Record<string, NodeMemory>>;
   readonly progress?: Progress;
-  /**
-   * A transition may have reached the store. Until a status write succeeds, lifting a write fence waits for
-   * one.
-   */
+  /** A transition may have reached the store. Until a status write succeeds, lifting a write fence waits for one. */
   readonly isChangeInDoubt?: true;
   /** The last pass refused a switchover because `sameFiles` differ. */
   readonly refusesOverFiles?: true | undefined;
@@ -490,20 +445,14 @@ export function withNodeMemory(memory: Memory, name: string, change: Partial<Nod
   return { ...memory, nodes: { ...memory.nodes, [name]: { ...nodeMemory(memory, name), ...change } } };
 }
 
-/**
- * The longest time (ms) between two probes of an idle loop: a second, plus the wait for an unreachable Redis.
- */
+/** The longest time (ms) between two probes of an idle loop: a second, plus the wait for an unreachable Redis. */
 export const maxProbeGapMs = 1_500;
 
-/**
- * A role as memory keeps it. `of` is the name of a replica's primary, or its address if it is not in the
- * group.
- */
+/** A role as memory keeps it. `of` is the name of a replica's primary, or its address if it is not in the group. */
 export const roleName = (of?: string): string => (of === undefined ? 'primary' : `replica of ${of}`);
 
 /**
- * Records the role from a probe or an action. After a change, the config file counts as outdated until it is
- * written.
+ * Records the role from a probe or an action. After a change, the config file counts as outdated until it is written.
  */
 export function withRole({ knownRole, isRoleWritten, saved }: NodeMemory, role: string): ConfigMemory {
   return (knownRole ?? role) === role

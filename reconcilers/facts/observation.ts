@@ -1,6 +1,5 @@
 /**
- * The types of a probe's results, as decoded by the adapters. Times are ms on the controller's clock, sizes
- * are bytes.
+ * The types of a probe's results, as decoded by the adapters. Times are ms on the controller's clock, sizes are bytes.
  */
 import type { SourceStatus } from '../../crd/git-source.ts';
 import type { RestoreJob } from '../../crd/requests/restore-request.ts';
@@ -40,8 +39,7 @@ export interface Validity {
 type RoleFields = 'role' | 'link' | 'resyncFailed' | 'linkDownSeconds' | 'hasNoBacklog';
 
 /**
- * What a reachable Redis ("it" below) reports, mostly in INFO. Offsets are comparable only within one
- * replication ID.
+ * What a reachable Redis ("it" below) reports, mostly in INFO. Offsets are comparable only within one replication ID.
  */
 export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   /** The address at which the probe reached it, if the spec has a host name. */
@@ -52,15 +50,9 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   readonly isBehindProxy?: boolean;
   /** The address at which the server itself accepted the probe, if that is not the one that was dialled. */
   readonly ownAddress?: { readonly host: string; readonly port: number };
-  /**
-   * A pod that no controller has set up subscribes to `__understudy__:unlisted` here. `spec.nodes` may lack
-   * it.
-   */
+  /** A pod that no controller has set up subscribes to `__understudy__:unlisted` here. `spec.nodes` may lack it. */
   readonly hasUnlistedPod?: boolean;
-  /**
-   * Its pod's stop hook signals that it is about to stop (`StopSign`). Nodes with a host use
-   * `HostView.leaving`.
-   */
+  /** Its pod's stop hook signals that it is about to stop (`StopSign`). Nodes with a host use `HostView.leaving`. */
   readonly isStopping?: boolean;
   /** It has paused writes to wait for its replicas in a shutdown (7.0+). Only reports read this. */
   readonly isShuttingDown?: boolean;
@@ -89,9 +81,7 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   readonly oomErrors?: number;
   /** Client connections, without replicas. */
   readonly clients?: number;
-  /**
-   * How far (s) its clock is ahead of the controller's, unless that rounds to 0. Compare only two of these.
-   */
+  /** How far (s) its clock is ahead of the controller's, unless that rounds to 0. Compare only two of these. */
   readonly clockAheadSeconds?: number;
   /** The certificate in its TLS chain that needs renewal first. */
   readonly certificate?: Validity;
@@ -102,8 +92,7 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   /** A module runs a child process, so no save can begin. */
   readonly isModuleForking?: boolean;
   /**
-   * How long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before
-   * Redis 7.2.
+   * How long a child process has held the clients' sockets, so that CLIENT KILL closes nothing. Only before Redis 7.2.
    */
   readonly childHasSocketsSeconds?: number;
   /** Whether the last write to disk failed (`rdb_last_bgsave_status`, `aof_last_write_status`, MISCONF). */
@@ -124,21 +113,17 @@ export interface RedisData extends Omit<Server, RoleFields>, ClientView {
   /** Current values of the settings that the controller asked for. */
   readonly config: Readonly<Record<string, string>>;
   /**
-   * Whether `masterauth` and `masteruser` match the group's. undefined: the group has no password, or it does
-   * not say.
+   * Whether `masterauth` and `masteruser` match the group's. undefined: the group has no password, or it does not say.
    */
   readonly replicationLogin?: 'right' | 'wrong';
   readonly guard?: GuardView;
   /**
    * Its progress in a rotation of the group's password. former: it accepts only the previous password. both:
-   * it accepts the present one and a previous one that we know. accepted: it accepts the present one, and
-   * others too. only: it accepts only the present one. undefined: the group has no password, or the server
-   * does not say.
+   * it accepts the present one and a previous one that we know. accepted: it accepts the present one, and others too.
+   * only: it accepts only the present one. undefined: the group has no password, or the server does not say.
    */
   readonly password?: 'former' | 'both' | 'accepted' | 'only';
-  /**
-   * Commands that a failover needs, and that the controller's user may not run there, as ACL rules call them.
-   */
+  /** Commands that a failover needs, and that the controller's user may not run there, as ACL rules call them. */
   readonly deniedCommands?: readonly string[];
   /** Commands that its config file renames. */
   readonly renamedCommands?: readonly string[];
@@ -164,19 +149,14 @@ export interface PrimaryView extends RedisData {
   readonly backlog?: { readonly start: number; readonly bytes: number };
   /** It has had no replica yet, so its writes do not move its offset. */
   readonly hasNoBacklog?: boolean;
-  /**
-   * Why it accepts no writes, as of a few seconds ago. A CLI command's single probe finds only `failover`.
-   */
+  /** Why it accepts no writes, as of a few seconds ago. A CLI command's single probe finds only `failover`. */
   readonly writeBlock?: WriteBlock;
 }
 
 export interface ReplicaView extends RedisData {
   readonly state: 'answers';
   readonly role: 'replica';
-  /**
-   * The address of its primary. If the replica was given a node's IP address, this still has that node's host
-   * name.
-   */
+  /** The address of its primary. If the replica was given a node's IP address, this still has that node's host name. */
   readonly of: { readonly host: string; readonly port: number };
   /** Where that host name leads for this replica, if known. */
   readonly linkIp?: string;
@@ -215,10 +195,7 @@ export function isItsRole(replicaOf: string, view: ServerView): boolean {
 
 export type RedisView =
   | ServerView
-  /**
-   * The port is closed (refused, or closed and then refused). `byUnit`: it is open, but the host reports no
-   * Redis.
-   */
+  /** The port is closed (refused, or closed and then refused). `byUnit`: it is open, but the host reports no Redis. */
   | { readonly state: 'refused'; readonly byUnit?: true }
   /**
    * Unreachable: no reply in time; the port may be open. `detail`: why the connection failed, if that is
@@ -279,10 +256,7 @@ export interface UnitView {
   readonly enabledAtBoot: boolean;
   /** Its supervisor starts it again by itself (Restart= other than no). */
   readonly restartsItself: boolean;
-  /**
-   * `node install` did not name the unit on this node: the controller can see it there, but not start or stop
-   * it.
-   */
+  /** `node install` did not name the unit on this node: the controller can see it there, but not start or stop it. */
   readonly notSetUp?: boolean;
   /** Type=notify: it counts as running only once it has said that it is ready. */
   readonly notifiesReady?: boolean;
@@ -290,23 +264,17 @@ export interface UnitView {
   readonly runsOnce?: boolean;
   /** The drop-in that lets it start only with a permit was deleted or overridden. */
   readonly isUnguarded?: boolean;
-  /**
-   * Of a timer: the service that it triggers. `state` covers both, and is `stopped` only when neither runs.
-   */
+  /** Of a timer: the service that it triggers. `state` covers both, and is `stopped` only when neither runs. */
   readonly job?: {
     readonly name: string;
     readonly enabledAtBoot: boolean;
     /** systemd's Result, if its last run failed. */
     readonly failedWith?: string;
-    /**
-     * Its permit drop-in was deleted or overridden, or the timer triggered another service during
-     * `node install`.
-     */
+    /** Its permit drop-in was deleted or overridden, or the timer triggered another service during `node install`. */
     readonly isUnguarded?: boolean;
   };
   /**
-   * It has ended in this state, but is `stopping` because of leftover processes. Any start or stop kills them
-   * first.
+   * It has ended in this state, but is `stopping` because of leftover processes. Any start or stop kills them first.
    */
   readonly endedAs?: 'stopped' | 'failed';
   /** A timer that is down, while its job runs and has not been asked to stop. Its state is `stopping`. */
@@ -340,20 +308,15 @@ export interface LeaseView {
    */
   readonly refusesAll?: boolean;
   /**
-   * The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a
-   * looser bound.
+   * The watchdog kills the units so long (s) after the end of the lease. Absent: an older script, with a looser bound.
    */
   readonly killAfterSeconds?: number;
-  /**
-   * The watchdog has a connection to Redis, over which it can activate the write fence
-   * (`min-replicas-max-lag`).
-   */
+  /** The watchdog has a connection to Redis, over which it can activate the write fence (`min-replicas-max-lag`). */
   readonly wakesFence?: boolean;
   /** That connection shows a primary at maxclients that refuses writes, and has no replica. */
   readonly isStranded?: boolean;
   /**
-   * The watchdog stops a primary that it cannot make refuse writes. Absent: an older script, which leaves it
-   * writable.
+   * The watchdog stops a primary that it cannot make refuse writes. Absent: an older script, which leaves it writable.
    */
   readonly stopsRedis?: boolean;
 }
@@ -363,9 +326,7 @@ export interface HostCopy {
   readonly path: string;
   readonly bytes: number;
   readonly epoch: number;
-  /**
-   * The replication ID and offset of its data. The ID is undefined if an older script preserved the snapshot.
-   */
+  /** The replication ID and offset of its data. The ID is undefined if an older script preserved the snapshot. */
   readonly replicationId?: string;
   readonly offset: number;
   /** When it was made, by the host's clock (RFC 3339). */
@@ -386,9 +347,7 @@ export type HostView =
       readonly isDiskNearlyFull?: true;
       /** Its /run has no block or no inode left. */
       readonly isRunFull?: true;
-      /**
-       * The preserved snapshots on its disk, the newest first; undefined: it keeps no index of them (yet).
-       */
+      /** The preserved snapshots on its disk, the newest first; undefined: it keeps no index of them (yet). */
       readonly copies?: readonly HostCopy[];
       /** How many more there are: of many snapshots, `copies` has only the newest and the oldest. */
       readonly unlistedCopies?: number;
@@ -398,9 +357,7 @@ export type HostView =
       readonly lease?: LeaseView;
       /** Redis's data folder, if the host may not copy from it because `node install` named another one. */
       readonly dataNotSetUp?: string;
-      /**
-       * Redis or the whole host is shutting down. waits: the stop is delayed until another node is primary.
-       */
+      /** Redis or the whole host is shutting down. waits: the stop is delayed until another node is primary. */
       readonly leaving?: 'waits' | 'goes';
       /** The virtual IP settings that `node install` was given there. undefined: it was never given any. */
       readonly addressSetUp?: string;
@@ -415,25 +372,16 @@ export type HostView =
       readonly keepsMark?: boolean;
       /** Its node script is of another version than the controller. */
       readonly isOutdated?: true;
-      /**
-       * The role of its Redis at the next start, and since which epoch. Absent: this host cannot be given a
-       * role.
-       */
+      /** The role of its Redis at the next start, and since which epoch. Absent: this host cannot be given a role. */
       readonly assignment?: { readonly role: 'primary' | 'standby'; readonly epoch: number };
       /** The host's log of Redis's starts, stops and promotions. Absent: it keeps none. */
       readonly journal?: Journal;
       readonly uptimeSeconds?: number;
-      /**
-       * The uptime (s) at which the watchdog last made Redis refuse writes, and at which it last found it
-       * refusing.
-       */
+      /** The uptime (s) at which the watchdog last made Redis refuse writes, and at which it last found it refusing. */
       readonly refusal?: { readonly from: number; readonly until: number };
       /** How long ago (s) the watchdog last stopped running units. */
       readonly stoppedByWatchdogSeconds?: number;
-      /**
-       * The watchdog has stopped Redis because it could not make it refuse writes, and no Redis has started
-       * since.
-       */
+      /** The watchdog has stopped Redis because it could not make it refuse writes, and no Redis has started since. */
       readonly redisStoppedByWatchdog?: boolean;
     }
   | { readonly state: 'silent' }
@@ -455,10 +403,7 @@ export const redisUnitOn = (host: HostView): UnitView | undefined =>
 
 export const isUnitDown = ({ state }: UnitView): boolean => state === 'stopped' || state === 'failed';
 
-/**
- * The unit's state, ignoring leftover processes. Use it to count exits and to start the unit, never as a
- * proof.
- */
+/** The unit's state, ignoring leftover processes. Use it to count exits and to start the unit, never as a proof. */
 export const withoutLeftovers = (unit: UnitView): UnitView =>
   unit.endedAs === undefined ? unit : { ...unit, state: unit.endedAs };
 
@@ -480,19 +425,12 @@ export interface NodeObservation {
   readonly redisAt?: number;
   readonly host: HostView;
   /**
-   * The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage
-   * for them.
+   * The node's preserved snapshots that the controller has fetched and stores. undefined: it has no storage for them.
    */
   readonly pulled?: SnapshotDisk | undefined;
-  /**
-   * The last `replicaof` in its config files: '10.0.0.1 6379' or 'no one'. Present in about one probe per
-   * minute.
-   */
+  /** The last `replicaof` in its config files: '10.0.0.1 6379' or 'no one'. Present in about one probe per minute. */
   readonly startsAs?: string;
-  /**
-   * The `tcp-keepalive` of its config files, if an earlier Understudy has overridden it. `pending`: not read
-   * yet.
-   */
+  /** The `tcp-keepalive` of its config files, if an earlier Understudy has overridden it. `pending`: not read yet. */
   readonly ownKeepalive?: string;
   /** Its replication link has stalled, but its host has just opened a new TCP connection to that primary. */
   readonly reachesPrimary?: boolean;

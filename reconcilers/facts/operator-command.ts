@@ -11,20 +11,14 @@ export interface Target {
 
 const isOption = (arg = ''): boolean => /^--[a-z][a-z-]*$/.test(arg);
 
-/**
- * An `understudy` command for this group, one argument per word. A name that begins with a dash goes after
- * `--`.
- */
+/** An `understudy` command for this group, one argument per word. A name that begins with a dash goes after `--`. */
 export function understudy({ commandOptions = [] }: Target, ...args: string[]): Remedy {
   const dashed = args.filter((arg, at) => arg.startsWith('-') && !isOption(arg) && !isOption(args[at - 1]));
   const leading = [...args.filter((arg) => !dashed.includes(arg)), ...commandOptions];
   return runOn(theController, 'understudy', ...leading, ...(dashed.length === 0 ? [] : ['--', ...dashed]));
 }
 
-/**
- * Returns the command as text, for a message without remedies. End the line after it, or the rest gets pasted
- * too.
- */
+/** Returns the command as text, for a message without remedies. End the line after it, or the rest gets pasted too. */
 export const operatorCommand = (target: Target, ...args: string[]): string =>
   printed(understudy(target, ...args));
 

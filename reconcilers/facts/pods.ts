@@ -1,7 +1,4 @@
-/**
- * Tracks absent StatefulSet pods, so findings/pods.ts can report a lost one and say whether to keep its
- * volume.
- */
+/** Tracks absent StatefulSet pods, so findings/pods.ts can report a lost one and say whether to keep its volume. */
 import type { Status } from '../../crd/status.ts';
 import { hasPassed } from '../lineage/compare.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts } from './group-facts.ts';
@@ -14,10 +11,7 @@ export interface PodName {
   readonly namespace: string;
 }
 
-/**
- * Parses a host name of the form POD.SERVICE.NAMESPACE.svc. `domainIn` returns the cluster domain that may
- * follow.
- */
+/** Parses a host name of the form POD.SERVICE.NAMESPACE.svc. `domainIn` returns the cluster domain that may follow. */
 export function podNamedBy(host: string): PodName | undefined {
   const [, name, service = '', namespace = ''] = /^([^.]+)\.([^.]+)\.([^.]+)\.svc(\.|$)/.exec(host) ?? [];
   return name === undefined ? undefined : { name, service, namespace };
@@ -27,8 +21,7 @@ export const domainIn = (host: string): string | undefined =>
   /^(?:[^.]+\.){3}svc\.(.+?)\.?$/.exec(host)?.[1]?.toLowerCase();
 
 /**
- * Returns the node's pod and PersistentVolumeClaim. The claim is known only if the pod is named as in our
- * Helm chart.
+ * Returns the node's pod and PersistentVolumeClaim. The claim is known only if the pod is named as in our Helm chart.
  */
 export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly claim: string }) | undefined {
   const pod = host.state === 'none' && spec !== undefined ? podNamedBy(spec.redis.host) : undefined;
@@ -39,8 +32,7 @@ export function chartPodOf({ spec, host }: NodeFacts): (PodName & { readonly cla
 }
 
 /**
- * Tracks an absent pod. Its unreachable time restarts with a new pod or any reply: even a refusal shows a
- * live machine.
+ * Tracks an absent pod. Its unreachable time restarts with a new pod or any reply: even a refusal shows a live machine.
  */
 export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pick<NodeMemory, 'podAbsence'> {
   const { podAbsence: before, previousView: last } = node.memory;
@@ -57,8 +49,7 @@ export function podAbsenceNow({ reports, now }: GroupFacts, node: NodeFacts): Pi
 type Position = NonNullable<PodAbsence['position']>;
 
 /**
- * The position that covers a pod's data. For an old primary any offset suffices: the failover gave up its
- * last writes.
+ * The position that covers a pod's data. For an old primary any offset suffices: the failover gave up its last writes.
  */
 const requiredPosition = (role: string, { replicationId, offset }: Position): Position => ({
   replicationId,
@@ -77,10 +68,7 @@ function lastPositionOf(
   return wasCurrent && primaryLastSeen !== undefined ? requiredPosition(role, primaryLastSeen) : undefined;
 }
 
-/**
- * Saves absent pods' positions for the next controller. They change only with `reachable`, so cost no extra
- * write.
- */
+/** Saves absent pods' positions for the next controller. They change only with `reachable`, so cost no extra write. */
 export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: Status): Status {
   const absentPods = nodes.flatMap((node) => {
     const position = node.memory.podAbsence && lastPositionOf(node, before);
@@ -91,10 +79,7 @@ export function withAbsentPods({ nodes }: GroupFacts, before: Status, status: St
   return withInternal(status, { absentPods });
 }
 
-/**
- * Whether the primary provably holds an absent pod's data. A primary that restarted empty or was flushed does
- * not.
- */
+/** Whether the primary provably holds an absent pod's data. A primary that restarted empty or was flushed does not. */
 export function isDataOnPrimary(group: GroupFacts, node: NodeFacts, { primary }: NodeFacts): boolean {
   const position = lastPositionOf(node, group.status);
   if (position === undefined || primary === undefined || group.status.keyCollapse !== undefined) return false;

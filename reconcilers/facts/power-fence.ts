@@ -9,9 +9,7 @@ import type { Situation } from './situation.ts';
 
 type GroupRecords = Pick<Situation, 'spec' | 'status' | 'memory'>;
 
-/**
- * Maps each state in which a failover cannot rely on a power fence (STONITH) to the reason of its finding.
- */
+/** Maps each state in which a failover cannot rely on a power fence (STONITH) to the reason of its finding. */
 export const fenceFaults: Partial<Record<FenceState, Reason>> = {
   Failing: Reason.FenceFailing,
   Wrong: Reason.FenceWrong,
@@ -47,8 +45,7 @@ function storedFence({ name, fence }: NodeSpec, { status, memory }: GroupRecords
   const { order, failure } = recorded ?? {};
   const known: FenceMemory =
     recorded?.id === id ? recorded : { node: name, id, state: 'Unchecked', order, failure };
-  // A power-off command (`order`) that is known only from status stays in doubt: its outcome will never be
-  // reported.
+  // A power-off command (`order`) that is known only from status stays in doubt: its outcome will never be reported.
   return order === undefined ? known : { ...known, isInDoubt: true };
 }
 
@@ -78,32 +75,24 @@ export function nodesSharingFence(name: string, { nodes }: Pick<FailoverGroupSpe
 
 const dependableStates: readonly (FenceState | undefined)[] = ['Working', 'Unchecked'];
 
-/**
- * True if readiness may count on the fence. This is stricter than `isFenceInUse`, which decides whether to
- * try it.
- */
+/** True if readiness may count on the fence. This is stricter than `isFenceInUse`, which decides whether to try it. */
 export const isDependable = (fence: Pick<PowerFence, 'state'> | undefined): boolean =>
   dependableStates.includes(fence?.state);
 
 /**
- * True if the controller uses and believes the fence. That includes a failing one, which may work again when
- * needed.
+ * True if the controller uses and believes the fence. That includes a failing one, which may work again when needed.
  */
 export const isFenceInUse = ({ powerFence }: Pick<NodeFacts, 'powerFence'>): boolean =>
   isDependable(powerFence) || powerFence?.state === 'Failing';
 
 /**
- * Whether an unconfirmed power-off may still hit the node. Always false during a power-off drill, which
- * intends that.
+ * Whether an unconfirmed power-off may still hit the node. Always false during a power-off drill, which intends that.
  */
 export const awaitsPowerOff = ({ status }: Pick<Situation, 'status'>, { powerFence }: NodeFacts): boolean =>
   (powerFence?.isSending === true || powerFence?.isInDoubt === true) &&
   status.drills?.open?.kind !== 'power-off';
 
-/**
- * Whether something on the node's machine has just answered, even with an error, which shows that it is
- * powered on.
- */
+/** Whether something on the node's machine has just answered, even with an error, which shows that it is powered on. */
 export function isResponsive({ redis, host, spec }: NodeFacts): boolean {
   if (host.state === 'answers') return true;
   if (host.state === 'unusable' && (host.refusesKey ?? host.isOutdated) === true) return true;

@@ -8,15 +8,13 @@ import {
 } from './observation.ts';
 
 /**
- * The host's report on its Redis process. `stopping`: it is saving its data before it exits; if that fails,
- * it keeps running and accepts writes again. `none`: the node has no host access, or its host does not know
- * Redis's unit.
+ * The host's report on its Redis process. `stopping`: it is saving its data before it exits; if that fails, it keeps
+ * running and accepts writes again. `none`: the node has no host access, or its host does not know Redis's unit.
  */
 export type ProcessEvidence = 'crashed' | 'stoppedCleanly' | 'stopping' | 'processThere' | 'none';
 
 /**
- * Infers from systemd's unit state whether Redis runs, has crashed or was stopped. undefined: the host is
- * unreachable.
+ * Infers from systemd's unit state whether Redis runs, has crashed or was stopped. undefined: the host is unreachable.
  */
 export function processEvidence(host: HostView): ProcessEvidence | undefined {
   if (host.state === 'none') return 'none';
@@ -49,9 +47,8 @@ export function runsOutsideUnit(
 
 /**
  * systemd: Result says why the service's last run ended, and NRestarts counts the restarts by systemd itself.
- * A service that is starting again after a bad Result has crashed, whatever its state is now. One that
- * somebody started counts as running: with Type=notify its state is `starting` for as long as Redis loads its
- * data.
+ * A service that is starting again after a bad Result has crashed, whatever its state is now. One that somebody started
+ * counts as running: with Type=notify its state is `starting` for as long as Redis loads its data.
  */
 function unitEvidence(unit: UnitView): ProcessEvidence {
   if (unit.state === 'failed') return 'crashed';
@@ -63,10 +60,7 @@ function unitEvidence(unit: UnitView): ProcessEvidence {
   return unit.restarts > 0 ? 'crashed' : 'processThere';
 }
 
-/**
- * Returns Redis's unit if it is stopped or failed and the port is closed. `hasUnitEnded` relies on the host
- * alone.
- */
+/** Returns Redis's unit if it is stopped or failed and the port is closed. `hasUnitEnded` relies on the host alone. */
 export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host'>): UnitView | undefined {
   const unit = redisUnitOn(host);
   return redis.state === 'refused' && unit !== undefined && isUnitDown(unit) ? unit : undefined;
@@ -76,18 +70,12 @@ export function endedUnit({ redis, host }: Pick<NodeObservation, 'redis' | 'host
 export interface WitnessMemory {
   /** When the last probe that the host answered began (ms). */
   readonly hostHeardAt?: number | undefined;
-  /**
-   * The host's latest report, and since when (ms) it has been the same. It is kept while the host is
-   * unreachable.
-   */
+  /** The host's latest report, and since when (ms) it has been the same. It is kept while the host is unreachable. */
   readonly redisProcess?: ProcessReport | undefined;
-  /**
-   * The run ID of a Redis that answered the latest probe, although the host reported no process in its unit.
-   */
+  /** The run ID of a Redis that answered the latest probe, although the host reported no process in its unit. */
   readonly runBesideEndedUnit?: string | undefined;
   /**
-   * The latest sample of Redis's CPU time: `seconds` used by the time `at` (ms). `works`: busy since the
-   * sample before.
+   * The latest sample of Redis's CPU time: `seconds` used by the time `at` (ms). `works`: busy since the sample before.
    */
   readonly cpu?: CpuMeasure | undefined;
 }
@@ -103,24 +91,17 @@ interface CpuMeasure {
   readonly works: boolean;
   /** Redis answered that probe, so no long command had begun yet. */
   readonly answered?: boolean;
-  /**
-   * Since when (ms) an unresponsive Redis has been idle. If it was busy before, its long command has
-   * finished.
-   */
+  /** Since when (ms) an unresponsive Redis has been idle. If it was busy before, its long command has finished. */
   readonly idleSince?: number | undefined;
   /**
-   * When (ms) an unresponsive Redis became busy, if it was idle or unobserved before. Until then it was not
-   * blocked.
+   * When (ms) an unresponsive Redis became busy, if it was idle or unobserved before. Until then it was not blocked.
    */
   readonly worksSince?: number | undefined;
 }
 
 /** CPU usage cannot be measured over a shorter time, because the kernel counts in steps of 10 ms. */
 const minSampleGapMs = 300;
-/**
- * The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses
- * none.
- */
+/** The share of a core from which Redis counts as busy. A stopped process, or one that waits for a disk, uses none. */
 const minBusyShare = 0.1;
 /** A busy Redis that waits for its disk may be idle for less than this (ms) in the middle of a command. */
 const longIdleMs = 5_000;
@@ -148,8 +129,7 @@ export function cpuNow(
 ): CpuMeasure | undefined {
   const seconds = redisUnitOn(host)?.cpuSeconds;
   if (seconds === undefined) return before;
-  // While Redis answers, only the newest figure is kept: CPU time from before it became unresponsive does not
-  // matter.
+  // While Redis answers, only the newest figure is kept: CPU time from before it became unresponsive does not matter.
   if (redis.state === 'answers') return { seconds, at: now, works: false, answered: true };
   if (before === undefined || seconds < before.seconds) return { seconds, at: now, works: false };
   const elapsedMs = now - before.at;

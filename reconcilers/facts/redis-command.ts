@@ -5,17 +5,13 @@ import { runOn, say } from './advice.ts';
 import type { NodeFacts } from './group-facts.ts';
 import { commandLine } from './shell-word.ts';
 
-/**
- * Commands to run as the default user, because the group's ACL user may not be allowed to
- * (docs/redis-acl.md).
- */
+/** Commands to run as the default user, because the group's ACL user may not be allowed to (docs/redis-acl.md). */
 const adminCommands: readonly string[] = ['ACL', 'SHUTDOWN', 'SCRIPT', 'BGREWRITEAOF'];
 
 type TargetNode = Pick<NodeFacts, 'spec' | 'data'>;
 
 /**
- * Builds a redis-cli command to run on the node. It prompts for any password, and works on Redis 6.2 to 8 and
- * Valkey.
+ * Builds a redis-cli command to run on the node. It prompts for any password, and works on Redis 6.2 to 8 and Valkey.
  */
 export function redisCommand(
   { redis: { auth, tls } }: Pick<FailoverGroupSpec, 'redis'>,
@@ -39,10 +35,7 @@ export function redisCommand(
   );
 }
 
-/**
- * The settings that name the certificate which Redis presents as a replica. The first pair overrides the
- * second.
- */
+/** The settings that name the certificate which Redis presents as a replica. The first pair overrides the second. */
 export const certificateSettings = [
   'tls-client-cert-file',
   'tls-client-key-file',
@@ -50,9 +43,7 @@ export const certificateSettings = [
   'tls-key-file',
 ] as const;
 
-/**
- * The options with which redis-cli presents that certificate. The controller's own files are not on the node.
- */
+/** The options with which redis-cli presents that certificate. The controller's own files are not on the node. */
 function ownCertificate(config: Readonly<Record<string, string>>): string[] {
   const [clientCert, clientKey, cert, key] = certificateSettings.map((name) => config[name]);
   return ['--cert', clientCert || cert || 'CERT_FILE', '--key', clientKey || key || 'KEY_FILE'];

@@ -16,10 +16,7 @@ export interface Repair {
   readonly name?: string;
 }
 
-/**
- * A repair has lasted when it is not needed again for this long (ms). Until then, its attempts are one
- * episode.
- */
+/** A repair has lasted when it is not needed again for this long (ms). Until then, its attempts are one episode. */
 export const episodeMs = 600_000;
 
 type Known = Pick<GroupFacts, 'status' | 'now' | 'wall'>;
@@ -32,8 +29,7 @@ export const isRepairOn = ({ repair }: Pick<FailoverGroupSpec, 'repair'>, kind: 
   repair?.[kind] !== false;
 
 /**
- * The repairs within `episodeMs`. A record from the future counts as old, so that a clock set back delays no
- * repair.
+ * The repairs within `episodeMs`. A record from the future counts as old, so that a clock set back delays no repair.
  */
 const recentRecords = (known: Known): RepairRecord[] =>
   (known.status.repairs ?? []).filter(({ time }) => known.now - pastInstantOf(known, time) < episodeMs);
@@ -42,8 +38,7 @@ export const recentRepair = (known: Known, repair: Repair): RepairRecord | undef
   recentRecords(known).find((one) => isSameRepair(one, repair));
 
 /**
- * Counts this episode's attempts, which have failed if the repair is needed again. A later promotion resets
- * the count.
+ * Counts this episode's attempts, which have failed if the repair is needed again. A later promotion resets the count.
  */
 export function failedRepairs(known: Known, repair: Repair): number {
   const last = recentRepair(known, repair);
@@ -73,10 +68,7 @@ export function mayRepair(
   return group.now >= backoffEnd({ at: Math.max(lastHealthyAt, instantOf(group.wall, last.time)), count });
 }
 
-/**
- * Adds the planned repairs to status. Old records are dropped only then, so that an idle group writes
- * nothing.
- */
+/** Adds the planned repairs to status. Old records are dropped only then, so that an idle group writes nothing. */
 export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): Pick<Status, 'repairs'> {
   if (planned.length === 0) return {};
   const time = stamp(known.wall, known.now);
@@ -90,9 +82,6 @@ export function repairsOnRecord(known: Known, planned: readonly Repair[] = []): 
   return { repairs: [...attempted, ...others] };
 }
 
-/**
- * Returns the repairs whose episode began between the two statuses. A further attempt in an episode does not
- * count.
- */
+/** Returns the repairs whose episode began between the two statuses. A further attempt in an episode does not count. */
 export const freshRepairs = ({ repairs: known = [] }: Status, { repairs = [] }: Status): RepairRecord[] =>
   repairs.filter((one) => !known.some((old) => isSameRepair(old, one) && old.since === one.since));

@@ -36,9 +36,7 @@ export function withOutcome<K extends 'drills' | 'backups' | 'rollouts' | 'resto
 /** When a schedule was last due (`at`), and the due time before that (`before`), in ms of the wall clock. */
 export type LastDue = Pick<Due, 'at' | 'before'>;
 
-/**
- * A run that is recorded at most this far (ms) ahead of the wall clock still counts as the run that is due.
- */
+/** A run that is recorded at most this far (ms) ahead of the wall clock still counts as the run that is due. */
 const maxAheadMs = 600_000;
 
 /**
@@ -56,16 +54,12 @@ export function recordedRun(
     : Date.parse(time);
 }
 
-/**
- * The later of `recordedRun` and the time corrected for clock steps, so that a step never makes a run look
- * missed.
- */
+/** The later of `recordedRun` and the time corrected for clock steps, so that a step never makes a run look missed. */
 export const latestRun = (clocks: Clocks, time: string, due: LastDue): number =>
   Math.max(recordedRun(clocks, time, due) ?? 0, onWall(clocks.wall, instantOf(clocks.wall, time)));
 
 /**
- * Returns `from` (the last success, or the start of the schedule) if two runs have come due since. One miss
- * is allowed.
+ * Returns `from` (the last success, or the start of the schedule) if two runs have come due since. One miss is allowed.
  */
 export function overdueSince(
   clocks: Clocks,

@@ -14,8 +14,7 @@ export function shellWord(word: string): string {
 export const flagOf = (key: string): string => `--${key.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`)}`;
 
 /**
- * As arguments, `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its
- * option.
+ * As arguments, `{ port: 22, json: true, git: false }` gives `--port 22 --json --no-git`. A list repeats its option.
  */
 export const optionsOf = (values: Readonly<Record<string, unknown>>): string[] =>
   Object.entries(values).flatMap(([key, value]) => argsOf(key, value));

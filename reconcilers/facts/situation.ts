@@ -53,8 +53,7 @@ export interface Situation extends Clocks {
   /** Why the latest edit of the group was rejected, so that `spec` is an older version. */
   readonly problem?: Finding;
   /**
-   * The CLI options that select this group in suggested commands: `--file /etc/group.yaml`. Absent: none are
-   * needed.
+   * The CLI options that select this group in suggested commands: `--file /etc/group.yaml`. Absent: none are needed.
    */
   readonly commandOptions?: readonly string[];
   /** A CLI command probes while no controller is running, so messages must not promise any action. */
@@ -63,18 +62,12 @@ export interface Situation extends Clocks {
   readonly isElected?: boolean;
 }
 
-/**
- * Returns the group's epoch: a counter that rises with each change of primary, and so invalidates older
- * commands.
- */
+/** Returns the group's epoch: a counter that rises with each change of primary, and so invalidates older commands. */
 export function epochOf(status: Status): number {
   return status.epoch ?? 0;
 }
 
-/**
- * True if an override is still valid: it names the current epoch, or one since the ongoing change of primary
- * began.
- */
+/** True if an override is still valid: it names the current epoch, or one since the ongoing change of primary began. */
 export function isCurrentOverride(status: Status, epoch: number): boolean {
   const present = epochOf(status);
   return epoch <= present && epoch >= (status.transition?.fromEpoch ?? present);
@@ -99,8 +92,7 @@ export function isDataAccepted(
 ): boolean {
   if (overrides.acceptDataOf?.node !== node) return false;
   const { epoch } = overrides.acceptDataOf;
-  // A `snapshotQuestion` raises the epoch to get a new answer. That must not cancel the earlier choice of
-  // this node.
+  // A `snapshotQuestion` raises the epoch to get a new answer. That must not cancel the earlier choice of this node.
   const isBeforeQuestion = epoch >= epochBeforeQuestion(status, node) && epoch < epochOf(status);
   return isBeforeQuestion || isCurrentOverride(status, epoch);
 }

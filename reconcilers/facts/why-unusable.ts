@@ -29,10 +29,7 @@ const fixes: Readonly<Partial<Record<RedisView['state'], string>>> = {
   unauthorised: 'Fix the password in the spec or on that node.',
 };
 
-/**
- * Why a node's host gives no information. A host that refuses the login needs another fix than an unreachable
- * one.
- */
+/** Why a node's host gives no information. A host that refuses the login needs another fix than an unreachable one. */
 export function hostProblem(node: string, host: HostView): string {
   if (host.state === 'unusable')
     return `${node}'s host answers, but cannot be used (see HostUnusable in status)`;

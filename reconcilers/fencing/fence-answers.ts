@@ -63,10 +63,7 @@ function hasBooted(fence: FenceMemory, { host, data, memory }: NodeFacts, { wall
   return !hasStayedOn && data.runId !== (memory.run?.runId ?? data.runId);
 }
 
-/**
- * Drops an `order` past its deadline or after a boot. A sign of life disputes an "off"; a reply ends the
- * proof.
- */
+/** Drops an `order` past its deadline or after a boot. A sign of life disputes an "off"; a reply ends the proof. */
 const withLiveness: Step = (fence, node, group) => {
   const { order, offSince } = fence;
   const hasExpired = order?.until !== undefined && group.now >= instantOf(group.wall, order.until);
@@ -103,18 +100,14 @@ const withAnswer: Step = (fence, node, group) => {
     : noted;
 };
 
-/**
- * Tracks whether the controller powered the machine off (`offByOrder`), since only then may it power it on
- * again.
- */
+/** Tracks whether the controller powered the machine off (`offByOrder`), since only then may it power it on again. */
 const withPowerState: Step = (fence, node, { reports }) => {
   const reply = reports.fences?.[node.name];
   const { answer, order, unreachableSince, endedAt = 0 } = fence;
   if (reply === undefined || unreachableSince === undefined) return withPowerSeen(fence, node);
   const noted = { ...fence, isOnWhileUnreachable: answer === 'on' && reply.askedAt >= unreachableSince };
   if (order !== undefined) return withPowerSeen(noted, node);
-  // The machine has been powered on since our command. If it goes off again, the controller did not cause
-  // that.
+  // The machine has been powered on since our command. If it goes off again, the controller did not cause that.
   if (answer === 'on' && reply.askedAt >= endedAt) return { ...noted, offByOrder: undefined };
   const isOff = answer === 'off' && node.off !== undefined && isFenceInUse(node);
   return isOff ? { ...noted, offByOrder: fence.offByOrder ?? false } : noted;
@@ -123,8 +116,7 @@ const withPowerState: Step = (fence, node, { reports }) => {
 const asWorking = (fence: FenceMemory): FenceMemory => ({ ...fence, state: 'Working', message: undefined });
 
 /**
- * Applies an "off" reply. A machine may boot right after one, so only a node alive between two proves the
- * fence wrong.
+ * Applies an "off" reply. A machine may boot right after one, so only a node alive between two proves the fence wrong.
  */
 function withOffAnswer(
   fence: FenceMemory,
@@ -145,19 +137,13 @@ function withOffAnswer(
 /** How long (ms) a machine may take from its last answer until it is off. */
 const shutdownMs = 60_000;
 
-/**
- * When (ms) an unreachable node last answered. undefined: it is reachable, or this process has never reached
- * it.
- */
+/** When (ms) an unreachable node last answered. undefined: it is reachable, or this process has never reached it. */
 function lastReplyIfDown(node: NodeFacts): number | undefined {
   const { redisHeardAt, hostHeardAt = 0 } = node.memory;
   return isResponsive(node) || redisHeardAt === undefined ? undefined : Math.max(redisHeardAt, hostHeardAt);
 }
 
-/**
- * Marks a fence that called a running node "off" as `Wrong`, or as `Misdirected` if another node went down
- * then.
- */
+/** Marks a fence that called a running node "off" as `Wrong`, or as `Misdirected` if another node went down then. */
 function asWrong(fence: FenceMemory, node: NodeFacts, { nodes }: GroupFacts): FenceMemory {
   if (!isFenceInUse(node)) return fence;
   const since = (fence.offSince ?? 0) - shutdownMs;
@@ -184,13 +170,9 @@ function misdirected(fence: FenceMemory, { name, memory }: NodeFacts, isAfterPow
   };
 }
 
-/**
- * Detects a wrong target: another node restarted or went silent after our power-off, and this fence says
- * "off".
- */
+/** Detects a wrong target: another node restarted or went silent after our power-off, and this fence says "off". */
 const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
-  // While the command may still act (`isInDoubt`), a restart, or an "off" from the other node's fence, can
-  // suffice.
+  // While the command may still act (`isInDoubt`), a restart, or an "off" from the other node's fence, can suffice.
   const { order, claim, isInDoubt, off } = fence;
   if (order === undefined || off !== undefined) return fence;
   const timeoutMs = fenceLimitMs(node.spec?.fence ?? {});
@@ -211,10 +193,7 @@ const withWrongTarget: Step = (fence, node, { nodes, wall }) => {
   return victim === undefined ? fence : misdirected(fence, victim, true);
 };
 
-/**
- * Turns an undisputed `claim` into `off`. A distrusted fence counts only after our command: a drill retests
- * it.
- */
+/** Turns an undisputed `claim` into `off`. A distrusted fence counts only after our command: a drill retests it. */
 const withProof: Step = ({ claim, ...fence }, node, group) => {
   if (claim === undefined) return fence;
   const isBelieved = isFenceInUse({ powerFence: fence }) || fence.order !== undefined;
@@ -227,10 +206,7 @@ const withProof: Step = ({ claim, ...fence }, node, group) => {
   return { ...withoutPowerOff(proved), offByOrder: fence.offByOrder === true || hasPowerOffActed(fence) };
 };
 
-/**
- * Once the `hit` node is back, drops `byOrder`. If its Redis never restarted, it was not off, and `hit` is
- * cleared.
- */
+/** Once the `hit` node is back, drops `byOrder`. If its Redis never restarted, it was not off, and `hit` is cleared. */
 const withHitReviewed: Step = (fence, _node, { nodes }) => {
   const { hit } = fence;
   if (hit === undefined) return fence;

@@ -1,8 +1,7 @@
 /**
- * Tracks a power-off command (`order`), which is in status before it is sent. It is then in flight
- * (`isSending`), and after any outcome but a refusal it may still act (`isInDoubt`). fence-answers.ts clears
- * it when the node is proved off or has booted, when the fence proves faulty, or at the deadline (`until`)
- * that it gets once no longer planned.
+ * Tracks a power-off command (`order`), which is in status before it is sent. It is then in flight (`isSending`), and
+ * after any outcome but a refusal it may still act (`isInDoubt`). fence-answers.ts clears it when the node is proved
+ * off or has booted, when the fence proves faulty, or at the deadline (`until`) that it gets once no longer planned.
  */
 
 import { fenceLimitMs } from '../../crd/spec/fence-spec.ts';
@@ -28,15 +27,12 @@ export const isPowerOff = (action: Action): action is PowerOff =>
 export const withoutPowerOff = (fence: FenceMemory): FenceMemory =>
   withFields(fence, { order: undefined, isSending: undefined, isInDoubt: undefined });
 
-/**
- * True if our command cut the power. Only then may we restore it, since a saved VM would resume its programs.
- */
+/** True if our command cut the power. Only then may we restore it, since a saved VM would resume its programs. */
 export const hasPowerOffActed = ({ order, isSending, isInDoubt }: FenceMemory): boolean =>
   (isSending === true || isInDoubt === true) && order?.wasOn === true /* safeguard: order-found-on */;
 
 /**
- * Sets `order.wasOn` if the machine is seen to be on, for `hasPowerOffActed` in case the command never
- * reports back.
+ * Sets `order.wasOn` if the machine is seen to be on, for `hasPowerOffActed` in case the command never reports back.
  */
 export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory {
   const { order, isOnWhileUnreachable } = fence;
@@ -47,8 +43,7 @@ export function withPowerSeen(fence: FenceMemory, node: NodeFacts): FenceMemory 
 }
 
 /**
- * Records the power-offs that this plan adds or drops, and a drill that has just passed. `before` is the
- * stored status.
+ * Records the power-offs that this plan adds or drops, and a drill that has just passed. `before` is the stored status.
  */
 export function fencesAfter(group: GroupFacts, planned: readonly Effect[], before: Status): Memory {
   return group.nodes.reduce((memory, node) => {
@@ -63,8 +58,7 @@ export function fencesAfter(group: GroupFacts, planned: readonly Effect[], befor
 }
 
 /**
- * Records the command with the other nodes that are up, so that a fence that switches the wrong one can be
- * detected.
+ * Records the command with the other nodes that are up, so that a fence that switches the wrong one can be detected.
  */
 function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: GroupFacts): FenceMemory {
   const activeCommand = fence.order?.until === undefined ? fence.order : undefined;
@@ -77,10 +71,7 @@ function whenPlanned(fence: FenceMemory, node: NodeFacts, { nodes, now, wall }: 
   return withPowerSeen({ ...fence, order }, node);
 }
 
-/**
- * Forgets a command that is no longer planned. If it may still take effect, it gets a deadline (`until`)
- * instead.
- */
+/** Forgets a command that is no longer planned. If it may still take effect, it gets a deadline (`until`) instead. */
 function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: GroupFacts): FenceMemory {
   const { order, isSending, isInDoubt } = fence;
   if (order === undefined) return fence;
@@ -90,10 +81,7 @@ function whenUnplanned(fence: FenceMemory, { spec }: NodeFacts, { now, wall }: G
   return { ...fence, order: { ...order, until: stampSecond(wall, now + timeoutMs + maxLateEffectMs) } };
 }
 
-/**
- * Records a power-off drill that has just passed, which clears the suspicion that the fence switches another
- * node.
- */
+/** Records a power-off drill that has just passed, which clears the suspicion that the fence switches another node. */
 function withPassedDrill(fence: FenceMemory, { drills: before }: Status, { drills }: Status): FenceMemory {
   const last = drills?.last;
   const hasJustEnded = last !== undefined && last.startTime === before?.open?.startTime;
@@ -102,9 +90,7 @@ function withPassedDrill(fence: FenceMemory, { drills: before }: Status, { drill
     : fence;
 }
 
-/**
- * The bounds (ms) of the backoff before a power-off is repeated. It grows with the age of the first command.
- */
+/** The bounds (ms) of the backoff before a power-off is repeated. It grows with the age of the first command. */
 const [minBackoffMs, maxBackoffMs] = [2_000, 10_000];
 
 /** How long (ms) a planned action must wait because the same power-off command has just returned. */
@@ -123,19 +109,13 @@ function withFence(memory: Memory, node: string, change: Partial<FenceMemory>): 
 export const notePowerOffSent = (memory: Memory, node: string): Memory =>
   withFence(withNodeMemory(memory, node, { switchedOnAt: undefined }), node, { isSending: true });
 
-/**
- * Builds a `claim`: an "off" that no probe has verified yet. Without our command, it counts as an operator's
- * act.
- */
+/** Builds a `claim`: an "off" that no probe has verified yet. Without our command, it counts as an operator's act. */
 export const claimOf = (fence: FenceMemory | undefined, at: number): FenceMemory['claim'] => ({
   proof: fence?.order === undefined ? 'OperatorConfirmed' : 'PoweredOff',
   at,
 });
 
-/**
- * Stores the outcome of a fence command or power check in memory. The next probe verifies it
- * (fence-answers.ts).
- */
+/** Stores the outcome of a fence command or power check in memory. The next probe verifies it (fence-answers.ts). */
 export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcome, at: number): Memory {
   if (action.kind === 'switchOn')
     return withFence(memory, action.node, {
@@ -157,8 +137,7 @@ export function noteFenceOutcome(memory: Memory, action: Effect, outcome: Outcom
     return withFence(ended, node, { claim, isInDoubt: true, order: withFields(fence.order, { wasOn }) });
   }
   return withFence(ended, node, {
-    // If the node is already proved off, the failure does not count. A new claim makes fence-answers.ts clear
-    // `order`.
+    // If the node is already proved off, the failure does not count. A new claim makes fence-answers.ts clear `order`.
     ...(fence.off === undefined ? { failure: outcome.message } : { claim }),
     ...(outcome.kind === 'unknown' && { isInDoubt: true }),
   });

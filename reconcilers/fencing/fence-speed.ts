@@ -6,22 +6,16 @@ import type { FenceMemory } from '../facts/memory.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * A power-off reads the state, switches, and reads again. On a BMC, each of these takes as long as a check.
- */
+/** A power-off reads the state, switches, and reads again. On a BMC, each of these takes as long as a check. */
 const callsPerPowerOff = 3;
 /**
- * The finding clears once the timeout covers this many checks. That is more than above, so the finding does
- * not flap.
+ * The finding clears once the timeout covers this many checks. That is more than above, so the finding does not flap.
  */
 const callsToClear = 4;
 
 const timeoutMsOf = ({ spec }: NodeFacts): number => fenceLimitMs(spec?.fence ?? {});
 
-/**
- * Notes a successful power check. A slow one sets `wasSlow`; a second in a row sets `slowSeconds`, for the
- * finding.
- */
+/** Notes a successful power check. A slow one sets `wasSlow`; a second in a row sets `slowSeconds`, for the finding. */
 export function withCheckDuration(fence: FenceMemory, node: NodeFacts, group: GroupFacts): FenceMemory {
   const check = group.reports.fences?.[node.name];
   if (check === undefined || fence.answer === 'none') return fence;

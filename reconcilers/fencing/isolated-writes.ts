@@ -1,7 +1,4 @@
-/**
- * Decides when a primary has its write fence: `min-replicas-to-write`, which makes it refuse writes in
- * isolation.
- */
+/** Decides when a primary has its write fence: `min-replicas-to-write`, which makes it refuse writes in isolation. */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import type { Status } from '../../crd/status.ts';
@@ -24,19 +21,16 @@ export function isWriteFenceUseful(node: NodeFacts, spec: FailoverGroupSpec): bo
 }
 
 /**
- * True if a useful write fence should be on now. If the standby stalls, this turns false before Redis refuses
- * writes.
+ * True if a useful write fence should be on now. If the standby stalls, this turns false before Redis refuses writes.
  */
 export function shouldRefuseAlone(node: NodeFacts, view: PrimaryView): boolean {
   if (!hasAckingReplica(view)) return false;
-  // After a stall, the fence returns only once the standby has been steady for a while, which clears
-  // `quietAt`.
+  // After a stall, the fence returns only once the standby has been steady for a while, which clears `quietAt`.
   return hasWriteFence(view) || node.memory.quietAt === undefined;
 }
 
 /**
- * True if the primary has a write fence and no standby in sync. Its clients then wait for its removal, or
- * soon will.
+ * True if the primary has a write fence and no standby in sync. Its clients then wait for its removal, or soon will.
  */
 export const awaitsLift = ({ primaryLastSeen, currentPrimary, nodes = [] }: Status): boolean =>
   primaryLastSeen?.refusesAlone === true &&
@@ -49,10 +43,7 @@ function hasAckingReplica(view: PrimaryView): boolean {
   );
 }
 
-/**
- * Returns `memory.quietAt`: when (ms) a write-fenced primary last had no acknowledgement. Cleared after
- * `steadyMs`.
- */
+/** Returns `memory.quietAt`: when (ms) a write-fenced primary last had no acknowledgement. Cleared after `steadyMs`. */
 export function lastUnackedAt({ data, primary, memory }: NodeFacts, now: number): number | undefined {
   const { quietAt } = memory;
   if (data === undefined) return quietAt;

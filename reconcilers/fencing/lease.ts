@@ -38,15 +38,11 @@ import {
 /** The options of a node's lease: how long it may accept writes and run programs without the controller. */
 export interface LeaseOptions {
   /**
-   * The length, from when the renewal was sent, even if it arrives late. 0: no lease; the host removes its
-   * watchdog.
+   * The length, from when the renewal was sent, even if it arrives late. 0: no lease; the host removes its watchdog.
    */
   readonly seconds: number;
   readonly epoch: number;
-  /**
-   * Tells the watchdog not to turn on a dormant write fence for `leaseTimes.fenceHoldMs`, even without a
-   * replica.
-   */
+  /** Tells the watchdog not to turn on a dormant write fence for `leaseTimes.fenceHoldMs`, even without a replica. */
   readonly holdsFence?: true;
 }
 
@@ -66,15 +62,13 @@ export function renewals(
     const isArmed = recordedLease !== undefined && recordedLease.state !== 'absent';
     const needsRenewal = isArmed || (isWanted && canArm);
     const remembered = nodeMemory(memory, name);
-    // A replaced primary's lease must run out, so that its watchdog closes that Redis even if the controller
-    // cannot.
+    // A replaced primary's lease must run out, so that its watchdog closes that Redis even if the controller cannot.
     if (isWanted && mayBeReplacedPrimary({ spec, status }, name, remembered)) continue;
     // Renewals stop after the first probe that finds the host unreachable, so the expiry can be counted from
     // that probe.
     if (!needsRenewal || remembered.hostAnswers !== true) continue;
-    // Keep the write fence dormant while Redis answers the probes, so that losing the standby does not stop
-    // writes. Do so too if Redis rejects connections: no promotion relies on its fence then, and nobody could
-    // lift it.
+    // Keep the write fence dormant while Redis answers the probes, so that losing the standby does not stop writes. Do
+    // so too if Redis rejects connections: no promotion relies on its fence then, and nobody could lift it.
     const holdsFence = remembered.previousView !== undefined || remembered.turnsAway === true;
     optionsByNode.set(name, {
       seconds: isWanted ? leaseSeconds : 0,
@@ -85,19 +79,14 @@ export function renewals(
   return optionsByNode;
 }
 
-/**
- * Whether a watchdog may be started: not in a paused group, nor beside Sentinel. A running one is still
- * renewed.
- */
+/** Whether a watchdog may be started: not in a paused group, nor beside Sentinel. A running one is still renewed. */
 const mayArmWatchdog = ({ paused }: FailoverGroupSpec, { nodes }: Memory): boolean =>
   !paused && !Object.values(nodes).some(({ previousView }) => previousView?.otherAgent === true);
 
 const isOrBecomesPrimary = ({ currentPrimary, transition }: Status, name: string): boolean =>
   (currentPrimary ?? name) === name || transition?.to === name;
 
-/**
- * Returns the lease to record in status: the host's report, except for an idle standby that is shutting down.
- */
+/** Returns the lease to record in status: the host's report, except for an idle standby that is shutting down. */
 export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeFacts): LeaseView | undefined {
   const { name, host } = node;
   if (host.state !== 'answers') return undefined;
@@ -114,17 +103,11 @@ export function effectiveLease({ spec, status, memory }: GroupFacts, node: NodeF
   return { state: 'expired', killAfterSeconds: killAfterSecondsOf(spec.failover) };
 }
 
-/**
- * Whether a previous primary was since seen as a replica. If we know no role yet, any `inSync` in status
- * shows it.
- */
+/** Whether a previous primary was since seen as a replica. If we know no role yet, any `inSync` in status shows it. */
 export const hasRejoined = ({ knownRole }: NodeMemory, recorded: NodeStatus | undefined): boolean =>
   knownRole === undefined ? recorded?.inSync !== undefined : knownRole !== roleName();
 
-/**
- * True for a previous primary that has not been seen as a replica since. False while paused: roles are manual
- * then.
- */
+/** True for a previous primary that has not been seen as a replica since. False while paused: roles are manual then. */
 function mayBeReplacedPrimary(
   { spec, status }: Pick<GroupFacts, 'spec' | 'status'>,
   name: string,
@@ -140,8 +123,7 @@ function mayBeReplacedPrimary(
 }
 
 /**
- * The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe
- * renewed none.
+ * The length (s) of the lease that runs from the last probe that the host answered. undefined: that probe renewed none.
  */
 export function leaseSentNow(group: GroupFacts, { name, host, memory }: NodeFacts): number | undefined {
   if (memory.hostAnswers !== true || host.state !== 'answers') return memory.leaseSent;
@@ -153,16 +135,12 @@ export function hasWatchdog({ recorded }: NodeFacts): boolean {
   return recorded?.lease !== undefined && recorded.lease.state !== 'absent';
 }
 
-/**
- * True if Redis has restarted while its host was unreachable. A host that answers reports its watchdog
- * itself.
- */
+/** True if Redis has restarted while its host was unreachable. A host that answers reports its watchdog itself. */
 export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts): boolean | undefined {
   if (host.state === 'answers' || host.state === 'none') return undefined;
   // `lease.runId` is the `run_id` that Redis had when the watchdog was last seen.
   const hasRestarted = data !== undefined && data.runId !== recorded?.lease?.runId;
-  // The machine may have rebooted. That kills the watchdog and the units, and only a renewal starts the
-  // watchdog again.
+  // The machine may have rebooted. That kills the watchdog and the units, and only a renewal starts the watchdog again.
   return hasRestarted || memory.mayLackWatchdog;
 }
 
@@ -170,8 +148,7 @@ export function mayLackWatchdogNow({ host, data, recorded, memory }: NodeFacts):
 export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: NodeFacts): LastRenewal {
   return (
     memory.lastRenewal ?? {
-      // If the host has not answered this process, another controller may have renewed up to the end of that
-      // probe.
+      // If the host has not answered this process, another controller may have renewed up to the end of that probe.
       at: memory.hostUnreachableSince ?? (memory.hostAnswers === true ? askedAt : now),
       seconds: spec.failover.leaseSeconds,
       killAfterSeconds: killAfterSecondsOf(spec.failover),
@@ -179,10 +156,7 @@ export function lastRenewalNow({ spec, askedAt, now }: GroupFacts, { memory }: N
   );
 }
 
-/**
- * The options to assume for an unreachable watchdog: those in status or of the last renewal, whichever are
- * longer.
- */
+/** The options to assume for an unreachable watchdog: those in status or of the last renewal, whichever are longer. */
 function watchdogOf(node: NodeFacts): Watchdog {
   const { recorded } = node;
   const { lastRenewal } = node.memory;
@@ -198,23 +172,18 @@ function watchdogOf(node: NodeFacts): Watchdog {
 function extendedUntil(node: NodeFacts, heardAt: number): number {
   const watchdog = watchdogOf(node);
   const { hostHeardAt, leaseSent } = node.memory;
-  // Extensions may be longer after the renewal has run out, so assume its earliest end: 0 if we know of no
-  // renewal.
+  // Extensions may be longer after the renewal has run out, so assume its earliest end: 0 if we know of no renewal.
   const endsAt = hostHeardAt === undefined || leaseSent === undefined ? 0 : hostHeardAt + leaseSent * 1000;
   const slackMs = watchdog.killAfterSeconds === undefined ? 0 : leaseTimes.slackMs;
   return heardAt + leaseExtensionMs({ ...watchdog, endsAt }, heardAt) + slackMs;
 }
 
-/**
- * The last time (ms) that a replica may have heard the node: it acknowledged writes, or its own offset
- * advanced.
- */
+/** The last time (ms) that a replica may have heard the node: it acknowledged writes, or its own offset advanced. */
 const lastHeard = (node: NodeFacts, now: number): number =>
   Math.max(lastReplicaContact(node, now), lastReception(node, now));
 
 /**
- * When (ms) the last renewal has certainly expired. undefined: no watchdog ran, or the host reports its lease
- * itself.
+ * When (ms) the last renewal has certainly expired. undefined: no watchdog ran, or the host reports its lease itself.
  */
 function renewalExpiresAt(node: NodeFacts): number | undefined {
   const { hostUnreachableSince, lastRenewal } = node.memory;
@@ -223,17 +192,14 @@ function renewalExpiresAt(node: NodeFacts): number | undefined {
   return (lastRenewal?.at ?? hostUnreachableSince) + watchdogOf(node).seconds * 1000 + leaseTimes.slackMs;
 }
 
-/**
- * True if a replica outside the group may keep an isolated node accepting writes after its lease has expired.
- */
+/** True if a replica outside the group may keep an isolated node accepting writes after its lease has expired. */
 export function mayWriteAfterExpiry({ hasOutsideReplica, recorded }: NodeFacts): boolean {
   // The watchdog of an older node script, without `refusesAll`, closes Redis by requiring just one replica.
   return hasOutsideReplica && recorded?.lease?.refusesAll !== true;
 }
 
 /**
- * True if the watchdog may fail to connect to Redis, and cannot stop it. The lease then proves nothing about
- * writes.
+ * True if the watchdog may fail to connect to Redis, and cannot stop it. The lease then proves nothing about writes.
  */
 export function cannotBeClosed(node: NodeFacts): boolean {
   // safeguard: closable
@@ -245,8 +211,7 @@ export const isFencedInIsolation = (node: NodeFacts): boolean =>
   renewalExpiresAt(node) !== undefined && !mayWriteAfterExpiry(node) && node.memory.mayLackWatchdog !== true;
 
 /**
- * When (ms) the watchdog has certainly closed Redis, after any extension by replicas. undefined: waiting does
- * not help.
+ * When (ms) the watchdog has certainly closed Redis, after any extension by replicas. undefined: waiting does not help.
  */
 export function refusesWritesAt(node: NodeFacts, now: number): number | undefined {
   const at = renewalExpiresAt(node);
@@ -263,14 +228,10 @@ export function refusesWritesInMs(node: NodeFacts, now: number): number | undefi
   return at === undefined ? undefined : Math.max(0, at - now);
 }
 
-/**
- * Time (ms) until the lease has expired and the watchdog has stopped the units. undefined: waiting does not
- * help.
- */
+/** Time (ms) until the lease has expired and the watchdog has stopped the units. undefined: waiting does not help. */
 export function unitsEndedInMs(node: NodeFacts, now: number): number | undefined {
   const at = renewalExpiresAt(node);
-  // `aloneSince` is unset while any node may still be its replica, which could reconnect and extend the
-  // lease.
+  // `aloneSince` is unset while any node may still be its replica, which could reconnect and extend the lease.
   const { aloneSince } = node.memory;
   // safeguard: alone-first
   if (at === undefined || aloneSince === undefined) return undefined;

@@ -1,6 +1,5 @@
 /**
- * Proves that the group's programs (units) have stopped on a node, which must be known before they start on
- * another.
+ * Proves that the group's programs (units) have stopped on a node, which must be known before they start on another.
  */
 import type { Fence, FencingProof } from '../../crd/status.ts';
 import type { ProvedStopped } from '../action.ts';
@@ -10,9 +9,7 @@ import { observedMs } from '../facts/time/observed-time.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
 import { unitsEndedInMs } from './lease.ts';
 
-/**
- * The proof that no unit runs on an unreachable node. With `LeaseExpired`, its Redis may still accept writes.
- */
+/** The proof that no unit runs on an unreachable node. With `LeaseExpired`, its Redis may still accept writes. */
 export function proofOfFence(node: NodeFacts, now: number): FencingProof | undefined {
   return node.off ?? (unitsEndedInMs(node, now) === 0 ? 'LeaseExpired' : undefined);
 }
@@ -29,8 +26,7 @@ export function proofOfStop(node: NodeFacts, { spec, now }: GroupFacts): Fencing
 export function proofsElsewhere(
   group: GroupFacts,
   node: NodeFacts,
-  // The nodes whose units an earlier action of the same plan stops. The success of that action is their
-  // proof.
+  // The nodes whose units an earlier action of the same plan stops. The success of that action is their proof.
   stopping: readonly string[],
 ): { proofs: ProvedStopped[]; unproved: NodeFacts[] } {
   const proofs: ProvedStopped[] = [];
@@ -45,8 +41,7 @@ export function proofsElsewhere(
 }
 
 /**
- * True after a long timeout with `fencing: BestEffort`. The operator has accepted that a program may then run
- * twice.
+ * True after a long timeout with `fencing: BestEffort`. The operator has accepted that a program may then run twice.
  */
 function mayBeAssumedStopped({ memory }: NodeFacts, group: GroupFacts): boolean {
   const { fencing, unreachableAfterSeconds, leaseSeconds } = group.spec.failover;
@@ -56,8 +51,7 @@ function mayBeAssumedStopped({ memory }: NodeFacts, group: GroupFacts): boolean 
 }
 
 /**
- * Returns the fencing proofs for status: earlier ones of nodes that have not answered since, and those of
- * this pass.
+ * Returns the fencing proofs for status: earlier ones of nodes that have not answered since, and those of this pass.
  */
 export function currentFences({ nodes, status, now, wall }: GroupFacts): Fence[] {
   return nodes.flatMap((node) => {

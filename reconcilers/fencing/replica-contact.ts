@@ -1,13 +1,10 @@
 /**
- * Tracks until when an unreachable primary may have had a replica, which satisfies its
- * `min-replicas-to-write` and extends its lease. There are two measures, each kept per peer and updated at
- * every probe (`…Now`):
- * - Contact is the replica's own report, `master_last_io_seconds_ago`. It depends on that node's wall clock,
- *   and ends with the link. It times the write fence (plan/fence-old-primary.ts) and lost writes
- *   (unreplicated-writes.ts).
- * - Reception is the last probe at which the replica's offset may have moved. It needs no clock on the node,
- *   and the watchdog extends the lease on the same event. So lease expiry must count from the later of the
- *   two (lease.ts).
+ * Tracks until when an unreachable primary may have had a replica, which satisfies its `min-replicas-to-write` and
+ * extends its lease. There are two measures, each kept per peer and updated at every probe (`…Now`):
+ * - Contact is the replica's own report, `master_last_io_seconds_ago`. It depends on that node's wall clock, and ends
+ *   with the link. It times the write fence (plan/fence-old-primary.ts) and lost writes (unreplicated-writes.ts).
+ * - Reception is the last probe at which the replica's offset may have moved. It needs no clock on the node, and the
+ *   watchdog extends the lease on the same event. So lease expiry must count from the later of the two (lease.ts).
  */
 import type { NodeFacts } from '../facts/group-facts.ts';
 import type { Reception, ReplicaContact } from '../facts/memory.ts';
@@ -41,20 +38,14 @@ function contactWith(
   return { until: known?.isOver === true ? known.until : now, isOver: true };
 }
 
-/**
- * Contact: the last time (ms) that any replica may have acknowledged the node's writes. `now` if nothing is
- * known.
- */
+/** Contact: the last time (ms) that any replica may have acknowledged the node's writes. `now` if nothing is known. */
 export const lastReplicaContact = ({ memory }: NodeFacts, now: number): number =>
   latestOf(memory.replicaContact, now);
 
 const latestOf = (byNode: ReplicaContact | Reception | undefined, now: number): number =>
   byNode === undefined ? now : Math.max(...Object.values(byNode).map(({ until }) => until));
 
-/**
- * The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica
- * now.
- */
+/** The last time (ms) that `other` may have heard the node; undefined when it is certainly not its replica now. */
 function mayHearUntil(other: NodeFacts, { name }: NodeFacts, now: number): number | undefined {
   // An unreachable node may still be its replica: the same network failure may have cut off both.
   // safeguard: missing-replica
@@ -69,16 +60,14 @@ function mayRunUnseen(node: NodeFacts): boolean {
 }
 
 /**
- * Names an unreachable node that may still be a replica. Safe for proofs: only its host or a power-off rules
- * it out.
+ * Names an unreachable node that may still be a replica. Safe for proofs: only its host or a power-off rules it out.
  */
 export function missingNode(others: readonly NodeFacts[]): string | undefined {
   return others.find(mayRunUnseen)?.name;
 }
 
 /**
- * A weaker `missingNode`, only for `fencing: BestEffort`: it also takes a refused connection to mean that
- * Redis exited.
+ * A weaker `missingNode`, only for `fencing: BestEffort`: it also takes a refused connection to mean that Redis exited.
  */
 export const bestEffortMissingNode = (others: readonly NodeFacts[]): string | undefined =>
   missingNode(others.filter(({ redis }) => redis.state !== 'refused'));
@@ -92,10 +81,7 @@ export function receptionNow(node: NodeFacts, others: readonly NodeFacts[], now:
   return reception;
 }
 
-/**
- * Until when `other` may have received the stream of `source`, with its position if it is a replica of
- * `source`.
- */
+/** Until when `other` may have received the stream of `source`, with its position if it is a replica of `source`. */
 function receptionBy(other: NodeFacts, source: string, known: Known | undefined, now: number): Known {
   if (mayRunUnseen(other)) return { until: now, position: 'unknown' };
   const { data, redisAt = now } = other;
@@ -108,8 +94,7 @@ function receptionBy(other: NodeFacts, source: string, known: Known | undefined,
 }
 
 /**
- * True if the peer has received nothing from the source between two probes. No position: it was not its
- * replica then.
+ * True if the peer has received nothing from the source between two probes. No position: it was not its replica then.
  */
 function isUnmoved(last: Known['position'], data: History | undefined, next: History | undefined): boolean {
   if (last === undefined) return next === undefined;
@@ -121,8 +106,5 @@ function isUnmoved(last: Known['position'], data: History | undefined, next: His
   return next === undefined && branchedThere;
 }
 
-/**
- * Reception: the last time (ms) that any other node's offset may have advanced in this node's replication
- * stream.
- */
+/** Reception: the last time (ms) that any other node's offset may have advanced in this node's replication stream. */
 export const lastReception = ({ memory }: NodeFacts, now: number): number => latestOf(memory.reception, now);

@@ -1,6 +1,5 @@
 /**
- * Finds units that `understudy node install` has not set up on a node. The controller cannot start or stop
- * them there.
+ * Finds units that `understudy node install` has not set up on a node. The controller cannot start or stop them there.
  */
 
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
@@ -18,15 +17,11 @@ interface UnmanagedUnit {
   readonly mayRun: boolean;
 }
 
-/**
- * The status of an unmanaged unit that may run. Lease expiry does not stop it, so an unreachable node may run
- * it.
- */
+/** The status of an unmanaged unit that may run. Lease expiry does not stop it, so an unreachable node may run it. */
 const unmanagedState = 'unmanaged';
 
 /**
- * Returns the state that status shows for a unit. A warm program that is not released yet is `loading` or
- * `waiting`.
+ * Returns the state that status shows for a unit. A warm program that is not released yet is `loading` or `waiting`.
  */
 export function recordedState(unit: UnitView): string {
   if (isBehindGate(unit)) return unit.gate === 'waiting' ? 'waiting' : 'loading';
@@ -54,8 +49,7 @@ function unmanagedOn(
 }
 
 /**
- * Units that must not start on a node: they are not set up there, or they run on another node that cannot
- * stop them.
+ * Units that must not start on a node: they are not set up there, or they run on another node that cannot stop them.
  */
 export function unitsOutOfReach({ spec, nodes }: GroupFacts, node: NodeFacts): readonly string[] {
   const running = othersThan(nodes, node).flatMap((other) =>

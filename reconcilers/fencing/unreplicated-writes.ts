@@ -1,6 +1,4 @@
-/**
- * Estimates for how long the old primary (`from`) accepted writes that a standby (`node`) did not receive.
- */
+/** Estimates for how long the old primary (`from`) accepted writes that a standby (`node`) did not receive. */
 import { fenceDelayMs } from '../facts/closed-to-writes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { lastSeenAheadOf, lastSeenOnRecord } from '../facts/last-seen.ts';
@@ -14,9 +12,7 @@ import { leaseTimes } from './watchdog-times.ts';
 
 /** redis.conf, repl-timeout: a replication link without traffic is closed after this long (s). */
 const replTimeoutSeconds = 60;
-/**
- * Tolerance (ms): INFO shows whole seconds, and systemd and Redis do not start counting at the same moment.
- */
+/** Tolerance (ms): INFO shows whole seconds, and systemd and Redis do not start counting at the same moment. */
 const roundingMs = 2_000;
 /** The time (ms) between two probes of an idle loop, plus the rounding in INFO. */
 const probeGapMs = 4_000;
@@ -26,8 +22,7 @@ const pingMs = 1_000;
 type Group = Pick<GroupFacts, 'now' | 'wall' | 'spec' | 'status'>;
 
 /**
- * How long (ms) `from` may have accepted writes that neither `node` nor a probe saw. Infinity: the start is
- * unknown.
+ * How long (ms) `from` may have accepted writes that neither `node` nor a probe saw. Infinity: the start is unknown.
  */
 export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, end = Infinity): number {
   if (node.data === undefined) return Number.POSITIVE_INFINITY;
@@ -42,8 +37,7 @@ export function unreplicatedMs(node: NodeFacts, from: NodeFacts, group: Group, e
 }
 
 /**
- * Like `wroteUntil`, but also trusts when replicas say they lost the link. Fit to qualify a candidate, not
- * for fencing.
+ * Like `wroteUntil`, but also trusts when replicas say they lost the link. Fit to qualify a candidate, not for fencing.
  */
 export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   const { now } = group;
@@ -51,8 +45,7 @@ export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   if (replicaContact === undefined) return now;
   const contacts = Object.entries(replicaContact).map(([name, { until }]) => {
     const { follows, replica } = group.nodes.find((node) => node.name === name) ?? {};
-    // `master_link_down_since_seconds` is right however late the replica is probed, but depends on its wall
-    // clock.
+    // `master_link_down_since_seconds` is right however late the replica is probed, but depends on its wall clock.
     const downSeconds = follows === from.name && replica?.link === 'down' ? replica.linkDownSeconds : 0;
     return Math.min(until, now - (downSeconds ?? 0) * 1000 + roundingMs);
   });
@@ -62,19 +55,13 @@ export function writesEndByLinks(group: GroupFacts, from: NodeFacts): number {
   return Math.min(refusedSince(from, group, aloneSince) ?? now, Math.max(exitedAt, aloneSince));
 }
 
-/**
- * True if `node` was linked until `from` stopped accepting writes. After a clean stop, it then has every
- * write.
- */
+/** True if `node` was linked until `from` stopped accepting writes. After a clean stop, it then has every write. */
 export function heardToTheEnd(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   if (node.data === undefined) return false;
   return receivedUntil(node, node.data, from, group) >= wroteUntil(from, group) - roundingMs;
 }
 
-/**
- * Like `heardToTheEnd`, but only up to when `from` was last known to run, since its final save may have taken
- * long.
- */
+/** Like `heardToTheEnd`, but only up to when `from` was last known to run, since its final save may have taken long. */
 export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Group): boolean {
   const { replica } = node;
   const inMemory = from.memory.lastSeen;
@@ -88,10 +75,7 @@ export function heardSinceLastProbe(node: NodeFacts, from: NodeFacts, group: Gro
   return receivedUntil(node, replica, from, group) >= ranAt - pingMs - roundingMs;
 }
 
-/**
- * Until when (ms) `node` has certainly received everything that `from` wrote. -Infinity: no such time is
- * known.
- */
+/** Until when (ms) `node` has certainly received everything that `from` wrote. -Infinity: no such time is known. */
 function receivedUntil(
   node: NodeFacts,
   view: ServerView,
@@ -119,8 +103,7 @@ function receivedUntil(
   // A replica that hung notices a lost link only when it resumes, so `lostAt` may be far too late.
   const mayHaveHung = redisUnreachableAt !== undefined && lostAt >= redisUnreachableAt - roundingMs;
   if (mayHaveHung) return heardAt ?? Number.NEGATIVE_INFINITY;
-  // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole
-  // timeout.
+  // Nothing else shows whether the link broke or timed out, so assume that it had stalled for the whole timeout.
   const timeoutMs = Number(view.config['repl-timeout'] ?? replTimeoutSeconds) * 1000;
   return Math.max(heardAt ?? Number.NEGATIVE_INFINITY, lostAt - timeoutMs);
 }
@@ -136,19 +119,13 @@ function wasLostByExit(from: NodeFacts, lostAt: number, now: number): boolean {
   return hasExited(from);
 }
 
-/**
- * True if Redis refuses connections and its host does not report it running. This does not show when it
- * exited.
- */
+/** True if Redis refuses connections and its host does not report it running. This does not show when it exited. */
 export function hasExited({ redis, host }: NodeFacts): boolean {
   const isRunning = redisUnitOn(host)?.state === 'running';
   return redis.state === 'refused' && !isRunning;
 }
 
-/**
- * Whether the node was last seen far behind. It may never have caught up, so what it received last may be
- * old.
- */
+/** Whether the node was last seen far behind. It may never have caught up, so what it received last may be old. */
 function wasFarBehind({ recorded }: NodeFacts, maxLagBytes: number): boolean {
   return recorded?.inSync === false && (recorded.lagBytes ?? 0) > maxLagBytes;
 }
@@ -158,8 +135,7 @@ function lastSeenAt({ lastSeen }: NodeFacts, clocks: Clocks): number {
 }
 
 /**
- * Until when (ms) `from` may have accepted writes: its exit, power-off, fencing or reload, whichever is
- * first, or now.
+ * Until when (ms) `from` may have accepted writes: its exit, power-off, fencing or reload, whichever is first, or now.
  */
 export function wroteUntil(from: NodeFacts, clocks: Clocks): number {
   const { now, wall } = clocks;
@@ -189,15 +165,12 @@ function offSince({ off, fence }: NodeFacts, wall: Wall): number | undefined {
   return off === undefined || fence === undefined ? undefined : instantOf(wall, fence.time);
 }
 
-/**
- * When (ms) `from` has certainly begun to refuse writes, because of `min-replicas-to-write` or its watchdog.
- */
+/** When (ms) `from` has certainly begun to refuse writes, because of `min-replicas-to-write` or its watchdog. */
 function refusedSince(from: NodeFacts, clocks: Clocks, lastContact: number): number | undefined {
   if (from.lastSeen?.refusesAlone !== true) return refusesWritesAt(from, clocks.now);
   const aloneAt = lastContact + fenceDelayMs;
   if (!hasWatchdog(from)) return aloneAt;
-  // The write fence may be dormant. The watchdog turns it on `fenceHoldMs` after the last renewal that found
-  // Redis up.
+  // The write fence may be dormant. The watchdog turns it on `fenceHoldMs` after the last renewal that found Redis up.
   return Math.max(
     aloneAt,
     (from.memory.redisDownSince ?? instantOf(clocks.wall, from.lastSeen.time)) +

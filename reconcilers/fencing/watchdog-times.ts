@@ -1,25 +1,20 @@
 /**
- * Bounds how long an isolated primary may still accept writes and run programs. The controller renews its
- * lease, and the watchdog extends it while a replica is heard. It expires when both run out
- * (docs/design/fencing.md#timeline).
+ * Bounds how long an isolated primary may still accept writes and run programs. The controller renews its lease, and
+ * the watchdog extends it while a replica is heard. It expires when both run out (docs/design/fencing.md#timeline).
  */
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
 import type { LeaseClosing, Status } from '../../crd/status.ts';
 import { maxProbeGapMs } from '../facts/memory.ts';
 import { isDependable } from '../facts/power-fence.ts';
 
-/**
- * Upper bounds (ms) for a node's watchdog (deploy/node/watchdog). The proofs in lease.ts wait at least this
- * long.
- */
+/** Upper bounds (ms) for a node's watchdog (deploy/node/watchdog). The proofs in lease.ts wait at least this long. */
 export const leaseTimes = {
   /** The node's clock may be slower by this much during a lease. */
   slackMs: 1_000,
   /** How far a replica extends a short lease, one of at most `heardMs`. No lease is shorter than this. */
   shortExtensionMs: 5_000,
   /**
-   * How far a replica extends a long lease. Also how long Redis may be left open after the controller last
-   * reached it.
+   * How far a replica extends a long lease. Also how long Redis may be left open after the controller last reached it.
    */
   heardMs: 7_000,
   /** An older node script checks the lease only this often, so it may notice the expiry this late. */
@@ -28,14 +23,12 @@ export const leaseTimes = {
   stopDeadlineMs: 3_000,
   killMs: 1_000,
   /**
-   * From expiry to the SIGTERM of a Redis that cannot be closed, if every call times out. About 1 s if it
-   * rejects them.
+   * From expiry to the SIGTERM of a Redis that cannot be closed, if every call times out. About 1 s if it rejects them.
    */
   redisStopMs: 10_000,
   /**
-   * A renewal keeps the watchdog from activating a dormant write fence for this long. The last one is sent at
-   * most `maxProbeGapMs` after Redis counts as down. A failover waits 5 s for the fence: this time, that gap
-   * and `slackMs`.
+   * A renewal keeps the watchdog from activating a dormant write fence for this long. The last one is sent at most
+   * `maxProbeGapMs` after Redis counts as down. A failover waits 5 s for the fence: this time, that gap and `slackMs`.
    */
   fenceHoldMs: 2_500,
 } as const;
@@ -46,33 +39,24 @@ export const killAfterSecondsOf = ({ killAfterSeconds }: FailoverGroupSpec['fail
 export interface Watchdog {
   readonly seconds: number;
   /**
-   * The time from expiry until the programs are killed. An older node script reports none, and is recognised
-   * by that.
+   * The time from expiry until the programs are killed. An older node script reports none, and is recognised by that.
    */
   readonly killAfterSeconds?: number | undefined;
-  /**
-   * Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop Redis
-   * instead.
-   */
+  /** Set if Redis may reject the watchdog, as at `maxclients`. Says whether the watchdog can stop Redis instead. */
   readonly closing?: LeaseClosing | undefined;
 }
 
-/**
- * A replica that acknowledged at most this long (ms) before the renewal expired may count as attached at
- * expiry.
- */
+/** A replica that acknowledged at most this long (ms) before the renewal expired may count as attached at expiry. */
 const attachedMs = 3_000;
 
 /**
- * How far (ms) past `heardAt` a replica that was heard then may extend the lease. `endsAt`: when the renewal
- * expires.
+ * How far (ms) past `heardAt` a replica that was heard then may extend the lease. `endsAt`: when the renewal expires.
  */
 export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, heardAt: number): number {
   // This bounds `end_of_extension` in deploy/node/watchdog/extension.sh
   // (docs/design/fencing.md#length-of-an-extension).
   const isShort = lease.seconds * 1000 <= leaseTimes.heardMs;
-  // The usual extension could outlast a short lease, and so delay a failover. An older script has no shorter
-  // one.
+  // The usual extension could outlast a short lease, and so delay a failover. An older script has no shorter one.
   if (isShort && lease.killAfterSeconds !== undefined) return leaseTimes.shortExtensionMs;
   // Once the renewal has expired, only the replica keeps the primary running. It gets a whole lease, enough
   // for a restart.
@@ -81,9 +65,7 @@ export function leaseExtensionMs(lease: Watchdog & { readonly endsAt: number }, 
   return outlivedLease ? Math.max(leaseTimes.heardMs, lease.seconds * 1000) : leaseTimes.heardMs;
 }
 
-/**
- * How long (ms) after the lease expires a program may still run, until the watchdog has stopped or killed it.
- */
+/** How long (ms) after the lease expires a program may still run, until the watchdog has stopped or killed it. */
 export function endingMs({ killAfterSeconds }: Watchdog): number {
   const { pollMs, stopDeadlineMs, killMs } = leaseTimes;
   return (killAfterSeconds === undefined ? pollMs + stopDeadlineMs : killAfterSeconds * 1000) + killMs;
@@ -96,30 +78,21 @@ export function endingMs({ killAfterSeconds }: Watchdog): number {
 export const closingMs = (watchdog: Watchdog): number =>
   Math.max(endingMs(watchdog), watchdog.closing === undefined ? 0 : leaseTimes.redisStopMs);
 
-/**
- * Forecasts `refusesWritesAt` (lease.ts): how long (ms) after a partition Redis has certainly been closed.
- */
+/** Forecasts `refusesWritesAt` (lease.ts): how long (ms) after a partition Redis has certainly been closed. */
 export function refusalByLeaseMs(watchdog: Watchdog): number {
-  // The first probe that fails may still deliver its renewal. A replica's extension ends within the maximum
-  // below.
+  // The first probe that fails may still deliver its renewal. A replica's extension ends within the maximum below.
   const renewalMs = probeMs + watchdog.seconds * 1000 + leaseTimes.slackMs;
-  // The watchdog also leaves Redis open while the controller seems connected. That is at most `heardMs` from
-  // the last probe that reached Redis, which may be up to `maxProbeGapMs` after the time from which Redis
-  // counts as down.
+  // The watchdog also leaves Redis open while the controller seems connected. That is at most `heardMs` from the last
+  // probe that reached Redis, which may be up to `maxProbeGapMs` after the time from which Redis counts as down.
   return Math.max(renewalMs, maxProbeGapMs + leaseTimes.heardMs) + closingMs(watchdog);
 }
 
-/**
- * The worst-case downtime from a power loss of the primary's machine until the programs start on another
- * node.
- */
+/** The worst-case downtime from a power loss of the primary's machine until the programs start on another node. */
 export interface WorstDowntime {
   readonly node: string;
   /** The downtime if the failover waits for the lease to expire. Absent: the node has no lease. */
   readonly byLeaseSeconds?: number;
-  /**
-   * The time until the power-off is sent, whose own duration comes on top. Absent: no working power fence.
-   */
+  /** The time until the power-off is sent, whose own duration comes on top. Absent: no working power fence. */
   readonly byFenceSeconds?: number;
 }
 
@@ -130,8 +103,7 @@ const actingMs = 500;
 const missedProbeMs = 1_400;
 
 /**
- * Adds up the waits of a failover, from the failure. undefined: the group has no programs, or waits for an
- * operator.
+ * Adds up the waits of a failover, from the failure. undefined: the group has no programs, or waits for an operator.
  */
 export function worstDowntime(
   { failover, nodes, units, paused }: FailoverGroupSpec,
@@ -152,15 +124,11 @@ export function worstDowntime(
   };
 }
 
-/**
- * The time from the failure until the lease lets the programs move. It assumes no write fence, the slower
- * case.
- */
+/** The time from the failure until the lease lets the programs move. It assumes no write fence, the slower case. */
 function byLeaseMs(watchdog: Watchdog, detectionMs: number): number {
   const promotionMs = Math.max(detectionMs, refusalByLeaseMs(watchdog));
   if (watchdog.killAfterSeconds !== undefined) return promotionMs;
-  // An older script counts acknowledgements even over a one-way link, so a replica may extend the lease until
-  // it is promoted. The zeros say that the replica was heard as the renewal expired, which gives the longest
-  // extension.
+  // An older script counts acknowledgements even over a one-way link, so a replica may extend the lease until it is
+  // promoted. The zeros say that the replica was heard as the renewal expired, which gives the longest extension.
   return promotionMs + leaseExtensionMs({ ...watchdog, endsAt: 0 }, 0) + endingMs(watchdog);
 }

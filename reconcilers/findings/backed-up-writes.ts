@@ -1,7 +1,4 @@
-/**
- * Reports backups that may contain writes which a change of primary has lost, so that an operator can restore
- * them.
- */
+/** Reports backups that may contain writes which a change of primary has lost, so that an operator can restore them. */
 
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
@@ -25,10 +22,7 @@ interface KnownBackup {
   readonly directory?: string | undefined;
 }
 
-/**
- * Returns a failed restore's backup of the live data, and the latest backup. `upTo` is a replication
- * position.
- */
+/** Returns a failed restore's backup of the live data, and the latest backup. `upTo` is a replication position. */
 function knownBackups({ restores, backups }: Status): KnownBackup[] {
   const { before, ahead = before, upTo, directory } = failedRestore(restores) ?? {};
   return [
@@ -38,8 +32,7 @@ function knownBackups({ restores, backups }: Status): KnownBackup[] {
 }
 
 /**
- * True if a backup that reaches `upTo` goes beyond what survived: the old primary's last offset less the lost
- * bytes.
+ * True if a backup that reaches `upTo` goes beyond what survived: the old primary's last offset less the lost bytes.
  */
 const hasLostPartOf = ({ lastSeen, lostBytes = 0 }: TransitionRecord, upTo: Position): boolean =>
   lastSeen !== undefined &&

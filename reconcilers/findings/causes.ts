@@ -1,15 +1,9 @@
-/**
- * Links a finding to the one that causes it. A check sees only its own symptom, so only the cause keeps its
- * advice.
- */
+/** Links a finding to the one that causes it. A check sees only its own symptom, so only the cause keeps its advice. */
 import { withoutWording } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { type Found, findingId } from './reported.ts';
 
-/**
- * A finding with one of the `reasons` is a consequence of another if `follows(other, its own subject)` is
- * true.
- */
+/** A finding with one of the `reasons` is a consequence of another if `follows(other, its own subject)` is true. */
 interface Rule {
   readonly reasons: readonly Reason[];
   readonly follows: (cause: Found, subject: string) => boolean;

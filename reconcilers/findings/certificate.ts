@@ -7,25 +7,18 @@ import { type Finding, Reason } from '../reasons.ts';
 
 const warnAheadMs = 14 * 86_400_000;
 
-/**
- * Warns in the last fifth of the lifetime, at most 14 days ahead. Renewal usually comes earlier, with a third
- * left.
- */
+/** Warns in the last fifth of the lifetime, at most 14 days ahead. Renewal usually comes earlier, with a third left. */
 const warnsAt = ({ from, to }: Validity): number => to - Math.min(warnAheadMs, (to - from) / 5);
 
 export const isExpiring = (validity: Validity, now: number): boolean => now > warnsAt(validity);
 
-/**
- * The certificate of a chain that needs renewal first: of those that are expiring, the one that ends first.
- */
+/** The certificate of a chain that needs renewal first: of those that are expiring, the one that ends first. */
 export function mostUrgent(chain: readonly Validity[], now: number): Validity | undefined {
   const [expiring] = chain.filter((one) => isExpiring(one, now)).sort((one, other) => one.to - other.to);
   return expiring ?? chain.toSorted((one, other) => warnsAt(one) - warnsAt(other))[0];
 }
 
-/**
- * Reports the chain's most urgent certificate, if it is expiring. `owner` completes "The TLS certificate of".
- */
+/** Reports the chain's most urgent certificate, if it is expiring. `owner` completes "The TLS certificate of". */
 export function chainFindings(
   subject: string,
   owner: string,

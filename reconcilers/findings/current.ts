@@ -6,10 +6,7 @@ import { agreedWall, instantOf, type Wall } from '../facts/time/wall-clock.ts';
 import { Reason, traitsOf } from '../reasons.ts';
 import { type Found, isSameFinding, sortedFindings } from './reported.ts';
 
-/**
- * Returns the unexpired findings. Status is not rewritten just for an expiry, so it may still list expired
- * ones.
- */
+/** Returns the unexpired findings. Status is not rewritten just for an expiry, so it may still list expired ones. */
 export const recordedFindings = ({ findings = [] }: Status, now: number, wall: Wall): ReportedFinding[] =>
   findings.filter(({ until }) => until === undefined || instantOf(wall, until) > now);
 
@@ -20,14 +17,12 @@ export const earlierFindings = ({ status, now, wall }: GroupFacts, reason: Reaso
     .map((one) => ({ ...one, reason }));
 
 /**
- * Returns the status that a CLI command shows: what the controller `recorded`, plus what the command itself
- * `probed`.
+ * Returns the status that a CLI command shows: what the controller `recorded`, plus what the command itself `probed`.
  */
 export function currentStatus(recorded: Status, probed: Status, now: number): Status {
   if (recorded.conditions === undefined) return probed;
   const findings = recordedFindings(recorded, now, agreedWall);
-  // The command's single probe knows less than the controller. It only adds problems, and only if status lags
-  // behind.
+  // The command's single probe knows less than the controller. It only adds problems, and only if status lags behind.
   if (!isRecordStale(recorded, probed)) return { ...recorded, findings };
   const isWorse = (observed: Condition): boolean =>
     !isHealthy(observed) &&
@@ -44,9 +39,7 @@ export function currentStatus(recorded: Status, probed: Status, now: number): St
 
 const isHealthy = ({ type, status }: Condition): boolean => (status === 'True') !== (type === 'Paused');
 
-/**
- * True if the controller has yet to record an edit, a hold, a drain, or a change that a single probe can see.
- */
+/** True if the controller has yet to record an edit, a hold, a drain, or a change that a single probe can see. */
 function isRecordStale(recorded: Status, probed: Status): boolean {
   const requests = ({ heldUnits = [], drainedNodes = [] }: Status): string[] =>
     [...heldUnits, ...drainedNodes].map(({ name }) => name);

@@ -1,7 +1,4 @@
-/**
- * Reports what became of data that a node had and the primary lacks: it was preserved in a snapshot, or
- * discarded.
- */
+/** Reports what became of data that a node had and the primary lacks: it was preserved in a snapshot, or discarded. */
 
 import { plural } from '../../crd/plural.ts';
 import type { PreservedSnapshot } from '../../crd/status.ts';
@@ -29,14 +26,12 @@ import { earlierFindings } from './current.ts';
 import type { Found, Pass } from './reported.ts';
 
 /**
- * Reports one preserved snapshot per node, and damaged files. Skips snapshots that may yet turn out to be
- * redundant.
+ * Reports one preserved snapshot per node, and damaged files. Skips snapshots that may yet turn out to be redundant.
  */
 export function preservedSnapshots(group: GroupFacts): Finding[] {
   const all = comparedSnapshots(group);
   const settled = all.filter((copy) => !isPending(copy) && !isDamagedFiles(copy));
-  // Each node reports only its first snapshot in this order, so that a newer one cannot hide one that matters
-  // more.
+  // Each node reports only its first snapshot in this order, so that a newer one cannot hide one that matters more.
   const ranked = [...settled.filter(isLargerDataSet), ...settled.filter(holdsLostWrites), ...settled];
   const snapshots = firstOfEachNode(ranked).map(
     (snapshot): Finding => ({
@@ -112,10 +107,7 @@ function adviceOn(group: GroupFacts, snapshot: PreservedSnapshot): Advice {
 
 const listedMs = 3_600_000;
 
-/**
- * Reports the nodes whose data this plan or a recent one overwrites, because `spec.divergedData.policy` is
- * Discard.
- */
+/** Reports the nodes whose data this plan or a recent one overwrites, because `spec.divergedData.policy` is Discard. */
 export function discardedData({ group, verdict, plan }: Pass): Found[] {
   const { nodes, now, wall } = group;
   const reason = Reason.DataDiscarded;
@@ -136,10 +128,7 @@ export function discardedData({ group, verdict, plan }: Pass): Found[] {
   return [...newFindings, ...earlier];
 }
 
-/**
- * True if the actions make `node` resync from `source`, which may destroy writes that no preserved snapshot
- * holds.
- */
+/** True if the actions make `node` resync from `source`, which may destroy writes that no preserved snapshot holds. */
 function isOverwritten(
   group: GroupFacts,
   node: NodeFacts,

@@ -1,7 +1,4 @@
-/**
- * Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed
- * programs.
- */
+/** Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed programs. */
 
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
@@ -33,10 +30,7 @@ const untilText = ({ wall }: GroupFacts, { until }: InForce): string =>
 
 const idleText = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '' : `, because ${whyIdle}`);
 
-/**
- * Says where a unit still runs although `understudy hold` should stop it. An unreachable host may still run
- * it.
- */
+/** Says where a unit still runs although `understudy hold` should stop it. An unreachable host may still run it. */
 function heldStateText(group: GroupFacts, unit: string): string {
   const running = group.nodes.filter(({ host }) =>
     unitsOn(host).some((one) => one.name === unit && mayRun(one)),
@@ -93,8 +87,7 @@ export const failingSinks = (group: GroupFacts): Finding[] =>
 /** Reports each second primary, except during a change of primary, which demotes them. */
 export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary?.primary === undefined || status.transition !== undefined) return [];
-  // A primary that refuses all writes is no split brain if it has done so since its start, or as part of a
-  // restore.
+  // A primary that refuses all writes is no split brain if it has done so since its start, or as part of a restore.
   const isPartOfRestore = (name: string): boolean =>
     isSidelined(status, name) || activeRestore(status) !== undefined;
   const extra = extraPrimaries(nodes, primary.name).filter(
@@ -131,10 +124,7 @@ const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
   turnedOff: 'The primary stays, because repair.failedPrograms is false.',
 };
 
-/**
- * Reports what the controller does about programs that cannot run on the primary. UnitsPlaced raises the
- * alert.
- */
+/** Reports what the controller does about programs that cannot run on the primary. UnitsPlaced raises the alert. */
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
   return failedPrograms(group, primary).map(({ name, next }) => {

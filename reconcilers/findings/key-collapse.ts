@@ -1,6 +1,4 @@
-/**
- * Records and reports a key collapse: the primary suddenly lost most of its keys, for example to FLUSHALL.
- */
+/** Records and reports a key collapse: the primary suddenly lost most of its keys, for example to FLUSHALL. */
 
 import { plural } from '../../crd/plural.ts';
 import type { KeyCollapse } from '../../crd/status/key-collapse-status.ts';
@@ -20,17 +18,13 @@ import { Reason } from '../reasons.ts';
 import { type Found, isAcknowledged } from './reported.ts';
 
 const maxListedMs = 86_400_000;
-/**
- * The finding stays at least this long (ms) plus the longest `afterSeconds`, so it is sent even if new keys
- * come.
- */
+/** The finding stays at least this long (ms) plus the longest `afterSeconds`, so it is sent even if new keys come. */
 const minListedMs = 120_000;
 
 /** Updates the key counts in memory, and keeps a detected collapse there until status has it. */
 export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): KeyMemory {
   const { name, primary, memory } = node;
-  // Only the first probe after a collapse shows the drop, and that pass may not write status, so memory holds
-  // it.
+  // Only the first probe after a collapse shows the drop, and that pass may not write status, so memory holds it.
   const pending = status.keyCollapse === undefined ? memory.keyCollapse : undefined;
   if (primary === undefined || name !== status.currentPrimary)
     return { keyCounts: memory.keyCounts, keyCollapse: pending };
@@ -41,9 +35,7 @@ export function keysNow({ status, now, wall }: GroupFacts, node: NodeFacts): Key
   return { keyCounts: keyCountsAfter(memory.keyCounts, primary, now), keyCollapse: pending ?? detected };
 }
 
-/**
- * The newest backup or snapshot. It is chosen when the collapse is found, because a later one lacks the keys.
- */
+/** The newest backup or snapshot. It is chosen when the collapse is found, because a later one lacks the keys. */
 function newestCopy({ backups: { last } = {}, preserved: [snapshot] = [] }: Status): { backup?: string } {
   if (last?.id !== undefined && last.problem === undefined && last.keys !== 0) return { backup: last.id };
   // An earlier backup, which status does not name, may be newer than the snapshot.

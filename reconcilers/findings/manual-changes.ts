@@ -1,6 +1,5 @@
 /**
- * Detects manual changes (a unit started or stopped, REPLICAOF NO ONE, CONFIG SET), and reports those that
- * are undone.
+ * Detects manual changes (a unit started or stopped, REPLICAOF NO ONE, CONFIG SET), and reports those that are undone.
  */
 
 import { isAddressUnit } from '../../crd/spec/address-spec.ts';
@@ -35,8 +34,7 @@ export function manualChanges(group: GroupFacts, node: NodeFacts): readonly Manu
   const changes = unitChanges(group, node);
   if (before.role === 'replica' && data.role === 'primary') changes.push({ kind: 'promote', name: 'role' });
   const hasTemporary = temporaryValues(status).some((one) => one.node === node.name);
-  // A probe that does not read the settings reuses the previous `config` object, so there is nothing to
-  // compare.
+  // A probe that does not read the settings reuses the previous `config` object, so there is nothing to compare.
   if (before.config !== data.config && !hasTemporary)
     for (const name in data.config)
       if (
@@ -138,8 +136,7 @@ export function undoneChanges(group: GroupFacts, actions: readonly Effect[]): Fo
 const subjectOf = (node: string, changed: string): string => `${node}/${changed}`;
 
 /**
- * True if the operator has got what they wanted: the node is primary now, or `understudy hold` has stopped
- * the unit.
+ * True if the operator has got what they wanted: the node is primary now, or `understudy hold` has stopped the unit.
  */
 function isAdviceObsolete({ spec, status, held, wall }: GroupFacts, { subject, until = '' }: Found): boolean {
   const { currentPrimary: primary = '', lastTransition, transition = lastTransition } = status;

@@ -6,10 +6,7 @@ import { addressText, isSameAddress } from '../facts/replication/replication-add
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * A pod without a resync guard announces itself by a SUBSCRIBE on another pod, which ends within this time
- * (ms).
- */
+/** A pod without a resync guard announces itself by a SUBSCRIBE on another pod, which ends within this time (ms). */
 const announcementMs = 20_000;
 
 /**
@@ -35,8 +32,7 @@ export function membershipFindings({ nodes, status, now }: GroupFacts): Finding[
         }),
       );
   }
-  // A listed pod also announces itself until it is set up. So wait until every replica has been in sync for
-  // that long.
+  // A listed pod also announces itself until it is set up. So wait until every replica has been in sync for that long.
   const isSettled =
     nodes.every(
       ({ primary, memory }) => primary !== undefined || now - (memory.inSyncSince ?? now) >= announcementMs,

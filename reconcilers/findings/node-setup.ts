@@ -8,8 +8,7 @@ import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
 /**
- * Reports units without their guard: the systemd drop-in that keeps them from starting while another node is
- * primary.
+ * Reports units without their guard: the systemd drop-in that keeps them from starting while another node is primary.
  */
 export const unguardedUnits = (group: GroupFacts): Finding[] =>
   group.nodes.flatMap(({ name: node, host }) =>
@@ -26,10 +25,7 @@ export const unguardedUnits = (group: GroupFacts): Finding[] =>
       ),
   );
 
-/**
- * Returns which of the unit and its timer job lack the guard. A unit that is not set up has a finding of its
- * own.
- */
+/** Returns which of the unit and its timer job lack the guard. A unit that is not set up has a finding of its own. */
 const unguardedNames = (unit: UnitView): string[] =>
   unit.notSetUp === true
     ? []

@@ -11,8 +11,7 @@ import type { Found } from './reported.ts';
 const listedMs = 3_600_000;
 
 /**
- * Reports nodes that recently ran programs at the same time as the primary, as a frozen machine does when it
- * resumes.
+ * Reports nodes that recently ran programs at the same time as the primary, as a frozen machine does when it resumes.
  */
 export function overlappedPrograms(group: GroupFacts): Found[] {
   const { nodes, status, now, wall } = group;
@@ -25,8 +24,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
     const stoppedAt = lateStopAt(group, node);
     const mayHaveRun = stoppedAt === undefined ? startedUnits(node) : primaryUnits;
     const units = primaryUnits.filter((unit) => mayHaveRun.includes(unit));
-    // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the
-    // rounding.
+    // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the rounding.
     const isListed = earlier.some(
       ({ subject, until = '' }) =>
         subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,
@@ -50,10 +48,7 @@ export function overlappedPrograms(group: GroupFacts): Found[] {
   return [...newFindings, ...earlier];
 }
 
-/**
- * When (ms) an old primary's watchdog stopped its programs. Undefined unless that was after they started
- * elsewhere.
- */
+/** When (ms) an old primary's watchdog stopped its programs. Undefined unless that was after they started elsewhere. */
 function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
   const { status, wall } = group;
   const unitsStartTime = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;

@@ -14,8 +14,7 @@ import { type Finding, Reason } from '../reasons.ts';
 import { isRecent } from './redis-limits.ts';
 
 /**
- * Reports a save that exceeds 2 minutes plus 1 s per MB, unless it feeds a replica and so is as slow as the
- * network.
+ * Reports a save that exceeds 2 minutes plus 1 s per MB, unless it feeds a replica and so is as slow as the network.
  */
 function stuckSave(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;

@@ -1,6 +1,5 @@
 /**
- * Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, recorded
- * findings stay.
+ * Reports lost pods, unresolved pod names and pods on one machine. Until Kubernetes answers, recorded findings stay.
  */
 
 import type { Remedy } from '../../crd/status/finding-status.ts';
@@ -13,15 +12,9 @@ import { type Wording, worded, wordingOf } from '../facts/wording.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import type { Found, Pass } from './reported.ts';
 
-/**
- * A pod with an address is lost once unreachable this long (ms). DNS may return its predecessor's address for
- * 30 s.
- */
+/** A pod with an address is lost once unreachable this long (ms). DNS may return its predecessor's address for 30 s. */
 const unreachableMs = 60_000;
-/**
- * A pod without an address is lost after this long (ms). A restart may wait for a new node, a volume and an
- * image.
- */
+/** A pod without an address is lost after this long (ms). A restart may wait for a new node, a volume and an image. */
 const absentMs = 300_000;
 
 export const podFindings = (pass: Pass): Finding[] =>
@@ -34,10 +27,7 @@ const kubectl = (...args: string[]): Remedy => runOn(theController, 'kubectl', .
 const isUnresolved = ({ redis, isDnsUnreachable }: NodeFacts): boolean =>
   isDnsUnreachable || (redis.state === 'silent' && redis.isUnresolved === true);
 
-/**
- * Reports pod names whose domain is not the cluster's. That would look like lost machines, or like a fault of
- * DNS.
- */
+/** Reports pod names whose domain is not the cluster's. That would look like lost machines, or like a fault of DNS. */
 export function unresolvedNames(group: GroupFacts): Found | undefined {
   const { nodes, reports, status } = group;
   const unresolved = nodes.filter(isUnresolved);
@@ -71,10 +61,7 @@ function wrongDomainAdvice({ reports }: GroupFacts, unresolved: readonly NodeFac
   return undefined;
 }
 
-/**
- * Advice if the cluster's domain is unknown and no pod's name resolves. DNS first gets `unreachableMs` to
- * catch up.
- */
+/** Advice if the cluster's domain is unknown and no pod's name resolves. DNS first gets `unreachableMs` to catch up. */
 function unknownDomainAdvice({ nodes, reports, now }: GroupFacts, isOnRecord: boolean): Advice | undefined {
   const placedNode = nodes.find(({ name, memory }) => {
     const place = reports.pods?.[name];
@@ -92,10 +79,7 @@ function unknownDomainAdvice({ nodes, reports, now }: GroupFacts, isOnRecord: bo
   });
 }
 
-/**
- * Returns the Kubernetes node (`machine`) of a lost pod, `{}` if that pod has no address, or undefined if not
- * lost.
- */
+/** Returns the Kubernetes node (`machine`) of a lost pod, `{}` if that pod has no address, or undefined if not lost. */
 export function podLoss(group: GroupFacts, node: NodeFacts): Pick<Fault, 'machine'> | undefined {
   const since = node.memory.podAbsence?.unreachableSince;
   if (since === undefined || node.isDrained) return undefined;

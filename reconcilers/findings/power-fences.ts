@@ -18,8 +18,7 @@ export const fenceFindings = (group: GroupFacts): Finding[] =>
   );
 
 /**
- * Returns why a failover cannot count on the node's power fence. `hit` is the node that the fence switches by
- * mistake.
+ * Returns why a failover cannot count on the node's power fence. `hit` is the node that the fence switches by mistake.
  */
 export function fenceFault(group: GroupFacts, { name, powerFence }: NodeFacts): Finding | undefined {
   const unused = 'so it is not used';

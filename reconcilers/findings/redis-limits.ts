@@ -1,7 +1,4 @@
-/**
- * Builds the findings on Redis itself: maxmemory, maxclients, persistence, unknown replicas and blocked
- * writes.
- */
+/** Builds the findings on Redis itself: maxmemory, maxclients, persistence, unknown replicas and blocked writes. */
 
 import type { Address } from '../../crd/status/internal-status.ts';
 import { say } from '../facts/advice.ts';
@@ -20,10 +17,7 @@ import { chainFindings } from './certificate.ts';
 import { keysCollapsed } from './key-collapse.ts';
 import type { Found } from './reported.ts';
 
-/**
- * Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long
- * (ms).
- */
+/** Memory use hovers around the limit while writes are refused, so the finding outlasts a refusal by this long (ms). */
 const oomLingerMs = 60_000;
 
 export const wasListed = ({ findings = [] }: GroupFacts['status'], reason: Reason, node: string): boolean =>
@@ -68,8 +62,7 @@ export function lastGrowth(
 }
 
 /**
- * True if `at` is within the last 30 s. That is below a sink's default delay, so only a recurring event is
- * notified.
+ * True if `at` is within the last 30 s. That is below a sink's default delay, so only a recurring event is notified.
  */
 export const isRecent = (at: number | undefined, now: number): boolean =>
   at !== undefined && now - at < 30_000;
@@ -137,8 +130,7 @@ export function redisFindings(group: GroupFacts, primary: NodeFacts | undefined)
 const addressOf = (at: Address | undefined): string => `${at?.host}:${at?.port}`;
 
 /**
- * Reports replicas that are certainly not in `spec.nodes`. Fencing uses `hasOutsideReplica`, which assumes
- * the worst.
+ * Reports replicas that are certainly not in `spec.nodes`. Fencing uses `hasOutsideReplica`, which assumes the worst.
  */
 function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, primary, replica } = node;
@@ -152,13 +144,11 @@ function unknownReplicas(group: GroupFacts, node: NodeFacts): Finding | undefine
   );
   if (unknown.length === 0) return undefined;
   const reason = Reason.ReplicaNotInSpec;
-  // Each of these nodes of the group may explain one unknown address, because of NAT, DNS or
-  // `replica-announce-ip`.
+  // Each of these nodes of the group may explain one unknown address, because of NAT, DNS or `replica-announce-ip`.
   const maybeAliased = others.filter((other) => {
     if (attached.includes(addressOf(other.spec?.redis))) return false;
     const mayFollow = other.primary === undefined && (other.follows ?? name) === name;
-    // A listed finding clears only if the node's link is up. Otherwise a node that left counts too: its link
-    // lingers.
+    // A listed finding clears only if the node's link is up. Otherwise a node that left counts too: its link lingers.
     return wasListed(group.status, reason, name)
       ? mayFollow && other.replica?.link === 'up'
       : mayFollow || primary !== undefined;
@@ -184,8 +174,7 @@ const pauses = {
 } as const;
 
 /**
- * Reports a primary that answers but accepts no writes. A failing disk and a lack of memory have their own
- * findings.
+ * Reports a primary that answers but accepts no writes. A failing disk and a lack of memory have their own findings.
  */
 export function blockedWrites(group: GroupFacts, node: NodeFacts | undefined): Finding | undefined {
   if (node === undefined || activeRestore(group.status) !== undefined) return undefined;

@@ -1,6 +1,5 @@
 /**
- * Turns the findings of the checks into `status.findings`: sets severity and acknowledgement, deduplicates
- * and sorts.
+ * Turns the findings of the checks into `status.findings`: sets severity and acknowledgement, deduplicates and sorts.
  */
 
 import type { FailoverGroupSpec } from '../../crd/failover-group.ts';
@@ -46,10 +45,7 @@ const vitalConditions: readonly (string | undefined)[] = ['PrimaryAvailable', 'U
 export const severityOf = ({ reason, severity, condition }: Found): Severity =>
   severity ?? traitsOf(reason).severity ?? (vitalConditions.includes(condition) ? 'critical' : 'warning');
 
-/**
- * True if critical, yet no outage: open connections outlive a certificate, and a fence matters only in a
- * failure.
- */
+/** True if critical, yet no outage: open connections outlive a certificate, and a fence matters only in a failure. */
 export const isLatent = ({ reason }: Identity): boolean =>
   reason === Reason.CertificateExpiring || reason === Reason.ScriptsBypassFence;
 
@@ -90,10 +86,7 @@ export function toReportedFinding(spec: Acknowledging, found: Found): ReportedFi
 export const isSameFinding = (one: Identity, other: Identity): boolean =>
   one.reason === other.reason && (one.subject ?? wholeGroup) === (other.subject ?? wholeGroup);
 
-/**
- * Keeps reporting a recorded fault that this pass cannot check, with its earlier message, or else with
- * `fact`.
- */
+/** Keeps reporting a recorded fault that this pass cannot check, with its earlier message, or else with `fact`. */
 export function carriedOver(
   status: Status,
   subject: string,

@@ -1,6 +1,5 @@
 /**
- * Reports Redis versions whose Lua scripts ignore `min-replicas-to-write`
- * (https://github.com/redis/redis/pull/10160).
+ * Reports Redis versions whose Lua scripts ignore `min-replicas-to-write` (https://github.com/redis/redis/pull/10160).
  */
 
 import type { GroupFacts } from '../facts/group-facts.ts';

@@ -1,7 +1,4 @@
-/**
- * Reports config files that CONFIG REWRITE has not updated, and values of `spec.redis.config` that are not
- * applied.
- */
+/** Reports config files that CONFIG REWRITE has not updated, and values of `spec.redis.config` that are not applied. */
 
 import { writeRemedy } from '../facts/causes/file-errors.ts';
 import { conditionOf } from '../facts/condition-of.ts';
@@ -63,8 +60,7 @@ function notWrittenAdvice(
 }
 
 /**
- * Reports the values of `spec.redis.config` that the controller does not apply, because of what Redis would
- * then do.
+ * Reports the values of `spec.redis.config` that the controller does not apply, because of what Redis would then do.
  */
 export function withheldSettings(group: GroupFacts): Finding[] {
   const { status, nodes } = group;
@@ -89,8 +85,7 @@ export function withheldSettings(group: GroupFacts): Finding[] {
 }
 
 /**
- * Keeps a new generation from being Ready until Redis has accepted its settings. Helm and Flux take Ready for
- * success.
+ * Keeps a new generation from being Ready until Redis has accepted its settings. Helm and Flux take Ready for success.
  */
 export function pendingSetting({ group, plan }: Pass): Finding | undefined {
   const ready = conditionOf(group.status, 'Ready');

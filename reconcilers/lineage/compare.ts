@@ -37,19 +37,14 @@ export const hasReached = (dataSet: Position, position: Position): boolean =>
 export const isShortOf = (dataSet: Position, position: Position): boolean =>
   dataSet.replicationId === position.replicationId && dataSet.offset < position.offset;
 
-/**
- * True if `dataSet` has every write up to that position, under any later ID. A shared ancestor is not enough.
- */
+/** True if `dataSet` has every write up to that position, under any later ID. A shared ancestor is not enough. */
 export const hasPassed = (ledger: Ledger, dataSet: History, { replicationId, offset }: Prefix): boolean =>
   (offsetsById(ledger, dataSet).get(replicationId) ?? -1) >= offset;
 
 export const extraBytesOf = (relation: Relation): number =>
   'extraBytes' in relation ? relation.extraBytes : 0;
 
-/**
- * Returns how many bytes of the replication stream `node` has and `reference` lacks; undefined if they share
- * no ID.
- */
+/** Returns how many bytes of the replication stream `node` has and `reference` lacks; undefined if they share no ID. */
 function bytesBeyond(ledger: Ledger, node: History, reference: History): number | undefined {
   // A node without writes since its start is compared by the files it loaded. If their end is unknown, so is
   // any excess.
@@ -64,9 +59,7 @@ function bytesBeyond(ledger: Ledger, node: History, reference: History): number 
   return undefined;
 }
 
-/**
- * Returns the position, then where it left each earlier replication ID. Offsets continue through all of them.
- */
+/** Returns the position, then where it left each earlier replication ID. Offsets continue through all of them. */
 function ancestry(ledger: Ledger, history: History): Prefix[] {
   const chain: Prefix[] = [history];
   let { offset } = history;
@@ -80,10 +73,7 @@ function ancestry(ledger: Ledger, history: History): Prefix[] {
   return chain;
 }
 
-/**
- * Returns the previous replication ID and the last offset shared with it: from INFO, or from the ledger if
- * higher.
- */
+/** Returns the previous replication ID and the last offset shared with it: from INFO, or from the ledger if higher. */
 function parentOf(ledger: Ledger, history: History): Prefix | undefined {
   const { previousReplicationId: replicationId, previousEndOffset: end } = history;
   const recorded = entryOf(ledger, history.replicationId)?.parent;
@@ -92,10 +82,7 @@ function parentOf(ledger: Ledger, history: History): Prefix | undefined {
   return isRecordedLater ? recorded : { replicationId, offset: end - 1 };
 }
 
-/**
- * Maps each ID to the offset up to which the data set has its writes: its ancestors, and IDs proved to be
- * included.
- */
+/** Maps each ID to the offset up to which the data set has its writes: its ancestors, and IDs proved to be included. */
 export function offsetsById(ledger: Ledger, history: History): ReadonlyMap<string, number> {
   const offsets = new Map<string, number>();
   const pending = ancestry(ledger, history);

@@ -1,12 +1,7 @@
-/**
- * The state of a key-by-key comparison of a disconnected replica with its primary, for when offsets prove
- * nothing.
- */
+/** The state of a key-by-key comparison of a disconnected replica with its primary, for when offsets prove nothing. */
 export type ContentResult =
   | { readonly state: 'running' | 'equal' | 'failed' }
-  /**
-   * `isPrimaryUnchanged`: the primary has run no write since its start, so its restart caused the difference.
-   */
+  /** `isPrimaryUnchanged`: the primary has run no write since its start, so its restart caused the difference. */
   | {
       readonly state: 'different';
       readonly isPrimaryUnchanged: boolean;
@@ -20,10 +15,7 @@ export type ContentComparison = ContentResult & {
   readonly primary: string;
 };
 
-/**
- * What a comparison, key by key, of a preserved snapshot with the primary has found. Expired keys do not
- * count.
- */
+/** What a comparison, key by key, of a preserved snapshot with the primary has found. Expired keys do not count. */
 export interface SnapshotContent {
   /** When the comparison ended (RFC 3339). */
   readonly time: string;
@@ -36,10 +28,7 @@ export interface SnapshotContent {
   readonly hasOtherFunctions: boolean;
   /** The primary has keys or libraries that the snapshot lacks. */
   readonly hasPrimaryMore: boolean;
-  /**
-   * The primary has run no write since its start, so any extra keys are not new: it may have lost their
-   * deletion.
-   */
+  /** The primary has run no write since its start, so any extra keys are not new: it may have lost their deletion. */
   readonly isPrimaryUnchanged: boolean;
   /** The snapshot has data that cannot be compared, so the counts are lower bounds. */
   readonly isIncomplete: boolean;

@@ -21,8 +21,7 @@ type Probe = History & Pick<LastSeen, 'keys' | 'idleFrom'>;
 type Holder = History & Pick<LastSeen, 'keys'>;
 
 /**
- * Estimates how many bytes of the data seen at `probe` the data set `holder` lacks; undefined if they are
- * unrelated.
+ * Estimates how many bytes of the data seen at `probe` the data set `holder` lacks; undefined if they are unrelated.
  */
 export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   return areEmpty(probe, holder) ? 0 : missingByHistory(ledger, probe, holder);
@@ -31,8 +30,7 @@ export function missingBytes(ledger: Ledger, probe: Probe, holder: Holder): numb
 const areEmpty = (probe: Probe, holder: Holder): boolean => probe.keys === 0 && holder.keys === 0;
 
 /**
- * Compares offsets. If the IDs are unrelated, it steps back over each restart behind `holder`, adding what
- * that lost.
+ * Compares offsets. If the IDs are unrelated, it steps back over each restart behind `holder`, adding what that lost.
  */
 function missingByHistory(ledger: Ledger, probe: Probe, holder: Holder): number | undefined {
   const relation = compare(ledger, probe, holder);
@@ -58,8 +56,7 @@ export function restartsBehind(ledger: Ledger, history: History): Restart[] {
 }
 
 /**
- * Whether that replication ID had ended before that of `history` began, by a promotion or by any number of
- * restarts.
+ * Whether that replication ID had ended before that of `history` began, by a promotion or by any number of restarts.
  */
 export function isEarlier(ledger: Ledger, replicationId: string, history: History): boolean {
   const ancestors = new Set<History>([history]);
@@ -70,10 +67,7 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/**
- * Returns 0 if `bytes` are only PINGs: all after `idleFrom`, the offset where writes ended, and perhaps one
- * before.
- */
+/** Returns 0 if `bytes` are only PINGs: all after `idleFrom`, the offset where writes ended, and perhaps one before. */
 function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
   if (idleFrom === undefined) return bytes;
@@ -108,8 +102,7 @@ export function appendOnlySurplus(
 }
 
 /**
- * Walks back through the primary's restarts to the one that ended the replica's ID. undefined if a later one
- * lost data.
+ * Walks back through the primary's restarts to the one that ended the replica's ID. undefined if a later one lost data.
  */
 function restartFrom(ledger: Ledger, primary: History, replica: Server): LineageEntry['restart'] {
   let history = primary;
@@ -122,10 +115,7 @@ function restartFrom(ledger: Ledger, primary: History, replica: Server): Lineage
   return undefined;
 }
 
-/**
- * The offset up to which the server has that replication ID. Writes accepted after a manual promotion do not
- * count.
- */
+/** The offset up to which the server has that replication ID. Writes accepted after a manual promotion do not count. */
 function offsetUnder(
   { replicationId, offset, previousReplicationId, previousEndOffset = 1 }: Server,
   id: string,
@@ -134,10 +124,7 @@ function offsetUnder(
   return previousReplicationId === id ? previousEndOffset - 1 : undefined;
 }
 
-/**
- * Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica
- * received.
- */
+/** Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica received. */
 function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: number): number | undefined {
   const replicaOffset = offsetUnder(replica, before.replicationId);
   if (before.aofBytes === undefined || replicaOffset === undefined) return undefined;
@@ -150,16 +137,13 @@ function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: 
   return isOnlyProtocol(notInFile, linkedSeconds(replica, ageMs)) ? 0 : -notInFile;
 }
 
-/**
- * Returns the exact size of the writes since `before`, from the replica's own AOF, which contains no PINGs.
- */
+/** Returns the exact size of the writes since `before`, from the replica's own AOF, which contains no PINGs. */
 function writtenSince(before: LastSeen, replica: Server): number | undefined {
   const { runId, role, aofBytes, aofBaseBytes } = replica;
   const file = before.replicaFiles?.find((one) => one.runId === runId && one.aofBaseBytes === aofBaseBytes);
   if (file === undefined || role !== 'replica' || aofBytes === undefined || aofBytes < file.aofBytes)
     return undefined;
-  // The AOFs held the same writes at `before` only if the offsets were at most a PING apart: no write is that
-  // short.
+  // The AOFs held the same writes at `before` only if the offsets were at most a PING apart: no write is that short.
   return Math.abs(before.offset - file.offset) <= pingBytes ? aofBytes - file.aofBytes : undefined;
 }
 

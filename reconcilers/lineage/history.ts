@@ -1,20 +1,16 @@
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
 /**
- * A replication position from INFO: `master_replid` and its offset, and the ID that it continues
- * (`master_replid2`) up to `second_repl_offset` (exclusive). Offsets compare only within one ID and its
- * ancestors. Source: redis.io/docs/latest/operate/oss_and_stack/management/replication ("Replication ID
- * explained").
+ * A replication position from INFO: `master_replid` and its offset, and the ID that it continues (`master_replid2`) up
+ * to `second_repl_offset` (exclusive). Offsets compare only within one ID and its ancestors. Source:
+ * redis.io/docs/latest/operate/oss_and_stack/management/replication ("Replication ID explained").
  */
 export interface History {
   readonly replicationId: string;
   readonly offset: number;
   readonly previousReplicationId?: string | undefined;
   readonly previousEndOffset?: number | undefined;
-  /**
-   * The position of the files that Redis loaded, if it has had no write since. Expiring keys still move
-   * `offset`.
-   */
+  /** The position of the files that Redis loaded, if it has had no write since. Expiring keys still move `offset`. */
   readonly loaded?: Pick<History, 'replicationId' | 'offset'> | undefined;
 }
 
@@ -85,9 +81,7 @@ export const mayBeFlushed = ({ link, resyncFailed }: Server): boolean =>
 /** A PING as a primary writes it into its stream: `*1 $4 PING`, each with its end of line. */
 export const pingBytes = 14;
 
-/**
- * True if PINGs alone explain that an offset grew from `from` to `to`. A primary sends at most one a second.
- */
+/** True if PINGs alone explain that an offset grew from `from` to `to`. A primary sends at most one a second. */
 export function isMovedByPings(from: number, to: number, withinMs: number): boolean {
   const growth = to - from;
   return growth <= 0 || (growth % pingBytes === 0 && growth / pingBytes <= Math.ceil(withinMs / 1000) + 1);
@@ -96,26 +90,19 @@ export function isMovedByPings(from: number, to: number, withinMs: number): bool
 /** The size of `REPLCONF GETACK *`, which a primary sends to its replicas at a clean stop. */
 const getAckBytes = 37;
 
-/**
- * Whether the PINGs of so many seconds, and the GETACK of a clean stop, add up to exactly this many bytes.
- */
+/** Whether the PINGs of so many seconds, and the GETACK of a clean stop, add up to exactly this many bytes. */
 export function isOnlyProtocol(bytes: number, seconds: number): boolean {
   return [bytes, bytes - getAckBytes].some(
     (rest) => rest >= 0 && rest % pingBytes === 0 && rest / pingBytes <= Math.ceil(seconds + 1),
   );
 }
 
-/**
- * Whether the bytes that the stream has beyond the AOF may be only GETACKs (from WAIT), a few PINGs and a
- * SELECT.
- */
+/** Whether the bytes that the stream has beyond the AOF may be only GETACKs (from WAIT), a few PINGs and a SELECT. */
 export const mayBeOverhead = (bytes: number): boolean =>
   // `SELECT 0` (23 bytes) is as long as a GETACK less a PING, so -1 PING stands for a SELECT.
   [-1, 0, 1, 2, 3].some((pings) => (bytes - pings * pingBytes) % getAckBytes === 0);
 
-/**
- * A replica without replication state shows this offset, which is no byte of data. Once promoted, it shows 0.
- */
+/** A replica without replication state shows this offset, which is no byte of data. Once promoted, it shows 0. */
 export const noOffset = 1;
 
 export const hasNoPosition = ({ role, offset }: Pick<Server, 'role' | 'offset'>): boolean =>
@@ -126,8 +113,7 @@ export const hasOnlyItsDisk = ({ role, link, linkDownSeconds }: Server): boolean
   role === 'replica' && link === 'down' && linkDownSeconds === undefined;
 
 /**
- * Records where each replication ID began and ended, newest first. Entries stay true, so an old or lost
- * ledger is safe.
+ * Records where each replication ID began and ended, newest first. Entries stay true, so an old or lost ledger is safe.
  */
 export type Ledger = readonly LineageEntry[];
 

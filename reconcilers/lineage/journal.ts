@@ -1,7 +1,4 @@
-/**
- * Works out which data a Redis loaded at its start, from the node's journal of Redis starts, stops and
- * promotions.
- */
+/** Works out which data a Redis loaded at its start, from the node's journal of Redis starts, stops and promotions. */
 import { branchOf, endOfHistory, type History, hasOnlyItsDisk, type Server } from './history.ts';
 
 type Position = Pick<History, 'replicationId' | 'offset'>;
@@ -17,9 +14,7 @@ interface Start extends Position {
   readonly header?: Position;
 }
 
-/**
- * A stop of Redis. The position was read just before, so the files may have more of that replication stream.
- */
+/** A stop of Redis. The position was read just before, so the files may have more of that replication stream. */
 interface Stop extends Position {
   readonly event: 'stop';
   readonly role: 'primary' | 'replica';
@@ -27,10 +22,7 @@ interface Stop extends Position {
   readonly isClean: boolean;
 }
 
-/**
- * A promotion. The position is the new replication ID, and the last offset that this shares with the previous
- * one.
- */
+/** A promotion. The position is the new replication ID, and the last offset that this shares with the previous one. */
 interface Promotion extends Position {
   readonly event: 'promotion';
   readonly previousReplicationId: string;
@@ -46,8 +38,7 @@ interface LoadedRange {
 }
 
 /**
- * Bounds what a start has loaded: by the RDB's header, and after a clean stop also by the ID that Redis
- * stopped with.
+ * Bounds what a start has loaded: by the RDB's header, and after a clean stop also by the ID that Redis stopped with.
  */
 export function loadedRangeAt(journal: Journal, start: Start): LoadedRange | undefined {
   const { header, isClean } = start;
@@ -63,10 +54,7 @@ export function loadedRangeAt(journal: Journal, start: Start): LoadedRange | und
 export const startOf = (journal: Journal, { runId }: Pick<Server, 'runId'>): Start | undefined =>
   journal.find((entry): entry is Start => entry.event === 'start' && entry.runId === runId);
 
-/**
- * Returns the highest position that Redis can have loaded at start. undefined: unknown, or it may have newer
- * data.
- */
+/** Returns the highest position that Redis can have loaded at start. undefined: unknown, or it may have newer data. */
 export function loadedBy(
   server: Server,
   isClosedSinceStart: boolean,
@@ -74,8 +62,7 @@ export function loadedBy(
 ): Position | undefined {
   const { role, previousReplicationId, replicationId } = server;
   if (role === 'primary' ? !isClosedSinceStart : !hasOnlyItsDisk(server)) return undefined;
-  // A primary that has loaded an RDB shows that file's position in INFO, as its previous replication ID and
-  // offset.
+  // A primary that has loaded an RDB shows that file's position in INFO, as its previous replication ID and offset.
   if (role === 'primary' && previousReplicationId !== undefined && server.aofBytes === undefined)
     return { ...branchOf(server), replicationId: previousReplicationId };
   const start = startOf(journal, server);

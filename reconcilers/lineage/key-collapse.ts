@@ -1,7 +1,4 @@
-/**
- * Detects a key collapse: the primary suddenly loses most of its keys, to FLUSHALL, mass deletion or
- * eviction.
- */
+/** Detects a key collapse: the primary suddenly loses most of its keys, to FLUSHALL, mass deletion or eviction. */
 import type { LastSeen } from '../../crd/status.ts';
 import { type Counted, expiredHashes } from './expiry-estimate.ts';
 import type { Server } from './history.ts';
@@ -43,8 +40,7 @@ export function keysBeforeCollapse(
 }
 
 /**
- * True if the replication stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB
- * removed them.
+ * True if the replication stream grew too little to name the keys that are gone, so FLUSHALL or FLUSHDB removed them.
  */
 function wasFlushed(seen: LastSeen, primary: Server): boolean {
   const { keys = 0, offset } = seen;
@@ -53,8 +49,7 @@ function wasFlushed(seen: LastSeen, primary: Server): boolean {
 }
 
 /**
- * The earlier key count, if it was steady and has just halved. A queue also loses its keys, but is not steady
- * before.
+ * The earlier key count, if it was steady and has just halved. A queue also loses its keys, but is not steady before.
  */
 function steadyCountLost({ counts, newest }: KeyCounts, seen: LastSeen, primary: Server): number | undefined {
   const minCount = Math.min(...counts);

@@ -1,7 +1,6 @@
 /**
- * Decides which of two nodes has the better data (docs/design/lineage.md#the-ranking): by replication IDs and
- * offsets if possible, otherwise by an estimate. So a ranking may choose a primary, but never allows a
- * resync.
+ * Decides which of two nodes has the better data (docs/design/lineage.md#the-ranking): by replication IDs and offsets
+ * if possible, otherwise by an estimate. So a ranking may choose a primary, but never allows a resync.
  */
 import type { LastSeen, NodeStatus } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
@@ -48,9 +47,7 @@ const hasRecordedId = (
     recordedId,
   );
 
-/**
- * Whether `one` has more than `factor` times the keys of `other`, without those that have expired on `other`.
- */
+/** Whether `one` has more than `factor` times the keys of `other`, without those that have expired on `other`. */
 export const hasMoreKeys = (one: Counts, other: Counted = {}, factor = 1): boolean =>
   unexpiredKeys(one, other) > factor * (other.keys ?? 0);
 
@@ -62,17 +59,11 @@ export const lostKeysOf = (seen: Counts, server: Server): number | undefined =>
 export const lacksMostOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
   hasMoreKeys(other, one, 2) && !holdsDeletions(ledger, one, other);
 
-/**
- * The server without the offset that expiry added: a standby that restarted as a primary deletes expired
- * keys.
- */
+/** The server without the offset that expiry added: a standby that restarted as a primary deletes expired keys. */
 const atLastWrite = ({ recordedId }: Past, server: Server): Server =>
   hasBranchedOff(server, recordedId) ? withoutExpiry(server) : server;
 
-/**
- * True if `one` is the better candidate for promotion. Offsets decide if they compare; otherwise it is a
- * guess.
- */
+/** True if `one` is the better candidate for promotion. Offsets decide if they compare; otherwise it is a guess. */
 export function holdsMore(past: Past, one: Server, other: Server): boolean {
   const { kind } = compare(past.ledger, one, other);
   // Offsets continue through promotions, so the greater one has more writes since they parted.
@@ -85,10 +76,7 @@ export function holdsMore(past: Past, one: Server, other: Server): boolean {
   return hasRecordedId(past, one) && !hasRecordedId(past, other);
 }
 
-/**
- * Detects a stale primary: true if it has restarted under a new ID, and the standby has data that the restart
- * lost.
- */
+/** Detects a stale primary: true if it has restarted under a new ID, and the standby has data that the restart lost. */
 export function holdsLostData(past: Past, standby: Standby, primary: Server): boolean {
   const data = standby.data && atLastWrite(past, standby.data);
   if (past.recordedId === undefined || data === undefined) return false;
@@ -103,44 +91,34 @@ export function holdsLostData(past: Past, standby: Standby, primary: Server): bo
   return mayLoseData(ledger, data, primary) && !hasBranchedEarlier(past, data, primary);
 }
 
-/**
- * For a primary already known to be stale: true if promoting this standby may save any data that the primary
- * lacks.
- */
+/** For a primary already known to be stale: true if promoting this standby may save any data that the primary lacks. */
 export const canRescue = (past: Past, standby: Standby, primary: Server): boolean =>
   standby.data !== undefined &&
   (mayLoseData(past.ledger, standby.data, primary) || holdsLostData(past, standby, primary));
 
-/**
- * Whether the recorded primary, which has restarted as a replica, has better data than its replication
- * source.
- */
+/** Whether the recorded primary, which has restarted as a replica, has better data than its replication source. */
 export function outranksSource(past: Past, replica: Server, source: Server): boolean {
   const leadBytes = leadInBytes(past, replica, source);
   return leadBytes > 0 || (leadBytes === 0 && mayLoseData(past.ledger, replica, source));
 }
 
 /**
- * True if `server` left the recorded ID before the primary did. The primary never had its later writes, so
- * lost none.
+ * True if `server` left the recorded ID before the primary did. The primary never had its later writes, so lost none.
  */
 function hasBranchedEarlier({ recordedId, maxLagBytes }: Past, server: Server, primary: Server): boolean {
   const [left, kept] = [branchOf(server), branchOf(primary)];
   if (left.replicationId !== recordedId || kept.replicationId !== recordedId) return false;
-  // A node that was promoted by hand may lack up to maxLagBytes and still stay primary. A replica may lack
-  // nothing.
+  // A node that was promoted by hand may lack up to maxLagBytes and still stay primary. A replica may lack nothing.
   return kept.offset - left.offset > (server.role === 'primary' ? maxLagBytes : 0);
 }
 
 /**
- * Estimates whether the standby has data that the restarted primary lost, when replication IDs cannot relate
- * the two.
+ * Estimates whether the standby has data that the restarted primary lost, when replication IDs cannot relate the two.
  */
 function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, primary: Server): boolean {
   const { data, content, recorded } = standby;
   const wasInSync = recorded?.inSync === true;
-  // The standby was in sync and the primary has accepted no write, so any difference in their keys is from
-  // the restart.
+  // The standby was in sync and the primary has accepted no write, so any difference in their keys is from the restart.
   const differsSinceStart =
     wasInSync && content?.state === 'different' && content.isPrimaryUnchanged && data.role === 'replica';
   const hasExtraKeys =
@@ -151,18 +129,15 @@ function seemsNewer(past: Past, standby: Standby & { readonly data: Server }, pr
   const leadBytes = isUnrelated || hasOnlyItsDisk(data) ? leadInBytes(past, data, primary) : 0;
   if (leadBytes !== 0) return leadBytes > 0;
   if (isUnrelated) return hasExtraKeys;
-  // The standby has the recorded ID, so from here on it wins unless something suggests that the primary lost
-  // nothing. One sign is an RDB that reaches the standby's offset: several restarts hide the old ID, but
-  // offsets continue.
+  // The standby has the recorded ID, so from here on it wins unless something suggests that the primary lost nothing.
+  // One sign is an RDB that reaches the standby's offset: several restarts hide the old ID, but offsets continue.
   // safeguard: further-offset
   if (branchOf(primary).offset >= data.offset) return false;
-  // An empty standby wins only if the primary seems to have lost deletions, and no resync may have flushed
-  // the standby.
+  // An empty standby wins only if the primary seems to have lost deletions, and no resync may have flushed the standby.
   if (data.keys === 0 && (!differsSinceStart || mayBeFlushed(data))) return false;
   if (hasExtraKeys) return true;
   const surplus = appendOnlySurplus(past, primary, data) ?? -1;
-  // The primary wins if its AOF has more than the standby received, or exactly as much while the keys do not
-  // differ.
+  // The primary wins if its AOF has more than the standby received, or exactly as much while the keys do not differ.
   // safeguard: whole-aof
   if (surplus > 0 || (surplus === 0 && !differsSinceStart)) return false;
   return true;
@@ -173,18 +148,14 @@ type DataSet = History & Counted & Pick<LastSeen, 'aofBytes'>;
 const lastProbe = ({ ledger, recordedId = '', recorded }: Past): LastSeen | undefined =>
   entryOf(ledger, recordedId)?.last ?? recorded;
 
-/**
- * Estimates how many bytes the data lacks of the recorded primary's last probe. undefined: nothing relates
- * the two.
- */
+/** Estimates how many bytes the data lacks of the recorded primary's last probe. undefined: nothing relates the two. */
 function bytesBehind(past: Past, data: DataSet): number | undefined {
   const seen = lastProbe(past);
   return seen && missingBytes(past.ledger, seen, data);
 }
 
 /**
- * True if the data set has few keys because of a loss. If it is not behind the last probe, deletions may
- * explain them.
+ * True if the data set has few keys because of a loss. If it is not behind the last probe, deletions may explain them.
  */
 function isDepleted(past: Past, data: DataSet): boolean {
   const seen = lastProbe(past);
@@ -197,15 +168,13 @@ export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
   const [oneLacks, otherLacks] = [bytesBehind(past, one), bytesBehind(past, other)];
   if (oneLacks === undefined || otherLacks === undefined || oneLacks === otherLacks) return 0;
   const [ahead, behind] = oneLacks < otherLacks ? [one, other] : [other, one];
-  // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those
-  // of a file.
+  // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those of a file.
   const doKeysDisagree = isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2);
   return doKeysDisagree ? oneLacks - otherLacks : otherLacks - oneLacks;
 }
 
 /**
- * Whether every node has restarted as a replica, as with old config files, and this one seems to have lost
- * the least.
+ * Whether every node has restarted as a replica, as with old config files, and this one seems to have lost the least.
  */
 export function hasLostLeast(past: Past, own: Server, all: readonly Standby[]): boolean {
   const isRanked = (data: Server | undefined): data is Server =>
@@ -221,9 +190,7 @@ export interface Incumbent {
   readonly isFenced: boolean;
 }
 
-/**
- * `branch`: only the promoted standby wrote. `both`: so did the recorded primary. `pending`: keys will tell.
- */
+/** `branch`: only the promoted standby wrote. `both`: so did the recorded primary. `pending`: keys will tell. */
 export type Writers = 'branch' | 'both' | 'pending';
 
 /**
@@ -260,10 +227,7 @@ function mayHaveWritten({ data, run, isFenced }: Incumbent, content: ContentResu
 export const isAheadOf = ({ ledger }: Past, one: Server, other: Server): boolean =>
   verdictOn(ledger, one, other).kind === 'whole' && mayLoseData(ledger, one, other);
 
-/**
- * Like `holdsLostData`, but from the two servers alone: the replica is provably ahead, or has over twice the
- * keys.
- */
+/** Like `holdsLostData`, but from the two servers alone: the replica is provably ahead, or has over twice the keys. */
 export const hasOutlasted = (past: Past, replica: Server, primary: Server): boolean =>
   isAheadOf(past, replica, primary) ||
   (lacksMostOf(past, primary, replica) && mayLoseData(past.ledger, replica, primary));

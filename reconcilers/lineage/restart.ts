@@ -1,7 +1,4 @@
-/**
- * Estimates how much data a Redis lost in a restart, from its AOF size, key count and offset before and
- * after.
- */
+/** Estimates how much data a Redis lost in a restart, from its AOF size, key count and offset before and after. */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import { type Counts, nonTtlKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
@@ -22,29 +19,23 @@ export function hasLostMostKeys(before: Counts, after: DataSize): boolean {
   return 2 * left < expected;
 }
 
-/**
- * Estimates the size of all data. The offset alone may be too small: it begins at 0 after a start from an
- * AOF.
- */
+/** Estimates the size of all data. The offset alone may be too small: it begins at 0 after a start from an AOF. */
 export const allBytesOf = ({ offset, aofBytes = 0 }: DataSize): number => Math.max(offset, aofBytes, 1);
 
 /**
- * Builds the record of a restart, with the estimated loss, for a server whose replication IDs do not lead to
- * `before`.
+ * Builds the record of a restart, with the estimated loss, for a server whose replication IDs do not lead to `before`.
  */
 export function restartOf(before: BeforeRestart, server: Server): NonNullable<LineageEntry['restart']> {
   const { replicationId } = before;
   const { aofBytes, keys } = server;
-  // If the AOF has grown since the last probe, Redis accepted more writes before it stopped. Add them to the
-  // offset.
+  // If the AOF has grown since the last probe, Redis accepted more writes before it stopped. Add them to the offset.
   const offset = before.offset + Math.max(0, (aofBytes ?? 0) - (before.aofBytes ?? Number.POSITIVE_INFINITY));
   const file = aofBytes === undefined ? {} : { aofBytes };
   return { replicationId, offset, lostBytes: lostAtRestart(before, server), keys, ...file };
 }
 
 /**
- * Estimates the lost bytes from the AOF's size, the RDB's offset or the key count. Losing most keys is always
- * a loss.
+ * Estimates the lost bytes from the AOF's size, the RDB's offset or the key count. Losing most keys is always a loss.
  */
 function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (before.keys === 0 && server.keys === 0) return 0;
@@ -54,8 +45,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   // Redis has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
   if (server.previousEndOffset !== undefined)
     return Math.max(0, before.offset + 1 - server.previousEndOffset);
-  // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no
-  // loss.
+  // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no loss.
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
   // After an old probe, the replica may have loaded an RDB of a later replication ID. Offsets continue, so
   // compare those.
@@ -67,10 +57,7 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   return mayHaveLoaded ? lostByKeys(before, server) : before.offset;
 }
 
-/**
- * The bytes by which the AOF shrank in the restart. At equal size the keys decide, as appends may have
- * failed.
- */
+/** The bytes by which the AOF shrank in the restart. At equal size the keys decide, as appends may have failed. */
 function lostFromFile(before: BeforeRestart, server: Server): number | undefined {
   if (before.aofBytes === undefined || server.aofBytes === undefined) return undefined;
   if (before.isOld === true) return 0;

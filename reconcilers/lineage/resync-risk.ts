@@ -2,13 +2,9 @@ import { compare, extraBytesOf } from './compare.ts';
 import { missingBytes, restartsBehind } from './estimate.ts';
 import { branchOf, isOnlyProtocol, type Ledger, mayBeFlushed, pingBytes, type Server } from './history.ts';
 
-/**
- * True unless a resync from `source` provably destroys nothing that only `node` has. Checked before every
- * resync.
- */
+/** True unless a resync from `source` provably destroys nothing that only `node` has. Checked before every resync. */
 export function mayLoseData(ledger: Ledger, node: Server, source: Server): boolean {
-  // The primary of a replication ID has all of its writes. A greater offset elsewhere was only read a moment
-  // later.
+  // The primary of a replication ID has all of its writes. A greater offset elsewhere was only read a moment later.
   const ids = [node.replicationId, node.loaded?.replicationId];
   if (source.role === 'primary' && ids.includes(source.replicationId)) return false;
   if (node.keys === 0) return holdsDeletions(ledger, node, source);
@@ -30,9 +26,8 @@ export function mayLoseData(ledger: Ledger, node: Server, source: Server): boole
 export function holdsDeletions(ledger: Ledger, node: Server, other: Server): boolean {
   if (node.keys > 0 || other.keys === 0 || node.replicationId === other.replicationId) return false;
   const hasOwnWrites = node.role === 'primary' && node.offset > branchOf(node).offset;
-  // These are the positions at which replication had left the node empty: its present one, unless its own
-  // writes or a resync may have emptied it, and the one before each restart from which it came back empty
-  // without a loss.
+  // These are the positions at which replication had left the node empty: its present one, unless its own writes or a
+  // resync may have emptied it, and the one before each restart from which it came back empty without a loss.
   const positions = [
     ...(hasOwnWrites || mayBeFlushed(node) ? [] : [node]),
     ...restartsBehind(ledger, node).filter(({ keys, lostBytes }) => keys === 0 && lostBytes === 0),

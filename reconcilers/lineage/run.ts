@@ -1,10 +1,7 @@
 import { type Changes, changesOf, hasOnlyExpired } from './expiry.ts';
 import { type History, isMovedByPings, isOnlyProtocol, mayBeFlushed, type Server } from './history.ts';
 
-/**
- * What the controller remembers of one Redis process (one `run_id`), to tell whether and when clients wrote
- * to it.
- */
+/** What the controller remembers of one Redis process (one `run_id`), to tell whether and when clients wrote to it. */
 export interface Run extends Changes {
   readonly runId: string;
   /** When (ms) it first answered. */
@@ -18,10 +15,7 @@ export interface Run extends Changes {
   readonly hasNoBacklog?: boolean | undefined;
   /** Its offset or key count has changed since it first answered, other than by keys that have expired. */
   readonly hasChanged?: boolean;
-  /**
-   * Its first offset, if it had no backlog then. Loading an AOF may have advanced it, so it shows no client
-   * writes.
-   */
+  /** Its first offset, if it had no backlog then. Loading an AOF may have advanced it, so it shows no client writes. */
   readonly startOffset?: number | undefined;
   /** Its replication position. Absent while a full resync may have flushed its data. */
   readonly position?: Pick<History, 'replicationId' | 'offset'> | undefined;
@@ -61,22 +55,16 @@ export function processAfter(
   };
 }
 
-/**
- * Returns the remembered last write if only PINGs or a GETACK have moved the offset since; otherwise
- * undefined.
- */
+/** Returns the remembered last write if only PINGs or a GETACK have moved the offset since; otherwise undefined. */
 function lastWriteIfIdle(run: Run | undefined, server: Server, now: number): Run['written'] {
   const { written, position } = run ?? {};
   if (written === undefined || position === undefined || run?.keys !== server.keys) return undefined;
-  // Without a backlog, Redis sends no PINGs and may not count writes in its offset, so the offset proves
-  // nothing.
+  // Without a backlog, Redis sends no PINGs and may not count writes in its offset, so the offset proves nothing.
   if (server.hasNoBacklog === true || server.offset < position.offset) return undefined;
-  // A primary sends its replicas at most one PING a second. Allow for only 5 s, or a write could pass for
-  // many PINGs.
+  // A primary sends its replicas at most one PING a second. Allow for only 5 s, or a write could pass for many PINGs.
   const withinMs = Math.min(now - written.at, 5_000);
   if (isMovedByPings(position.offset, server.offset, withinMs)) return written;
-  // The REPLCONF GETACK of a clean stop is as long as a short write, but only a write would move this
-  // counter.
+  // The REPLCONF GETACK of a clean stop is as long as a short write, but only a write would move this counter.
   const counter = server.aofBytes === undefined ? 'unsavedChanges' : 'aofBytes';
   const isUnchanged = server[counter] !== undefined && server[counter] === run[counter];
   return isUnchanged && isOnlyProtocol(server.offset - position.offset, withinMs / 1000)
@@ -84,14 +72,9 @@ function lastWriteIfIdle(run: Run | undefined, server: Server, now: number): Run
     : undefined;
 }
 
-/**
- * The shortest time (ms) without a write that counts as idle. Probes may follow each other within a
- * millisecond.
- */
+/** The shortest time (ms) without a write that counts as idle. Probes may follow each other within a millisecond. */
 const minIdleMs = 200;
 
-/**
- * If the server is idle, the offset at which its writes ended. A replica that has reached it lacks no write.
- */
+/** If the server is idle, the offset at which its writes ended. A replica that has reached it lacks no write. */
 export const idleFrom = (run: Run | undefined, now: number): number | undefined =>
   run?.written !== undefined && now - run.written.at >= minIdleMs ? run.written.offset : undefined;

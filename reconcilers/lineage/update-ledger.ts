@@ -1,6 +1,5 @@
 /**
- * Updates the ledger: the record of where each replication ID began, how it ended, and which other data it
- * includes.
+ * Updates the ledger: the record of where each replication ID began, how it ended, and which other data it includes.
  */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
@@ -42,17 +41,11 @@ function withEntry(
     : [entry, ...ledger.filter((other) => other !== existing)].slice(0, maxEntries);
 }
 
-/**
- * Records a promotion at once: the new primary may exit before a probe sees it, and its files name only its
- * own ID.
- */
+/** Records a promotion at once: the new primary may exit before a probe sees it, and its files name only its own ID. */
 export const withPromotion = (ledger: Ledger, node: string, history: History): Ledger =>
   withEntry(ledger, history.replicationId, node, (entry) => withParent(entry, history));
 
-/**
- * Follows the host's journal back from this ID, and adds only its ancestors. Other IDs would evict newer
- * entries.
- */
+/** Follows the host's journal back from this ID, and adds only its ancestors. Other IDs would evict newer entries. */
 function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replicationId: string): Ledger {
   let ledger = before;
   let id: string | undefined = replicationId;
@@ -72,8 +65,7 @@ function withJournal(before: Ledger, { name, journal = [] }: ProbedNode, replica
 }
 
 /**
- * Adds the promotions, restarts, ended IDs and equal content that a probe shows. Returns `before` if nothing
- * is new.
+ * Adds the promotions, restarts, ended IDs and equal content that a probe shows. Returns `before` if nothing is new.
  */
 export function ledgerAfter(
   before: Ledger,
@@ -106,10 +98,7 @@ export function ledgerAfter(
   return ledger;
 }
 
-/**
- * Records how the node's last stream as a primary ended, unless it continues or Redis has merely changed its
- * ID.
- */
+/** Records how the node's last stream as a primary ended, unless it continues or Redis has merely changed its ID. */
 function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, server: Server): LineageEntry {
   const continues = server.role === 'primary' && server.replicationId === entry.replicationId;
   if (continues || entry.endedBy !== undefined) return entry;
@@ -119,9 +108,7 @@ function withEnd(entry: LineageEntry, { name, run, lastSeen }: ProbedNode, serve
   return { ...entry, node: name, endedBy, last: lastSeen };
 }
 
-/**
- * Records a restart with its estimated loss, if replication IDs do not relate the new process to the old one.
- */
+/** Records a restart with its estimated loss, if replication IDs do not relate the new process to the old one. */
 function withRestart(
   entry: LineageEntry,
   ledger: Ledger,
@@ -130,8 +117,7 @@ function withRestart(
 ): LineageEntry {
   if (run?.runId === server.runId || entry.restart !== undefined) return entry;
   const before = run === undefined ? recorded : beforeRestart(run);
-  // A replica that has been connected since its start may have its primary's data, which says nothing of the
-  // restart.
+  // A replica that has been connected since its start may have its primary's data, which says nothing of the restart.
   const mayHaveCopied = server.link === 'up' || server.linkDownSeconds !== undefined;
   if (before === undefined || mayHaveCopied || compare(ledger, before, server).kind !== 'unknown')
     return entry;
@@ -156,8 +142,7 @@ const beforeRestart = ({
   };
 
 /**
- * Records where the ID branched from its parent. The highest offset wins: a replica shows only where it
- * reconnected.
+ * Records where the ID branched from its parent. The highest offset wins: a replica shows only where it reconnected.
  */
 function withParent(entry: LineageEntry, server: History): LineageEntry {
   const { previousReplicationId: replicationId, previousEndOffset: end } = server;
@@ -167,10 +152,7 @@ function withParent(entry: LineageEntry, server: History): LineageEntry {
   return isNew ? { ...entry, parent: { replicationId, offset: Math.max(0, end - 1) } } : entry;
 }
 
-/**
- * Records that the entry's ID, from its offset `since` on, has every write of another ID up to the given
- * position.
- */
+/** Records that the entry's ID, from its offset `since` on, has every write of another ID up to the given position. */
 function withIncluded(entry: LineageEntry, { replicationId, offset }: History, since: number): LineageEntry {
   const { includes = [] } = entry;
   if (includes.some((existing) => existing.replicationId === replicationId && existing.offset >= offset))
@@ -178,15 +160,11 @@ function withIncluded(entry: LineageEntry, { replicationId, offset }: History, s
   return { ...entry, includes: [{ replicationId, offset, since }, ...includes].slice(0, maxIncluded) };
 }
 
-/**
- * A primary without a backlog takes a new ID when its first replica connects. Returns its position before
- * that.
- */
+/** A primary without a backlog takes a new ID when its first replica connects. Returns its position before that. */
 function positionBeforeNewId(run: Run | undefined, server: Server): History[] {
   const { runId, role, replicationId, previousReplicationId, offset } = server;
   const position = run?.runId === runId ? run.position : undefined;
-  // Only a resync could replace the data of the same process, and a promotion after one would show a previous
-  // ID.
+  // Only a resync could replace the data of the same process, and a promotion after one would show a previous ID.
   if (position === undefined || role !== 'primary' || previousReplicationId !== undefined) return [];
   return position.replicationId !== replicationId && position.offset <= offset ? [position] : [];
 }

@@ -1,7 +1,4 @@
-/**
- * Judges whether a server has the writes that it should have, and counts the bytes that a change of primary
- * lost.
- */
+/** Judges whether a server has the writes that it should have, and counts the bytes that a change of primary lost. */
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
 import { isEarlier, missingBytes, restartsBehind } from './estimate.ts';
@@ -16,17 +13,14 @@ export interface Verdict {
   /** A lower bound for the missing bytes. */
   readonly bytes: number;
   /**
-   * The evidence: IDs and offsets, a restart's estimate (restart.ts), or key counts. Only `history` rules a
-   * loss out.
+   * The evidence: IDs and offsets, a restart's estimate (restart.ts), or key counts. Only `history` rules a loss out.
    */
   readonly by: 'history' | 'files' | 'keys';
 }
 
 type DataSet = History & Counts & Pick<LastSeen, 'aofBytes' | 'idleFrom'>;
 
-/**
- * Checks whether `server` has the writes of `expected`: by replication ID if possible, else by an estimate.
- */
+/** Checks whether `server` has the writes of `expected`: by replication ID if possible, else by an estimate. */
 export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): Verdict {
   const missing = missingBytes(ledger, expected, server);
   const bytes = missing ?? (hasLostMostKeys(expected, server) ? allBytesOf(expected) : 0);
@@ -35,10 +29,7 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
-/**
- * True if the only sign of a loss is that the server lagged at its last probe before a restart that lost
- * nothing.
- */
+/** True if the only sign of a loss is that the server lagged at its last probe before a restart that lost nothing. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);
   if (kind !== 'lacksWrites' || by !== 'files') return false;
@@ -61,49 +52,37 @@ export interface OldPrimary {
   readonly run?: Run | undefined;
 }
 
-/**
- * Counts what a failover lost: by the old primary's last probe and, once it is back, by later writes that it
- * shows.
- */
+/** Counts what a failover lost: by the old primary's last probe and, once it is back, by later writes that it shows. */
 export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned, run }: OldPrimary): Loss {
   const bytesLacking = (data: DataSet): number =>
     mayHaveCaughtUp(ledger, successor, data) ? 0 : (missingBytes(ledger, data, successor) ?? 0);
   if (returned === undefined) return { bytes: bytesLacking(lastSeen), isExact: false };
   if (returned.replicationId === lastSeen.replicationId) {
-    // Only a primary under the same ID is the old process, with all its writes. A restarted replica keeps its
-    // RDB's ID.
+    // Only a primary under the same ID is the old process, with all its writes. A restarted replica keeps its RDB's ID.
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
     return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
   }
-  // The node is back under another ID. A primary that loaded an RDB has that file's ID and offset as its
-  // branch point.
+  // The node is back under another ID. A primary that loaded an RDB has that file's ID and offset as its branch point.
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
-  // A replica keeps its RDB's ID, which no probe may have seen. Its writes count if that ID continues
-  // `lastSeen`.
+  // A replica keeps its RDB's ID, which no probe may have seen. Its writes count if that ID continues `lastSeen`.
   const lostAsReplica =
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
       ? extraBytesOf(compare(ledger, returned, successor))
       : 0;
-  // Ignore an RDB of an ID before that of `lastSeen`: what the successor lacks of it was lost in an earlier
-  // event.
+  // Ignore an RDB of an ID before that of `lastSeen`: what the successor lacks of it was lost in an earlier event.
   const lostInRdb =
     returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
       ? lostAsReplica
       : bytesLacking({ replicationId, offset, keys: returned.keys });
-  // The probe and the RDB show the same process, so the greater loss counts. Writes since the restart come on
-  // top.
+  // The probe and the RDB show the same process, so the greater loss counts. Writes since the restart come on top.
   const ofBothProcesses = Math.max(bytesLacking(lastSeen), lostInRdb) + writtenSinceStart(returned, run);
-  // The growth of the AOF measures the writes of both processes a second time, so it is not added to that
-  // sum.
+  // The growth of the AOF measures the writes of both processes a second time, so it is not added to that sum.
   return { bytes: Math.max(ofBothProcesses, bytesLacking(advanceByAof(lastSeen, returned))), isExact: false };
 }
 
-/**
- * Returns the last probe, advanced by the AOF's growth since. Growth that expired keys may explain is not
- * counted.
- */
+/** Returns the last probe, advanced by the AOF's growth since. Growth that expired keys may explain is not counted. */
 function advanceByAof(lastSeen: LastSeen, returned: Server): DataSet {
   const { aofBytes = 0 } = returned;
   const { offset, aofBytes: before = aofBytes } = lastSeen;

@@ -1,9 +1,8 @@
 /**
- * Decides when an alert fires, is updated and is resolved. crd/status/notice-status.ts explains the stored
- * fields. Each pass takes one step per alert: `firingStep` while it has findings. Once they are gone,
- * `unsentStep` if no sink was notified, and otherwise `resolvingStep`. A step returns the record to keep, a
- * notification to queue, or both. In a record, `as` is the last notification, if one was sent, and `told`
- * lists the sinks that know of the alert.
+ * Decides when an alert fires, is updated and is resolved. crd/status/notice-status.ts explains the stored fields. Each
+ * pass takes one step per alert: `firingStep` while it has findings. Once they are gone, `unsentStep` if no sink was
+ * notified, and otherwise `resolvingStep`. A step returns the record to keep, a notification to queue, or both. In a
+ * record, `as` is the last notification, if one was sent, and `told` lists the sinks that know of the alert.
  */
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { AlertRecord, Incident, Notice } from '../../crd/status/notice-status.ts';
@@ -29,10 +28,7 @@ import type { Recipient } from './recipients.ts';
 
 export type Draft = Omit<Notice, 'id' | 'time'>;
 
-/**
- * An alert is resolved once its findings have been gone for this long (ms). If they return sooner, it stays
- * open.
- */
+/** An alert is resolved once its findings have been gone for this long (ms). If they return sooner, it stays open. */
 export const calmMs = 30_000;
 /** An alert that was never sent is remembered for this long (ms), so that recurrences add up. */
 const rememberedMs = 300_000;
@@ -46,10 +42,7 @@ export interface Context extends Clocks {
   readonly recipients: readonly Recipient[];
   /** The command that lists the group's findings. */
   readonly statusCommand: string;
-  /**
-   * When the programs went down, if no other notification covers that. Their alert's grace period counts from
-   * then.
-   */
+  /** When the programs went down, if no other notification covers that. Their alert's grace period counts from then. */
   readonly programsDownSince?: string;
   readonly incident?: Incident | undefined;
 }
@@ -84,10 +77,7 @@ export function alertsAfter(
   };
 }
 
-/**
- * Remembers an alert that cleared before it was sent, so that an alert that flaps for hours is eventually
- * sent.
- */
+/** Remembers an alert that cleared before it was sent, so that an alert that flaps for hours is eventually sent. */
 function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step {
   if (known === undefined) return {};
   const wellSince = known.wellSince ?? stamp(wall, now);
@@ -97,10 +87,7 @@ function unsentStep(known: AlertRecord | undefined, { now, wall }: Clocks): Step
     : { alert: { ...known, wellSince } };
 }
 
-/**
- * Returns the record of an alert that has findings in this pass: a new one, or the known one without
- * `wellSince`.
- */
+/** Returns the record of an alert that has findings in this pass: a new one, or the known one without `wellSince`. */
 function activeRecord(
   known: AlertRecord | undefined,
   subject: string,
@@ -111,18 +98,14 @@ function activeRecord(
   const { wellSince, ...entry } = known;
   if (known.as !== undefined)
     return { ...entry, reason, reasonSince: known.reason === '' ? known.since : known.reasonSince };
-  // The grace period pauses while the findings are gone. The alert's duration pauses too, unless the gap is
-  // brief.
+  // The grace period pauses while the findings are gone. The alert's duration pauses too, unless the gap is brief.
   const gap = wellSince === undefined ? 0 : now - instantOf(wall, wellSince);
   const afterGap = (time: string): string => stamp(wall, instantOf(wall, time) + gap);
   const since = gap < calmMs ? known.since : afterGap(known.since);
   return { ...entry, reason, since, reasonSince: afterGap(known.reasonSince) };
 }
 
-/**
- * Notes when a sent alert first changed, since its update waits from then. Until then `reasonSince` equals
- * `since`.
- */
+/** Notes when a sent alert first changed, since its update waits from then. Until then `reasonSince` equals `since`. */
 const withChangeTime = (entry: AlertRecord, { now, wall }: Clocks): AlertRecord =>
   entry.reasonSince === entry.since ? { ...entry, reasonSince: stamp(wall, now) } : entry;
 
@@ -134,10 +117,7 @@ const wasNotified = ({ toldReason }: AlertRecord, finding: ReportedFinding): boo
 const notifiedCause = ({ subject, toldReason = '' }: AlertRecord): string[] =>
   (subject.includes('/') ? subject : (toldReason.split(' ')[0] ?? '')).split('/');
 
-/**
- * Notifies each sink once its grace period is over. A new cause, severity or finding is sent to all as an
- * update.
- */
+/** Notifies each sink once its grace period is over. A new cause, severity or finding is sent to all as an update. */
 function firingStep(
   known: AlertRecord,
   findings: readonly [ReportedFinding, ...ReportedFinding[]],
@@ -155,8 +135,7 @@ function firingStep(
   const unchanged = { ...known, reasonSince: known.since };
   const entry = sent === undefined ? known : isChanged ? withChangeTime(known, context) : unchanged;
   const downSince = subject === 'units' && severity === 'critical' ? context.programsDownSince : undefined;
-  // A sink is due after the grace period if it subscribes and has not been notified, or if the alert has
-  // changed since.
+  // A sink is due after the grace period if it subscribes and has not been notified, or if the alert has changed since.
   const dueSinks = recipients.filter(({ name, kinds, afterMs }) => {
     const isNotified = told.includes(name);
     const since = isNotified || sent === undefined ? entry.reasonSince : entry.since;
@@ -197,8 +176,7 @@ function firingStep(
 }
 
 /**
- * The summary waits until a lost node is back, so the alert about a node that was lost in the outage reports
- * its end.
+ * The summary waits until a lost node is back, so the alert about a node that was lost in the outage reports its end.
  */
 function outageEndFor({ subject, since }: AlertRecord, cause: ReportedFinding, context: Context): string[] {
   const { incident, status, wall } = context;
@@ -211,9 +189,7 @@ function outageEndFor({ subject, since }: AlertRecord, cause: ReportedFinding, c
     : [];
 }
 
-/**
- * These findings offer the operator a command, but can also end by themselves, so they do not need a person.
- */
+/** These findings offer the operator a command, but can also end by themselves, so they do not need a person. */
 const waits: readonly string[] = [Reason.PrimaryUnverified, Reason.WaitingForLease, Reason.WaitingForReplica];
 
 export const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean =>
@@ -222,8 +198,7 @@ export const needsPerson = ({ reason, remedies = [] }: ReportedFinding): boolean
   (!waits.includes(reason) && remedies.some(isOperatorAnswer));
 
 /**
- * True if the alert waits `maxDelayMs`: it ends by itself, or is only a stage of an incident that sink `name`
- * knows of.
+ * True if the alert waits `maxDelayMs`: it ends by itself, or is only a stage of an incident that sink `name` knows of.
  */
 function isDeferred(
   known: AlertRecord,
@@ -245,13 +220,11 @@ function isDeferred(
   const isStage = (one: ReportedFinding): boolean =>
     (isDisruption(one) || one.cause !== undefined) && !needsPerson(one);
   if (!findings.some(isDisruption) || !unsent.every(isStage)) return false;
-  // A critical alert waits only if this sink was sent it as critical after writes last stopped, and so knows
-  // of that.
+  // A critical alert waits only if this sink was sent it as critical after writes last stopped, and so knows of that.
   const isOutage = findings.some(
     (one) => one.severity === 'critical' && one.reason !== Reason.PeerControllerMissing,
   );
-  // A lesser problem waits if the sink has an alert of this incident, or has had two messages about it
-  // already.
+  // A lesser problem waits if the sink has an alert of this incident, or has had two messages about it already.
   if (!isOutage) return alerts.length > 0 || sink.sent >= 2;
   const { severity, alert } = known.told?.includes(name) ? (known.as ?? {}) : {};
   return (
@@ -277,10 +250,7 @@ const maskingReasons: readonly string[] = [
   Reason.OldPrimaryHostSilent,
 ];
 
-/**
- * True if the alert must stay open although its own findings are gone, since `finding` may hide or continue
- * them.
- */
+/** True if the alert must stay open although its own findings are gone, since `finding` may hide or continue them. */
 function keepsAlertOpen(
   finding: ReportedFinding,
   entry: AlertRecord,
@@ -288,8 +258,7 @@ function keepsAlertOpen(
   { status: { notices }, wall }: Context,
 ): boolean {
   const { reason, severity, condition, acknowledged } = finding;
-  // FailedOver and Restored have the same condition as a switchover that waits, but must not keep its alert
-  // open.
+  // FailedOver and Restored have the same condition as a switchover that waits, but must not keep its alert open.
   if (acknowledged === true || hasMoved(reason)) return false;
   const topic = topicOf(finding);
   const isCritical = severity === 'critical' && !isLatent(finding);
@@ -304,23 +273,18 @@ function keepsAlertOpen(
   if (entry.as?.severity === 'critical') return false;
   if (isAftermath(finding)) return false;
   if (maskingReasons.includes(reason)) return isRelated || about.includes(wholeGroup);
-  // A finding about the same node or unit continues this alert if its own began after this one cleared, or
-  // just before.
+  // A finding about the same node or unit continues this alert if its own began after this one cleared, or just before.
   const [subject] = [...active].find(([, findings]) => findings.includes(finding)) ?? [];
   const since = notices?.troubles?.find((other) => other.subject === subject)?.since;
   const isNew = since === undefined || instantOf(wall, since) > instantOf(wall, entry.reasonSince) - calmMs;
   return isRelated && subject !== undefined && isNew;
 }
 
-/**
- * Whether an open incident's summary resolves the alert. It also says whether the group is protected again.
- */
+/** Whether an open incident's summary resolves the alert. It also says whether the group is protected again. */
 export const endsWithSummary = ({ ofIncident, subject }: AlertRecord): boolean =>
   ofIncident === true || subject === 'protection';
 
-/**
- * Resolves a sent alert after `calmMs` without findings. An incident's alert waits longer, for the summary.
- */
+/** Resolves a sent alert after `calmMs` without findings. An incident's alert waits longer, for the summary. */
 function resolvingStep(
   known: AlertRecord,
   sent: NonNullable<AlertRecord['as']>,
@@ -354,9 +318,7 @@ function resolvingStep(
   return { draft: { ...sent, state: 'resolved', subject, title, text, to } };
 }
 
-/**
- * The all-clear sentence. It is omitted during an outage, and while one of the `remaining` alerts is firing.
- */
+/** The all-clear sentence. It is omitted during an outage, and while one of the `remaining` alerts is firing. */
 export const allClear = (status: Status, remaining: readonly AlertRecord[]): string | undefined =>
   openOutage(status) || remaining.some(({ as }) => as !== undefined)
     ? undefined

@@ -1,6 +1,4 @@
-/**
- * Groups findings into alerts by topic, so that a cause and its consequences are sent as one notification.
- */
+/** Groups findings into alerts by topic, so that a cause and its consequences are sent as one notification. */
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { causeIn, findingId } from '../findings/reported.ts';
@@ -10,24 +8,16 @@ export interface Topic {
   /** The topic covers the findings that have one of these reasons, or this condition. */
   readonly reasons?: readonly string[];
   readonly condition?: ConditionType;
-  /**
-   * All its findings form one alert with this public key. Absent: each finding is its own alert,
-   * REASON/SUBJECT.
-   */
+  /** All its findings form one alert with this public key. Absent: each finding is its own alert, REASON/SUBJECT. */
   readonly subject?: string;
-  /**
-   * Subjects of other alerts. While one of those has findings, this topic's findings join it as consequences.
-   */
+  /** Subjects of other alerts. While one of those has findings, this topic's findings join it as consequences. */
   readonly partOf?: readonly string[];
   readonly kind: NoticeKind;
   /** How long (ms) an alert is pending before it fires. The default depends on its severity. */
   readonly graceMs?: number;
   /** The alert's title, unless the reason of its cause has one. */
   readonly title: string;
-  /**
-   * The title if the cause has one of `reasons`, which prove an outage, and no other finding has reason
-   * `unless`.
-   */
+  /** The title if the cause has one of `reasons`, which prove an outage, and no other finding has reason `unless`. */
   readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
   readonly resolvedTitle?: string;
 }
@@ -130,8 +120,7 @@ const topics: readonly Topic[] = [
     resolvedTitle: 'A failover would succeed now',
   },
   {
-    // A fence often fails because the hypervisor was lost with its node, so it joins the alert about that
-    // node.
+    // A fence often fails because the hypervisor was lost with its node, so it joins the alert about that node.
     reasons: [Reason.FenceFailed, Reason.FenceFailing],
     partOf: ['primary', 'units', 'protection'],
     kind: 'ActionNeeded',
@@ -197,10 +186,7 @@ export const topicsWith = (subject: string): readonly Topic[] =>
 /** These raise no alert, because `report/occurrences.ts` sends them as one-time events. */
 const sentAsEvents: readonly string[] = [Reason.SwitchoverFailed, Reason.RetryingLater, Reason.DrillFailed];
 
-/**
- * Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group
- * unprotected.
- */
+/** Whether a finding is worth a notification. A pause is expected, but a forgotten one leaves the group unprotected. */
 export const isAlarming = ({ reason, severity, acknowledged }: ReportedFinding): boolean =>
   acknowledged !== true &&
   (severity !== 'info' || reason === Reason.Paused) &&
@@ -226,9 +212,7 @@ const disruptionReasons: readonly string[] = [
   Reason.ResyncFailing,
 ];
 
-/**
- * Whether a node or a program does not work, which is what an incident is about. Any other finding is a risk.
- */
+/** Whether a node or a program does not work, which is what an incident is about. Any other finding is a risk. */
 export const isDisruption = (finding: ReportedFinding): boolean =>
   finding.acknowledged !== true &&
   finding.reason !== Reason.NodeDrained &&
@@ -246,10 +230,7 @@ export type AlertFindings = Map<string, ReportedFinding[]>;
 export const alertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   groupByAlert(findings, alertOfCause);
 
-/**
- * For webhooks: like `alertsIn`, but a finding that joins the alert of its `cause` keeps its own alert as
- * well.
- */
+/** For webhooks: like `alertsIn`, but a finding that joins the alert of its `cause` keeps its own alert as well. */
 export const separateAlertsIn = (findings: readonly ReportedFinding[]): AlertFindings =>
   new Map([...groupByAlert(findings), ...alertsIn(findings)]);
 

@@ -1,7 +1,4 @@
-/**
- * Webhooks and sinks that people read are notified at different times, so each has its own alerts
- * (`troubles`).
- */
+/** Webhooks and sinks that people read are notified at different times, so each has its own alerts (`troubles`). */
 import type { AlertRecord } from '../../crd/status/notice-status.ts';
 import { alertsAfter, type Context, type Draft } from './alert-record.ts';
 import { separateAlertsIn } from './alerts.ts';
@@ -11,18 +8,14 @@ export interface Alerts {
   readonly drafts: readonly Draft[];
 }
 
-/**
- * Narrows the context to one audience's sinks and alert records. A record of an earlier release may serve
- * both.
- */
+/** Narrows the context to one audience's sinks and alert records. A record of an earlier release may serve both. */
 function forAudience(context: Context, isWebhook: boolean): Context {
   const { status, recipients } = context;
   const isInAudience = (name: string): boolean =>
     recipients.some((one) => one.name === name && one.isWebhook) === isWebhook;
   const alerts = (status.notices?.troubles ?? []).flatMap((alert) => {
-    // A record has no field for its audience, so `told`, the list of sinks that were notified, has to show
-    // it. Until the alert is sent, `told` is absent in a record for people, and empty in a record for
-    // webhooks.
+    // A record has no field for its audience, so `told`, the list of sinks that were notified, has to show it. Until
+    // the alert is sent, `told` is absent in a record for people, and empty in a record for webhooks.
     if (alert.told === undefined) return isWebhook ? [] : [alert];
     if (alert.told.length === 0) return isWebhook ? [alert] : [];
     const notified = alert.told.filter(isInAudience);
@@ -37,10 +30,7 @@ function forAudience(context: Context, isWebhook: boolean): Context {
 
 export const forPeople = (context: Context): Context => forAudience(context, false);
 
-/**
- * Advances the webhooks' alerts by one pass. Unlike people's, they are not delayed or summarised in an
- * incident.
- */
+/** Advances the webhooks' alerts by one pass. Unlike people's, they are not delayed or summarised in an incident. */
 export function webhookAlerts(context: Context): Alerts {
   if (!context.recipients.some(({ isWebhook }) => isWebhook)) return { troubles: [], drafts: [] };
   const { troubles, drafts } = alertsAfter(forAudience(context, true), separateAlertsIn);

@@ -1,7 +1,4 @@
-/**
- * Picks a group's worst problem, its cause and one next step, for `status`, the web UI, alerts and
- * `kubectl get`.
- */
+/** Picks a group's worst problem, its cause and one next step, for `status`, the web UI, alerts and `kubectl get`. */
 
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -49,8 +46,7 @@ const ranks: readonly Test[] = [
 /** Returns the problems, the worst first. A consequence is left out, since its cause has the advice. */
 function problemsIn({ findings = [], conditions = [] }: Source): ReportedFinding[] {
   const isUnready = conditions.some(({ type, status }) => type === 'Ready' && status !== 'True');
-  // An acknowledgement does not hide a pause, a node that may go off at any moment, or why the group is not
-  // ready.
+  // An acknowledgement does not hide a pause, a node that may go off at any moment, or why the group is not ready.
   const counts: Test = (one) =>
     one.acknowledged !== true ||
     stopsController(one) ||
@@ -106,10 +102,7 @@ const caveats: Readonly<Record<string, string>> = {
   PrimaryAsRequested: ', but should hand over',
 };
 
-/**
- * Returns undefined if the group is healthy. The findings must be sorted as in status, without the expired
- * ones.
- */
+/** Returns undefined if the group is healthy. The findings must be sorted as in status, without the expired ones. */
 export function headlineOf(status: Source): Headline | undefined {
   const { currentPrimary: primary, transition } = status;
   const problems = problemsIn(status);
@@ -142,10 +135,7 @@ export function headlineOf(status: Source): Headline | undefined {
   );
 }
 
-/**
- * The findings for the list below a headline. Those that it names come first, without the parts that it
- * shows.
- */
+/** The findings for the list below a headline. Those that it names come first, without the parts that it shows. */
 export const findingsBelow = (
   findings: readonly ReportedFinding[],
   details: Headline['details'] = [],

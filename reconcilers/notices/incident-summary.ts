@@ -11,8 +11,7 @@ import { allClear, type Context, orderOf, otherProblems } from './alert-record.t
 import { isAftermath, isAlarming } from './alerts.ts';
 
 /**
- * Writes an incident's last notification: the events, downtime, loss and next steps. `remaining`: alerts
- * still open.
+ * Writes an incident's last notification: the events, downtime, loss and next steps. `remaining`: alerts still open.
  */
 export function summaryOf(
   incident: Incident,
@@ -76,9 +75,7 @@ export function summaryOf(
 
 const isOverlap = ({ reason }: { readonly reason: string }): boolean => reason === Reason.ProgramsOverlapped;
 
-/**
- * Only an outage has a measured start. An incident's length is not given, since it would read as downtime.
- */
+/** Only an outage has a measured start. An incident's length is not given, since it would read as downtime. */
 function startText({ since, cause, atLeast }: Incident, { wall }: Context): string {
   const when = cause === undefined || atLeast ? 'no later than' : 'at';
   return `The incident began ${when} ${formatTime(restamp(wall, since))}`;
@@ -86,8 +83,7 @@ function startText({ since, cause, atLeast }: Incident, { wall }: Context): stri
 
 function overviewOf(incident: Incident, context: Context, changes: readonly TransitionRecord[]): string {
   const { cause, happened } = incident;
-  // If a change of primary had the same cause as the outage, its title in `happened` already names that
-  // cause.
+  // If a change of primary had the same cause as the outage, its title in `happened` already names that cause.
   const isCauseNamed = happened.length > 0 && changes.some((change) => change.cause === cause?.reason);
   const why = cause === undefined || isCauseNamed ? '' : `, because ${causeText(cause.reason, cause.node)}`;
   return `${[`${startText(incident, context)}${why}`, ...happened].join('. ')}.`;

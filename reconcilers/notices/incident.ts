@@ -1,6 +1,5 @@
 /**
- * Merges one failure's notifications for people into a start, updates and a summary
- * (docs/design/status.md#incidents).
+ * Merges one failure's notifications for people into a start, updates and a summary (docs/design/status.md#incidents).
  */
 
 import type { Incident } from '../../crd/status/notice-status.ts';
@@ -29,9 +28,7 @@ interface IncidentEvent {
 
 const maxListed = 5;
 
-/**
- * Returns this pass's notifications, alert records (`troubles`) and incident. `news` are its one-time events.
- */
+/** Returns this pass's notifications, alert records (`troubles`) and incident. `news` are its one-time events. */
 export function notificationsOf(news: readonly News[], context: Context): PassNotifications {
   const { status, recipients } = context;
   // A recovery can be the first event, if no controller saw the outage. The incident then dates from the
@@ -44,15 +41,13 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
   const drafts: Draft[] = [];
   const people = forPeople(context);
   const isPerson = (name: string): boolean => people.recipients.some((one) => one.name === name);
-  // `part` is a `change` of primary, a program's hang or exit (`fault`), a stop of programs that lost Redis
-  // or their lease (`consequence`), lost writes (`loss`), other news of the data (`aftermath`), or an
-  // outage's end (`recovery`).
+  // `part` is a `change` of primary, a program's hang or exit (`fault`), a stop of programs that lost Redis or their
+  // lease (`consequence`), lost writes (`loss`), other news of the data (`aftermath`), or an outage's end (`recovery`).
   for (const { part, variant = '', ...one } of news) {
     const id = `${one.subject}/${variant}`;
     const subscribed = recipients.filter(({ kinds }) => kinds.includes(one.kind)).map(({ name }) => name);
     const draft: Draft = { ...one, state: 'news', to: subscribed };
-    // A loss or an aftermath opens no incident. Nor does an event during a drill, which has a summary of its
-    // own.
+    // A loss or an aftermath opens no incident. Nor does an event during a drill, which has a summary of its own.
     const standsAlone =
       incident === undefined &&
       (part === 'aftermath' || part === 'loss' || status.drills?.open !== undefined);
@@ -79,8 +74,7 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
     const entry = troubles.find(({ subject, as }) => subject === alert.subject && as !== undefined);
     const [cause] = (alertsIn(status.findings ?? []).get(alert.subject) ?? []).filter(isDisruption);
     if (entry === undefined || cause === undefined) continue;
-    // The summary quotes the alert that opened the incident as its cause, unless an outage supplies the
-    // cause.
+    // The summary quotes the alert that opened the incident as its cause, unless an outage supplies the cause.
     const namesCause = incident === undefined && openOutage(status) === undefined;
     const title = `The alert was "${alert.title}" (${cause.reason}, ${cause.subject})`;
     const event = namesCause ? { id: alert.subject, title, isChange: false } : undefined;
@@ -91,8 +85,7 @@ export function notificationsOf(news: readonly News[], context: Context): PassNo
 }
 
 /**
- * True while the disruption lasts. A finding that only awaits its expiry (`until`) does not delay an outage's
- * summary.
+ * True while the disruption lasts. A finding that only awaits its expiry (`until`) does not delay an outage's summary.
  */
 const isStillDisrupted = (status: Status, { outages }: Pick<Incident, 'outages'>): boolean =>
   status.transition !== undefined ||
@@ -102,10 +95,7 @@ const isStillDisrupted = (status: Status, { outages }: Pick<Incident, 'outages'>
     (one) => isDisruption(one) && (one.until === undefined || outages.length === 0),
   );
 
-/**
- * An incident ends after `calmMs` of health, or three times that if one of its alerts is not yet clear for as
- * long.
- */
+/** An incident ends after `calmMs` of health, or three times that if one of its alerts is not yet clear for as long. */
 function canClose({ wellSince }: Incident, { status, now, wall }: Context): boolean {
   const isHealthyFor = (since: string | undefined, ms: number): boolean =>
     since !== undefined && now - instantOf(wall, since) >= ms;
@@ -152,8 +142,7 @@ function isSentNow(
   if (part === 'fault') return sent === 0 || !incident.faults?.some((one) => one.id === id);
   if (part === 'loss') return sent < 2;
   if (part !== 'recovery') return sent === 0;
-  // A recovery is normally left to the summary. But a lost node can delay that for days, so it may be sent
-  // earlier.
+  // A recovery is normally left to the summary. But a lost node can delay that for days, so it may be sent earlier.
   return (
     isStillDisrupted(status, incident) &&
     (sent === 0 || orderOf(wall, status.outage?.startTime) > orderOf(wall, incident.lastTime))
@@ -161,8 +150,7 @@ function isSentNow(
 }
 
 /**
- * Records a notification in the incident. Its subscribers get the summary; `sentTo` are the people notified
- * right now.
+ * Records a notification in the incident. Its subscribers get the summary; `sentTo` are the people notified right now.
  */
 function withDraft(
   incident: Incident,
@@ -189,14 +177,10 @@ function withDraft(
   };
 }
 
-/**
- * Copies each ended outage into the incident, as status keeps only the last. Sets `wellSince` once all is
- * healthy.
- */
+/** Copies each ended outage into the incident, as status keeps only the last. Sets `wellSince` once all is healthy. */
 function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }: Context): Incident {
   const { startTime = '', endTime, cause = '', node, atLeast } = status.outage ?? {};
-  // Replace the earlier copy of this outage. Its start may differ, because a host that answers late can move
-  // it back.
+  // Replace the earlier copy of this outage. Its start may differ, because a host that answers late can move it back.
   const earlier = incident.outages.filter(
     (one) => startTime === '' || orderOf(wall, one.startTime) < orderOf(wall, startTime),
   );
@@ -220,10 +204,7 @@ function withOutages({ wellSince, ...incident }: Incident, { status, now, wall }
   };
 }
 
-/**
- * Ends the incident. The summary is sent as the resolution of a sink's alert, or as an event if the sink has
- * none.
- */
+/** Ends the incident. The summary is sent as the resolution of a sink's alert, or as an event if the sink has none. */
 function closeIncident(incident: Incident, earlier: readonly Draft[], context: Context): PassNotifications {
   const people = forPeople(context);
   const { troubles, drafts } = alertsAfter({ ...people, status: withSummarised(incident, people) });
@@ -243,8 +224,7 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
   );
   const keepsAlerts = (name: string): boolean =>
     people.recipients.some((one) => one.name === name && one.keepsAlerts);
-  // A sink gets the summary once. PagerDuty and Alertmanager (`keepsAlerts`) must have their other alerts
-  // resolved too.
+  // A sink gets the summary once. PagerDuty and Alertmanager (`keepsAlerts`) must have their other alerts resolved too.
   const summarised = drafts.flatMap((draft) => {
     if (!isClosing(draft)) return [draft];
     const first = draft.to.filter(
@@ -261,8 +241,7 @@ function closeIncident(incident: Incident, earlier: readonly Draft[], context: C
 }
 
 /**
- * Marks aftermath alerts, such as preserved data, as sent with the summary. PagerDuty and Alertmanager still
- * get them.
+ * Marks aftermath alerts, such as preserved data, as sent with the summary. PagerDuty and Alertmanager still get them.
  */
 function withSummarised({ sinks }: Incident, { status, recipients }: Context): Status {
   const { notices } = status;

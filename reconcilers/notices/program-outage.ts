@@ -1,7 +1,4 @@
-/**
- * Raises an alert for programs that are down, even while no finding says so
- * (docs/design/status.md#notifications).
- */
+/** Raises an alert for programs that are down, even while no finding says so (docs/design/status.md#notifications). */
 
 import type { Outage } from '../../crd/status/outage-status.ts';
 import { openOutage } from '../facts/situation.ts';
@@ -19,8 +16,7 @@ import { isAlarming, topicOf } from './alerts.ts';
 const announced: readonly string[] = [Reason.RestoreInProgress, Reason.ProgramHung, Reason.StoppedByWatch];
 
 /**
- * True if the outage needs no alert from here: a switchover, drill or rollout explains it, or it is reported
- * already.
+ * True if the outage needs no alert from here: a switchover, drill or rollout explains it, or it is reported already.
  */
 function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
   const { transition, lastTransition, drills, rollouts, notices } = status;
@@ -37,9 +33,8 @@ function isAnnounced(outage: Outage, { status, wall }: Context): boolean {
 }
 
 /**
- * Lets the programs' alert count from the start of an outage in which Redis accepts writes. A program that
- * still starts or loads has no alarming finding, so one is made up here. It only raises the alert, and is not
- * stored in `findings`.
+ * Lets the programs' alert count from the start of an outage in which Redis accepts writes. A program that still starts
+ * or loads has no alarming finding, so one is made up here. It only raises the alert, and is not stored in `findings`.
  */
 export function withProgramOutage(context: Context): Context {
   const { status, statusCommand } = context;

@@ -15,9 +15,7 @@ export interface Recipient {
   readonly afterMs: number;
   /** True if the service tracks each alert until it is resolved, and shows people only the open ones. */
   readonly keepsAlerts: boolean;
-  /**
-   * True if a program reads the sink, which then gets every event. Only notifications for people are merged.
-   */
+  /** True if a program reads the sink, which then gets every event. Only notifications for people are merged. */
   readonly isWebhook: boolean;
   readonly wantsReminders: boolean;
 }

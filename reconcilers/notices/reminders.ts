@@ -1,6 +1,4 @@
-/**
- * Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders).
- */
+/** Reminds people of unresolved problems, with one message for each sink (docs/design/status.md#reminders). */
 
 import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
@@ -39,18 +37,14 @@ interface DueReminders {
   readonly drafts: readonly Draft[];
 }
 
-/**
- * Returns the due reminders and the schedule to store. If one problem is due, its sink is reminded of all of
- * them.
- */
+/** Returns the due reminders and the schedule to store. If one problem is due, its sink is reminded of all of them. */
 export function remindersOf(entries: readonly AlertRecord[], context: Context): DueReminders {
   const { status, now, wall } = context;
   const recipients = context.recipients.filter(({ wantsReminders }) => wantsReminders);
   if (recipients.length === 0) return { reminders: undefined, drafts: [] };
   const { sinks: before = [], findings: noted = [] } = status.internal?.reminders ?? {};
   const unalerted = unalertedProblems(context);
-  // `findings` stores when each problem without an alert began. None is resolved while the controller cannot
-  // connect.
+  // `findings` stores when each problem without an alert began. None is resolved while the controller cannot connect.
   const findings = isFromPass(status) || unalerted.length > 0 ? unalerted.map(toRecord) : noted;
   const steps = recipients.flatMap((recipient) => {
     const { name, kinds } = recipient;
@@ -77,17 +71,14 @@ export function remindersOf(entries: readonly AlertRecord[], context: Context): 
 const toRecord = ({ findings: [finding], since }: Problem) => ({ id: findingId(finding), since });
 
 /**
- * True a full period after both the last reminder and the alert's last update. A time in the future postpones
- * nothing.
+ * True a full period after both the last reminder and the alert's last update. A time in the future postpones nothing.
  */
 function isDue({ severity, since, alert }: Problem, remindedTime: string, clocks: Clocks): boolean {
   const times = [remindedTime, alert?.as?.alert?.time ?? since];
   return times.every((time) => clocks.now - pastInstantOf(clocks, time) >= reminderPeriodMs[severity]);
 }
 
-/**
- * The problems behind open alerts, except an alert that stays open only because its node cannot be checked.
- */
+/** The problems behind open alerts, except an alert that stays open only because its node cannot be checked. */
 function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Status): Problem[] {
   if (entries.length === 0) return [];
   const active = alertsIn(findings);
@@ -103,8 +94,7 @@ function alertedProblems(entries: readonly AlertRecord[], { findings = [] }: Sta
 }
 
 /**
- * Returns what raises no alert but needs reminders: an indefinite hold or drain, and a warning sent only as
- * an event.
+ * Returns what raises no alert but needs reminders: an indefinite hold or drain, and a warning sent only as an event.
  */
 function unalertedProblems({ status, now, wall }: Context): Problem[] {
   const { findings = [], internal } = status;
@@ -134,8 +124,7 @@ function draftsFor(
   problems: readonly Problem[],
   context: Context,
 ): Draft[] {
-  // PagerDuty and Alertmanager get each alert again under its own key. That reopens it if somebody closed it
-  // by hand.
+  // PagerDuty and Alertmanager get each alert again under its own key. That reopens it if somebody closed it by hand.
   const alerts = problems.flatMap((problem): Draft[] => {
     const { as: sent, subject = '' } = problem.alert ?? {};
     if (!keepsAlerts || sent === undefined) return [];

@@ -19,10 +19,7 @@ import { remindersOf } from './reminders.ts';
 export const maxOutboxLength = 100;
 const maxTextLength = 2_000;
 
-/**
- * Queues this pass's notifications in `after`. One write stores them with their events, so a crash loses
- * none.
- */
+/** Queues this pass's notifications in `after`. One write stores them with their events, so a crash loses none. */
 export function withNotices(
   situation: Target & Pick<Situation, 'status' | 'now' | 'wall'>,
   after: Status,
@@ -94,8 +91,7 @@ export function afterDeliveries(
   const record = status.notices;
   if (notify.length === 0 || record === undefined) return status;
   const names = sinkNames(notify);
-  // Old messages are dropped only if this process has failed to deliver to the sink. The controller may have
-  // been down.
+  // Old messages are dropped only if this process has failed to deliver to the sink. The controller may have been down.
   const isGivenUp = (name: string, { time }: Notice): boolean =>
     sinks[name]?.failing !== undefined && now - instantOf(wall, time) > maxRetryMs;
   const { outbox: queued = [], failing: failed = [] } = record;
@@ -121,10 +117,7 @@ export function afterDeliveries(
   return { ...status, notices: withFields(record, { outbox, failing }) };
 }
 
-/**
- * Redirects queued notifications when an unnamed sink has been given a name. Those for a removed sink are
- * dropped.
- */
+/** Redirects queued notifications when an unnamed sink has been given a name. Those for a removed sink are dropped. */
 function currentSinkNames(to: readonly string[], sinks: readonly SinkSpec[]): string[] {
   const names = sinkNames(sinks);
   const present = to.flatMap((name) => {

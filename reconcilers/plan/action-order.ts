@@ -5,11 +5,9 @@ type Kind = Action['kind'];
 
 /**
  * - barrier: if it is not done, nothing after it in the plan is.
- * - urgent: it can stop a second copy of a program, a second primary or a harmful resync, so its backoff does
- *   not grow.
+ * - urgent: it can stop a second copy of a program, a second primary or a harmful resync, so its backoff does not grow.
  * - disruptive: it stops a program or the primary, so `setup` does not resume a group whose plan has it.
- * - setsConfig: it sets something in Redis and then has the config file written. A controller may die between
- *   the two.
+ * - setsConfig: it sets something in Redis and then has the config file written. A controller may die between the two.
  * - background: the pass does not wait for it. A later probe shows what it has done.
  */
 type Trait = 'barrier' | 'urgent' | 'disruptive' | 'setsConfig' | 'background';
@@ -23,21 +21,14 @@ interface Rule {
 }
 
 /**
- * These preserve a node's data and set its role. Without them, CONFIG REWRITE, for example, would save a
- * wrong role.
+ * These preserve a node's data and set its role. Without them, CONFIG REWRITE, for example, would save a wrong role.
  */
 const roleSteps: readonly Kind[] = ['preserve', 'repoint'];
 
-/**
- * These must all succeed before a drill injects its fault, or an action interrupts a working replication
- * link.
- */
+/** These must all succeed before a drill injects its fault, or an action interrupts a working replication link. */
 const upkeepSteps: readonly Kind[] = [...roleSteps, 'admitReplicas', 'setGuard', 'applyConfig'];
 
-/**
- * The dependencies of each kind, besides barriers. They are few: a failing program must not block
- * replication.
- */
+/** The dependencies of each kind, besides barriers. They are few: a failing program must not block replication. */
 const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K }>) => Rule) } = {
   record: { onNode: [], is: ['barrier'] },
   fence: ({ method }) => ({
@@ -57,11 +48,9 @@ const rules: { readonly [K in Kind]: Rule | ((action: Extract<Action, { kind: K 
     anywhere: ['stopUnits' /* safeguard: stop-before-start */],
     is: [],
   },
-  // A node serves resyncs as soon as it has its new role, so its list of allowed replicas must be right by
-  // then.
+  // A node serves resyncs as soon as it has its new role, so its list of allowed replicas must be right by then.
   promote: { onNode: [...roleSteps, 'admitReplicas'], is: ['barrier'] },
-  // Without its resync guard, a node that is demoted while the primary is down would copy an unchecked
-  // primary.
+  // Without its resync guard, a node that is demoted while the primary is down would copy an unchecked primary.
   repoint: ({ whileDown }) => ({
     onNode: [...roleSteps, 'admitReplicas', ...(whileDown === true ? (['setGuard'] as const) : [])],
     is: ['urgent'],

@@ -41,22 +41,17 @@ export const comparingFinding = (node: NodeFacts, source: NodeFacts): Finding =>
 export const canRestoreGuard = ({ nodes, status }: GroupFacts): boolean =>
   status.internal?.resyncGuard !== undefined && !nodes.some(cannotAdmit);
 
-/**
- * Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its
- * data.
- */
+/** Why the guard keeps a replica of `source` from connecting, with the next step towards a snapshot of its data. */
 export function whyNotAdmitted(
   group: GroupFacts,
   node: NodeFacts,
   source: NodeFacts,
 ): Preservation | undefined {
   if (node.replica === undefined || node.follows !== source.name) return undefined;
-  // A replica that started from an old config file counts as guarded: it gets its guard in this pass, before
-  // a resync.
+  // A replica that started from an old config file counts as guarded: it gets its guard in this pass, before a resync.
   if (!isGuarded(node) && !(hasOnlyItsDisk(node.replica) && canRestoreGuard(group))) return undefined;
   const pending = atRisk(group, node, source);
-  // Begin no snapshot until the link is down. After a power loss, the old link still shows as up for a
-  // moment.
+  // Begin no snapshot until the link is down. After a power loss, the old link still shows as up for a moment.
   return pending === undefined || isUnlinked(node.replica) ? pending : { finding: pending.finding };
 }
 
@@ -80,8 +75,7 @@ function revokeOthers(source: NodeFacts, allowed: readonly NodeFacts[]): EffectO
 }
 
 /**
- * Revokes unsafe admissions between rival primaries: each may restart from a file that makes it a replica of
- * another.
+ * Revokes unsafe admissions between rival primaries: each may restart from a file that makes it a replica of another.
  */
 export function separatePrimaries(group: GroupFacts): Effect[] {
   const { nodes } = group;
@@ -96,8 +90,7 @@ export function separatePrimaries(group: GroupFacts): Effect[] {
 }
 
 /**
- * While the primary `current` is down, revokes its admission at an old primary that was unreachable in the
- * failover.
+ * While the primary `current` is down, revokes its admission at an old primary that was unreachable in the failover.
  */
 export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effect[] {
   if (current.data !== undefined) return [];
@@ -106,10 +99,7 @@ export function revokeWhileDown({ nodes }: GroupFacts, current: NodeFacts): Effe
   return others.flatMap((node) => (node.primary === undefined ? [] : revokeOthers(node, others)));
 }
 
-/**
- * An unreachable node stays admitted, unless it may have writes of its own: `lastSeen` shows it was a
- * primary.
- */
+/** An unreachable node stays admitted, unless it may have writes of its own: `lastSeen` shows it was a primary. */
 function keepsAdmission({ name, memory }: NodeFacts, primary: NodeFacts): boolean {
   // The admissions of an unguarded primary do not count, because it may have loaded them from disk.
   return memory.lastSeen === undefined && isGuarded(primary) && admittedBy(primary).includes(name);
@@ -154,14 +144,10 @@ export function admitForSwitchover(group: GroupFacts, from: NodeFacts, to: NodeF
   return group.nodes.some(isGuarded) ? admitOnly(to, admissibleNodes(group, from)) : [];
 }
 
-/**
- * Returns the nodes that stay admitted in a failover: `to`, and the reachable replicas that have nothing to
- * lose.
- */
+/** Returns the nodes that stay admitted in a failover: `to`, and the reachable replicas that have nothing to lose. */
 function admissibleInFailover(group: GroupFacts, to: NodeFacts): NodeFacts[] {
   const { data } = to;
-  // The old primary and unreachable nodes may have extra writes, and a config file that points at `to` or its
-  // replicas.
+  // The old primary and unreachable nodes may have extra writes, and a config file that points at `to` or its replicas.
   return group.nodes.filter(
     ({ name, replica }) =>
       name === to.name ||
@@ -183,9 +169,8 @@ type GuardChange = EffectOf<'admitReplicas' | 'setGuard'>;
 
 /**
  * Returns a group to ordinary replication, which needs no controller: it was deleted, or it is paused and its
- * controller stops. Unreachable nodes still log in as their guard users, so they are admitted for good; in a
- * paused group only if they were admitted before. A replica that holds the only copy of some data stays
- * guarded.
+ * controller stops. Unreachable nodes still log in as their guard users, so they are admitted for good; in a paused
+ * group only if they were admitted before. A replica that holds the only copy of some data stays guarded.
  */
 export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): GuardChange[] {
   const { nodes } = group;
@@ -193,8 +178,7 @@ export function releaseGuard(group: GroupFacts, why: 'paused' | 'deleted'): Guar
   const mustWait = (node: NodeFacts): boolean => {
     const source = nodes.find(({ name }) => name === node.follows);
     if (source === undefined) return false;
-    // A primary that is down may come back empty. A paused group will have a controller again, which can
-    // check.
+    // A primary that is down may come back empty. A paused group will have a controller again, which can check.
     if (source.data === undefined) return why === 'paused' && !node.hearsPrimary;
     return whyNotAdmitted(group, node, source) !== undefined;
   };

@@ -38,8 +38,7 @@ export function failover(
   const start = moveUnits(programs, to);
   const ipMove = address === undefined ? undefined : addressMove(address, from, to);
   const obstacle = start.blocked ?? ipMove?.blocked;
-  // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass
-  // reports it.
+  // The expiry of the old primary's lease is known only once its replicas have left it, so the next pass reports it.
   const blocked =
     obstacle?.reason === Reason.UnitsNotProvedStopped && hasWatchdog(from) ? undefined : obstacle;
   const repoints = moveFollowers(group, { from, to, how: 'promote' });
@@ -65,10 +64,7 @@ export function failover(
   };
 }
 
-/**
- * Plans the wait for the fence. If a power action is due, it returns a plan, so that status records the
- * failover.
- */
+/** Plans the wait for the fence. If a power action is due, it returns a plan, so that status records the failover. */
 function awaitFence(
   group: GroupFacts,
   from: NodeFacts,
@@ -77,8 +73,7 @@ function awaitFence(
 ): Plan | Finding {
   if (power.length === 0) return finding;
   const { blocked, ...retry } = blockedBy(finding);
-  // A power-off is normal progress, so the wait counts as `blocked` only if none is due or the power fence
-  // has failed.
+  // A power-off is normal progress, so the wait counts as `blocked` only if none is due or the power fence has failed.
   const isPoweringOff = power.some(isPowerOff) && from.powerFence?.failure === undefined;
   const actions = [...power, ...stopDuplicates(group.nodes, from.name)];
   return { actions, ...retry, ...(isPoweringOff ? {} : { blocked }) };
@@ -95,10 +90,7 @@ function addressMove(address: GroupFacts, from: NodeFacts, to: NodeFacts): Addre
   return { earlyStops: [stop], ...moveUnits(withoutActive(address, to.name), to) };
 }
 
-/**
- * Returns the virtual IP units that an unfinished switchover left on `to`, if they must stop before the
- * promotion.
- */
+/** Returns the virtual IP units that an unfinished switchover left on `to`, if they must stop before the promotion. */
 function addressUnitsToStop(address: GroupFacts, from: NodeFacts, to: NodeFacts): readonly string[] {
   // Such a unit takes the IP as soon as `to` is primary, so the old host must have removed it first. That is
   // certain if the old host's unit has stopped. If its Redis is a replica, its unit removes the IP by itself.
@@ -121,14 +113,12 @@ const promotion = (
 ): Effect => ({
   kind: 'promote',
   node: name,
-  // A sync may soon replace better data if the old primary still answers as one, or if the recorded primary
-  // itself follows a node with less data. The promotion must then interrupt that sync, instead of waiting for
-  // it.
+  // A sync may soon replace better data if the old primary still answers as one, or if the recorded primary itself
+  // follows a node with less data. The promotion must then interrupt that sync, instead of waiting for it.
   evenWhileSyncing: from.primary !== undefined || (from.name === name && followsOlderData(group, from)),
   ...(data === undefined ? {} : { expectedData: historyOf(data) }),
-  // The old primary may send writes until it is fenced. If the replica rejects one, its error count rises,
-  // and the promotion is refused. A replica that was chosen although it may already lack data is exempt from
-  // that check.
+  // The old primary may send writes until it is fenced. If the replica rejects one, its error count rises, and the
+  // promotion is refused. A replica that was chosen although it may already lack data is exempt from that check.
   ...(replica?.errorReplies !== undefined &&
     integrity?.fault === undefined && { knownErrorReplies: replica.errorReplies }),
   onlyIfPrimaryUnreachable: from.data === undefined,

@@ -20,10 +20,7 @@ import type { Analysis } from '../primary/analysis.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { powerSteps } from './power-off.ts';
 
-/**
- * How the old primary is kept from accepting writes. A power-off runs in parallel, and the first proof
- * counts.
- */
+/** How the old primary is kept from accepting writes. A power-off runs in parallel, and the first proof counts. */
 export interface Fencing {
   readonly actions: readonly Effect[];
   /** The power-off or power query to send meanwhile. Nothing in the same plan depends on it. */
@@ -36,8 +33,7 @@ export interface Fencing {
 
 /** Plans how to fence the failed primary `from`, and says what the promotion must still wait for. */
 export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: Analysis | undefined): Fencing {
-  // Redis may have restarted outside its unit. Guarded replicas could not connect to show that, so the host
-  // stops it.
+  // Redis may have restarted outside its unit. Guarded replicas could not connect to show that, so the host stops it.
   const mayHaveRestarted =
     analysis?.reason === Reason.PrimaryStopped &&
     from.redis.state === 'silent' &&
@@ -59,13 +55,11 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
   if (isFenced(group, from, need)) return noActions;
   // If its Redis is dead, writes may move at once. The units wait for its lease to expire.
   const isOnlyUnits = need === 'units' && hasWatchdog(from);
-  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close
-  // Redis at once: not if Redis turns connections away (`closingOf`), or a replica outside the spec keeps it
-  // writable.
+  // An expired lease proves that the units have stopped. It covers writes only if the watchdog can close Redis at once:
+  // not if Redis turns connections away (`closingOf`), or a replica outside the spec keeps it writable.
   const isClosedInTime = !mayWriteAfterExpiry(from) && closingOf(from) === undefined;
   const hasExpired = proofOfFence(from, group.now) === 'LeaseExpired' && isClosedInTime;
-  // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still
-  // satisfy.
+  // BestEffort counts on `min-replicas-to-write`, which a replica on the far side of a partition would still satisfy.
   const isAssumedFenced =
     group.spec.failover.fencing === 'BestEffort' &&
     (need === 'units' || bestEffortMissingNode(othersThan(group.nodes, from)) === undefined);
@@ -79,10 +73,7 @@ export function fenceOldPrimary(group: GroupFacts, from: NodeFacts, analysis: An
 /** If this many commands to stop Redis have failed, its machine is switched off, if there is a fence. */
 const maxFailedStops = 2;
 
-/**
- * True if no fence is needed any more: the machine is proved off, or only units matter and those can be
- * stopped.
- */
+/** True if no fence is needed any more: the machine is proved off, or only units matter and those can be stopped. */
 function isFenced({ spec }: GroupFacts, from: NodeFacts, need: 'units' | 'everything'): boolean {
   // A host that answers stops the units itself: the plan has them stopped before any start.
   if (need === 'units' && (spec.units.length === 0 || from.activeUnits !== undefined)) return true;
@@ -115,8 +106,7 @@ function whyUnproved({ nodes, spec }: GroupFacts, from: NodeFacts): string {
 }
 
 /**
- * Time (ms) until an unreachable primary must refuse writes, or undefined if it may never. Its units may run
- * longer.
+ * Time (ms) until an unreachable primary must refuse writes, or undefined if it may never. Its units may run longer.
  */
 function msUntilRefusal({ nodes, now }: GroupFacts, from: NodeFacts): number | undefined {
   const byWatchdog = refusesWritesInMs(from, now);

@@ -1,6 +1,5 @@
 /**
- * Plans the REPLICAOF commands (`repoint`) that make the other nodes replicas of the primary without losing
- * their data.
+ * Plans the REPLICAOF commands (`repoint`) that make the other nodes replicas of the primary without losing their data.
  */
 
 import type { Status } from '../../crd/status.ts';
@@ -26,9 +25,7 @@ interface Takeover {
   readonly how: 'handOver' | 'promote';
 }
 
-/**
- * Repoints the old primary's replicas to the new one, and the old primary itself if it is already demoted.
- */
+/** Repoints the old primary's replicas to the new one, and the old primary itself if it is already demoted. */
 export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): EffectOf<'repoint'>[] {
   const { nodes, status } = group;
   return othersThan(nodes, to).flatMap(({ name: node, replica, follows }): EffectOf<'repoint'>[] => {
@@ -36,8 +33,7 @@ export function moveFollowers(group: GroupFacts, { from, to, how }: Takeover): E
     const wasPrimary = node === from.name;
     const repoint = { kind: 'repoint', node, to: to.name, wasPrimary } as const;
     if (follows === to.name) return wasPrimary && mayHavePaused(status, node) ? [repoint] : [];
-    // A replica with data of its own is not repointed yet. Once the new node is primary, that data is
-    // preserved first.
+    // A replica with data of its own is not repointed yet. Once the new node is primary, that data is preserved first.
     if (to.data !== undefined && mayLoseData(ledgerOf(group), replica, to.data)) return [];
     // Only a failover checks the offset: there, more data means that the old primary is back. In a switchover
     // it is normal.
@@ -56,10 +52,7 @@ export interface Followers {
   readonly retryInMs?: number;
 }
 
-/**
- * Makes every other node that answers a replica of the primary. Data that only such a node has is preserved
- * first.
- */
+/** Makes every other node that answers a replica of the primary. Data that only such a node has is preserved first. */
 export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
   const { nodes, status } = group;
   const actions: Effect[] = [];
@@ -90,8 +83,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
     }
     const source = extra.find((other) => isCopyOf(node, other));
     const waitsFor = source === undefined ? undefined : notFollowing[source.name];
-    // The node has the same data as the extra primary that it replicates from, so one snapshot is enough for
-    // both.
+    // The node has the same data as the extra primary that it replicates from, so one snapshot is enough for both.
     if (waitsFor?.reason === Reason.PreservingData) {
       notFollowing[name] = waitsFor;
       continue;
@@ -112,10 +104,7 @@ export function makeReplicas(group: GroupFacts, primary: NodeFacts): Followers {
   return { actions, notFollowing, ...(waits.length === 0 ? {} : { retryInMs: Math.min(...waits) }) };
 }
 
-/**
- * Whether the node may be in a full resync from the primary, by an unknown address. Only its end will show
- * that.
- */
+/** Whether the node may be in a full resync from the primary, by an unknown address. Only its end will show that. */
 const mayBeSyncingFrom = ({ follows, replica }: NodeFacts, { replicas }: PrimaryView): boolean =>
   follows === undefined &&
   (replica?.link === 'syncing' || replica?.isInHandshake === true) &&
@@ -147,8 +136,7 @@ export function restoreGuards(group: GroupFacts, primary: NodeFacts): Effect[] {
 }
 
 /**
- * True if promoted, not started from an RDB. Both leave a previous ID, but a start begins the backlog at that
- * ID's end.
+ * True if promoted, not started from an RDB. Both leave a previous ID, but a start begins the backlog at that ID's end.
  */
 function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: PrimaryView): boolean {
   if (tookOver !== undefined) return true;
@@ -157,8 +145,7 @@ function wasPromoted({ tookOver, previousEndOffset, backlog, hasNoBacklog }: Pri
 }
 
 /**
- * Builds the `repoint`. `isGivenUp`: the node's own data may be discarded, even if its clients have written
- * more since.
+ * Builds the `repoint`. `isGivenUp`: the node's own data may be discarded, even if its clients have written more since.
  */
 function demotion(
   group: GroupFacts,
@@ -176,8 +163,7 @@ function demotion(
     ...(setLogin ? { setLogin } : {}),
     ...(!wasPrimary && mayBePaused(node, group.status) ? { unpauseFirst: true } : {}),
     ...(data === undefined || isGivenUp ? {} : { expectedOffset: data.offset }),
-    // Make it read-only in the same action, because its clients reconnect before the next pass corrects its
-    // settings.
+    // Make it read-only in the same action, because its clients reconnect before the next pass corrects its settings.
     ...(data?.config['replica-read-only'] === 'no' ? { makeReadOnly: true } : {}),
     ...(data !== undefined && closedData(group.nodes, data) !== undefined ? { closed: true } : {}),
   };
@@ -190,16 +176,14 @@ function isCopyOf({ replica, follows }: NodeFacts, { name, data }: NodeFacts): b
 }
 
 /**
- * Whether the node's demotion began but may be incomplete: it may still have its old clients and its old
- * config file.
+ * Whether the node's demotion began but may be incomplete: it may still have its old clients and its old config file.
  */
 function isHalfDemoted(status: Status, { name, memory }: NodeFacts, primary: string): boolean {
   return status.demoting?.includes(name) === true && memory.demotedFor !== primary;
 }
 
 /**
- * Reports a refused REPLICAOF that only a person can fix: our ACL user lacks `+replicaof`, or the command is
- * renamed.
+ * Reports a refused REPLICAOF that only a person can fix: our ACL user lacks `+replicaof`, or the command is renamed.
  */
 export function refusedRole({ name, memory }: NodeFacts): Finding | undefined {
   const { roleRefusal } = memory;

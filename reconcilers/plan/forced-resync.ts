@@ -10,10 +10,7 @@ const emptyPlan: RepairPlan = { actions: [], repairs: [] };
 
 const repairOf = ({ name }: NodeFacts): Repair => ({ kind: 'incompleteData', node: name });
 
-/**
- * Fully resyncs a replica that may lack data despite its offset. One at a time: it has no usable copy
- * meanwhile.
- */
+/** Fully resyncs a replica that may lack data despite its offset. One at a time: it has no usable copy meanwhile. */
 export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   const { primary } = source;
   const node = awaitingResync(group, source).find(
@@ -21,12 +18,10 @@ export function forcedResync(group: GroupFacts, source: NodeFacts): RepairPlan {
   );
   // A full resync needs a snapshot.
   if (primary === undefined || primary.diskFailing || node === undefined) return emptyPlan;
-  // Do not overwrite the replica from a primary that is about to stop, or that may have lost data in a
-  // restart.
+  // Do not overwrite the replica from a primary that is about to stop, or that may have lost data in a restart.
   if (source.isLeaving || isStale(group, source) || whyUnverified(group, source) !== undefined)
     return emptyPlan;
-  // The replica stops acknowledging, so wait until `min-replicas-to-write` is lifted, or clients would see
-  // NOREPLICAS.
+  // The replica stops acknowledging, so wait until `min-replicas-to-write` is lifted, or clients would see NOREPLICAS.
   if (needsEveryReplica(primary) || group.nodes.some((other) => isResyncing(other, source))) return emptyPlan;
   const { replicationId } = primary;
   return {

@@ -41,9 +41,7 @@ export type HandOverReply =
   | { readonly kind: 'refused' | 'unknown'; readonly reason: string; readonly message: string };
 
 export type HandOverEnd =
-  /**
-   * The roles are swapped. `writeGapMs`: from the request for the pause to the confirmation of the promotion.
-   */
+  /** The roles are swapped. `writeGapMs`: from the request for the pause to the confirmation of the promotion. */
   | { readonly kind: 'done'; readonly writeGapMs: number; readonly polls: number }
   /** Nothing changed: the old primary accepts writes again. */
   | { readonly kind: 'refused'; readonly reason: string; readonly message: string }
@@ -63,14 +61,9 @@ export interface HandOverState {
   /** When the pause was requested, and how long it lasts (ms). */
   readonly pausedAt: number;
   readonly budgetMs: number;
-  /**
-   * No command may begin when less than this (ms) is left of the pause, since it could take effect after the
-   * pause.
-   */
+  /** No command may begin when less than this (ms) is left of the pause, since it could take effect after the pause. */
   readonly reserveMs: number;
-  /**
-   * The replication id of the old primary at the last probe. If it has restarted since, it has another one.
-   */
+  /** The replication id of the old primary at the last probe. If it has restarted since, it has another one. */
   readonly history?: string | undefined;
   /** A replica with more `errorReplies` has rejected a write since the last probe. */
   readonly knownErrorReplies?: number | undefined;
@@ -91,10 +84,7 @@ export interface HandOverStep {
   readonly next: HandOverCommand | HandOverEnd;
 }
 
-/**
- * How often a promotion with an unknown outcome is tried in all. After that, the recorded transition finishes
- * it.
- */
+/** How often a promotion with an unknown outcome is tried in all. After that, the recorded transition finishes it. */
 const maxPromotions = 3;
 /** How long (ms) the promotion waits for what the old primary sent just before its demotion. */
 const drainMs = 500;
@@ -152,19 +142,14 @@ const incompleteDataEnd = refused(
   'The replica rejected writes, evicted keys or has fewer keys than the primary, so it needs a full resync. Check the log of its Redis.',
 );
 
-/**
- * Returns the next step, given the reply to the last command. `now` (ms) is on the clock that `beginHandOver`
- * got.
- */
+/** Returns the next step, given the reply to the last command. `now` (ms) is on the clock that `beginHandOver` got. */
 export function advanceHandOver(state: HandOverState, reply: HandOverReply, now: number): HandOverStep {
   return stages[state.stage](state, reply, now);
 }
 
 type Advance = (state: HandOverState, reply: HandOverReply, now: number) => HandOverStep;
 
-/**
- * Takes the old primary's position, which comes with the reply to the pause, as the target for the replica.
- */
+/** Takes the old primary's position, which comes with the reply to the pause, as the target for the replica. */
 const afterPause: Advance = (state, reply, now) => {
   if (reply.kind === 'refused') return finish(state, refused(reply.reason, reply.message));
   const position = positionOf(reply);
@@ -177,16 +162,11 @@ const afterPause: Advance = (state, reply, now) => {
   return withinPause({ ...state, target: position }, 'poll', now);
 };
 
-/**
- * True if at most one PING follows `target`. PINGs move the offset even during a pause, and no write is that
- * short.
- */
+/** True if at most one PING follows `target`. PINGs move the offset even during a pause, and no write is that short. */
 const hasNoWritesSince = (target: Position, offset: number): boolean =>
   [0, pingBytes].includes(offset - target.offset);
 
-/**
- * Demotes once the replica has caught up. Rechecks the old primary too: it may have died, or been unpaused.
- */
+/** Demotes once the replica has caught up. Rechecks the old primary too: it may have died, or been unpaused. */
 const afterPoll: Advance = (state, reply, now) => {
   const { position, source } = reply.kind === 'done' ? reply : {};
   if (position === undefined || source === undefined || state.target === undefined)
@@ -200,8 +180,7 @@ const afterPoll: Advance = (state, reply, now) => {
   const hasCaughtUp = isQuiet && hasReached(position, state.target);
   if (hasDroppedWrites(state, position) || (hasCaughtUp && lacksKeys(position, state.target)))
     return rollBack(state, incompleteDataEnd);
-  // The target moves to the old primary's newest position, unless the replica has caught up and lacks only a
-  // PING.
+  // The target moves to the old primary's newest position, unless the replica has caught up and lacks only a PING.
   const target = hasCaughtUp && !hasReached(position, source) ? state.target : source;
   return withinPause({ ...state, target, polls: state.polls + 1 }, hasCaughtUp ? 'demote' : 'poll', now);
 };
@@ -212,9 +191,7 @@ function hasDroppedWrites(state: HandOverState, position: Position): boolean {
   return hasRejected || (position.evictedKeys ?? 0) > (state.knownEvictedKeys ?? Number.POSITIVE_INFINITY);
 }
 
-/**
- * Takes the next step only if the pause certainly lasts until its end. Otherwise new writes could slip in.
- */
+/** Takes the next step only if the pause certainly lasts until its end. Otherwise new writes could slip in. */
 function withinPause(state: HandOverState, stage: Stage, now: number): HandOverStep {
   const pauseLeftMs = state.pausedAt + state.budgetMs - now;
   if (pauseLeftMs > state.reserveMs) return goTo(state, stage);
@@ -237,9 +214,7 @@ const afterDemote: Advance = (state, reply, now) => {
     : goTo(state, 'lookDemoted');
 };
 
-/**
- * Waits for the demoted primary's last byte, even of a PING. Without it, that node would need a full resync.
- */
+/** Waits for the demoted primary's last byte, even of a PING. Without it, that node would need a full resync. */
 const afterDrain: Advance = (state, reply, now) => {
   const { target, demoted } = state;
   const position = positionOf(reply);
@@ -247,8 +222,7 @@ const afterDrain: Advance = (state, reply, now) => {
     return goTo(state, 'promote');
   if (position !== undefined && hasDroppedWrites(state, position))
     return goTo({ ...state, end: incompleteDataEnd }, 'promoteAgain');
-  // If the last bytes are late or the replica does not answer, promote only if it can lack no more than a
-  // PING.
+  // If the last bytes are late or the replica does not answer, promote only if it can lack no more than a PING.
   const isIntact = position === undefined || hasReached(position, target);
   if (position !== undefined && isIntact) {
     if (hasReached(position, { ...target, offset: demoted.offset })) return goTo(state, 'promote');
@@ -303,10 +277,7 @@ const afterRollBack: Advance = (state, reply) => {
   return finish(state, { ...end, message: `${end.message} Writes resume when the pause ends.` });
 };
 
-/**
- * Unpauses only once the clients are disconnected, because the demoted node would refuse their waiting
- * writes.
- */
+/** Unpauses only once the clients are disconnected, because the demoted node would refuse their waiting writes. */
 const afterDrop: Advance = (state, reply) =>
   reply.kind === 'done'
     ? goTo(state, 'release')

@@ -1,7 +1,4 @@
-/**
- * Keeps the resync guard working in a paused group: a replica is admitted only if a resync would lose no
- * data.
- */
+/** Keeps the resync guard working in a paused group: a replica is admitted only if a resync would lose no data. */
 
 import type { Effect } from '../action.ts';
 import { say } from '../facts/advice.ts';
@@ -14,8 +11,7 @@ import { admissibleNodes, guardActions, releaseGuard, whyNotAdmitted } from './a
 import type { Plan } from './plan.ts';
 
 /**
- * Plans the guard for the actual roles, which a person may have changed. A group paused from the start is
- * left alone.
+ * Plans the guard for the actual roles, which a person may have changed. A group paused from the start is left alone.
  */
 export function guardWhilePaused(group: GroupFacts): Plan {
   const { nodes, status } = group;
@@ -29,10 +25,7 @@ export function guardWhilePaused(group: GroupFacts): Plan {
   return findings[0] === undefined ? { actions } : { actions, notFollowing, blocked: findings[0] };
 }
 
-/**
- * Each primary decides whom it and its own replicas admit. If there is only one primary, it decides for every
- * node.
- */
+/** Each primary decides whom it and its own replicas admit. If there is only one primary, it decides for every node. */
 function admissions(group: GroupFacts): Effect[] {
   const primaries = group.nodes.filter(({ primary }) => primary !== undefined);
   return primaries.flatMap((primary) => {
@@ -45,10 +38,7 @@ function admissions(group: GroupFacts): Effect[] {
   });
 }
 
-/**
- * Turns a node's guard on or off. A replica is guarded even while its primary is down, which may come back
- * empty.
- */
+/** Turns a node's guard on or off. A replica is guarded even while its primary is down, which may come back empty. */
 function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   const { name, data, replica, follows } = node;
   if (data === undefined) return [];
@@ -56,26 +46,19 @@ function guardSwitch(group: GroupFacts, node: NodeFacts): Effect[] {
   // Unguard a replica of a server outside the group, because that server lacks the guard's ACL users.
   if (replica !== undefined && follows === undefined)
     return isGuarded(node) && isSafeToRelease(group, node) ? switchTo(false) : [];
-  // Guarding a node again rewrites its config file. An old file could make the primary copy older data at a
-  // restart.
+  // Guarding a node again rewrites its config file. An old file could make the primary copy older data at a restart.
   if (isGuarded(node))
     return data.guard?.needsSave === true || mayHaveOldFile(group, node) ? switchTo(true) : [];
   // setGuard rewrites the config file, which must not record the role of a second primary.
   return replica !== undefined || name === group.status.currentPrimary ? switchTo(true) : [];
 }
 
-/**
- * True for the primary if another node has just come up as an unguarded primary, a sign that old files are
- * back.
- */
+/** True for the primary if another node has just come up as an unguarded primary, a sign that old files are back. */
 const mayHaveOldFile = ({ nodes, status, now }: GroupFacts, { name }: NodeFacts): boolean =>
   name === status.currentPrimary &&
   nodes.some((other) => other.primary !== undefined && !isGuarded(other) && other.memory.run?.since === now);
 
-/**
- * True if all nodes answer and every primary would admit this replica, as its source may be an alias of any
- * one.
- */
+/** True if all nodes answer and every primary would admit this replica, as its source may be an alias of any one. */
 const isSafeToRelease = (group: GroupFacts, node: NodeFacts): boolean =>
   group.nodes.every(
     (other) =>

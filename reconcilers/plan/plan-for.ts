@@ -47,9 +47,8 @@ import { switchOnAfterDrill, switchOnWrongNodes } from './switched-off.ts';
 import { switchover } from './switchover.ts';
 
 /**
- * Returns the actions of one pass: first the removal (`lift`) of the primary's write fence
- * (`min-replicas-to-write`), then the plan for the verdict on which node is primary, then the actions that
- * are due in any state.
+ * Returns the actions of one pass: first the removal (`lift`) of the primary's write fence (`min-replicas-to-write`),
+ * then the plan for the verdict on which node is primary, then the actions that are due in any state.
  */
 export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   const lift = fenceLift(group, verdict);
@@ -63,25 +62,18 @@ export function planFor(group: GroupFacts, verdict: PrimaryVerdict): Plan {
   ];
   const actions = [...withSharedRewrites(plan.actions), ...finalActions];
   if (lift === undefined) return { ...plan, actions };
-  // Status should first record that the lift outdates the config file. An urgent lift (`Plan.lift`) runs
-  // before that.
+  // Status should first record that the lift outdates the config file. An urgent lift (`Plan.lift`) runs before that.
   const isUrgent = !canLiftWait(group, nodeOf(group, lift.node));
   return { ...plan, actions: [lift, ...actions], ...(isUrgent && { lift }) };
 }
 
-/**
- * Whether the controller is in charge, but the plan settles on no primary. Rival primaries may then be
- * closed.
- */
+/** Whether the controller is in charge, but the plan settles on no primary. Rival primaries may then be closed. */
 function isContested({ spec }: GroupFacts, { settled, blocked }: PrimaryVerdict, { actions }: Plan): boolean {
   if (settled || spec.paused || blocked?.reason === Reason.OtherFailoverAgent) return false;
   return !actions.some(({ kind }) => kind === 'promote' || kind === 'repoint');
 }
 
-/**
- * Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another
- * agent.
- */
+/** Plans the lift of the write fence. The controller set it, so it lifts it even if paused or beside another agent. */
 function fenceLift(
   group: GroupFacts,
   { current, settled, blocked }: PrimaryVerdict,
@@ -92,10 +84,7 @@ function fenceLift(
   return primary === undefined ? undefined : liftWriteFence(group, nodeOf(group, primary));
 }
 
-/**
- * Returns the sole primary if its host is assigned that role, but it started closed: a controller must open
- * it.
- */
+/** Returns the sole primary if its host is assigned that role, but it started closed: a controller must open it. */
 function soleAssignedPrimary({ nodes }: GroupFacts): string | undefined {
   const [only, second] = nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || second !== undefined || !isClosedSinceStart(only.primary))
@@ -121,8 +110,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
     ...(current === undefined ? separatePrimaries(group) : restoreGuards(group, nodeOf(group, current))),
     ...(current === undefined ? [] : revokeWhileDown(group, nodeOf(group, current))),
   ];
-  // A stale primary has restarted without its newest data. A `remedy` tries to revive a Redis, such as by
-  // starting it.
+  // A stale primary has restarted without its newest data. A `remedy` tries to revive a Redis, such as by starting it.
   const isStale = current !== undefined && analysis?.reason === Reason.PrimaryRestartedStale;
   if (isStale && blocked?.reason === Reason.NoEligibleCandidate) {
     const plan = preserveAndResync(group, nodeOf(group, current), blocked);
@@ -132,8 +120,7 @@ function mainPlan(group: GroupFacts, verdict: PrimaryVerdict, lift: Effect | und
   // A group's first choice of primary waits for every node. With two down, one might resync old data from the
   // one we start.
   const isFirstChoice = current === undefined && nodes.filter(({ data }) => data === undefined).length <= 1;
-  // So start a crashed Redis only if that choice waits for it alone, or if a restarted primary waits for its
-  // standby.
+  // So start a crashed Redis only if that choice waits for it alone, or if a restarted primary waits for its standby.
   if (!isFirstChoice && analysis?.reason !== Reason.PrimaryUnverified) return { actions: others };
   const { actions, repairs } = crashedRedisStarts(group);
   return { actions: [...others, ...actions], ...(repairs.length === 0 ? {} : { repairs }) };
@@ -145,10 +132,7 @@ function pausedPlan(group: GroupFacts, current: string | undefined, lift: Effect
   return { ...guard, actions: [...guard.actions, ...opening, ...temporaryChanges(group).actions] };
 }
 
-/**
- * Lets a paused group's primary accept writes without a replica, also after a restart: no failover can lose
- * them.
- */
+/** Lets a paused group's primary accept writes without a replica, also after a restart: no failover can lose them. */
 function openWhilePaused(group: GroupFacts, current: string | undefined): Effect[] {
   const primary = group.nodes.find(({ name }) => name === current);
   // Leave alone roles that a person has changed.
@@ -161,8 +145,7 @@ function openWhilePaused(group: GroupFacts, current: string | undefined): Effect
 }
 
 /**
- * Preserves and resyncs the replicas of a primary that restarted without their data. `refusal`: why none may
- * take over.
+ * Preserves and resyncs the replicas of a primary that restarted without their data. `refusal`: why none may take over.
  */
 function preserveAndResync(group: GroupFacts, primary: NodeFacts, refusal: Finding): Plan {
   // A standby that is shutting down keeps its data, and the primary then waits for its return.
@@ -180,8 +163,7 @@ function preserveAndResync(group: GroupFacts, primary: NodeFacts, refusal: Findi
 }
 
 /**
- * Injects a drill's fault. This happens once, in the pass that records the step: the next pass records
- * another step.
+ * Injects a drill's fault. This happens once, in the pass that records the step: the next pass records another step.
  */
 function drillFault({ status, spec }: GroupFacts): Effect[] {
   const drill = status.drills?.open;
@@ -197,10 +179,7 @@ function drillFault({ status, spec }: GroupFacts): Effect[] {
 /** How long (ms) a stopping primary's host waits for an absent standby: longer than a reboot takes. */
 const standbyWaitMs = 60_000;
 
-/**
- * Lets Redis stop on hosts that delay their shutdown for a switchover, once there is nothing more to wait
- * for.
- */
+/** Lets Redis stop on hosts that delay their shutdown for a switchover, once there is nothing more to wait for. */
 function allowStop(
   group: GroupFacts,
   { current, change }: Pick<PrimaryVerdict, 'current' | 'change'>,
@@ -219,8 +198,7 @@ function allowStop(
 }
 
 /**
- * Whether no standby is worth waiting for. A shutdown stops the programs first, and from then on the wait is
- * downtime.
+ * Whether no standby is worth waiting for. A shutdown stops the programs first, and from then on the wait is downtime.
  */
 function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, now } = group;
@@ -235,9 +213,7 @@ function hasNoStandby(group: GroupFacts, primary: NodeFacts): boolean {
   });
 }
 
-/**
- * Plans a switchover or failover. For a new one, `opened` is the status that records it under a new epoch.
- */
+/** Plans a switchover or failover. For a new one, `opened` is the status that records it under a new epoch. */
 function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | undefined): Plan {
   const { spec, nodes } = group;
   const from = nodeOf(group, change.from);
@@ -260,8 +236,7 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
     ...status,
     epoch: transition.epoch,
     transition,
-    // What the controller does by itself overrides the last request. The primary moves again only after a new
-    // request.
+    // What the controller does by itself overrides the last request. The primary moves again only after a new request.
     ...(isAutomatic(change) ? { lastRequestedPrimary: spec.primary } : {}),
     // A demoted primary that becomes primary again continues from its present replication ID. If that were
     // not recorded, its next ID would look as if it had come back without its data.
@@ -275,10 +250,7 @@ function changePrimary(group: GroupFacts, change: Change, analysis: Analysis | u
 const isAutomatic = ({ kind, cause }: Change): boolean =>
   kind === 'Failover' || switchoverCause(cause).request === 'overrides';
 
-/**
- * Preserves data that only a replica of the new primary has. The replica would lose it right after the
- * promotion.
- */
+/** Preserves data that only a replica of the new primary has. The replica would lose it right after the promotion. */
 function preserveBeforePromotion(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | undefined {
   const [pending] = othersThan(group.nodes, to)
     .filter((node) => wouldBeWiped(group, node, to))

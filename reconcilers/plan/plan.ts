@@ -6,9 +6,7 @@ import type { Finding } from '../reasons.ts';
 /** The fewest actions from the observed state to the wanted one, in order, and what blocks the others. */
 export interface Plan {
   readonly actions: readonly Effect[];
-  /**
-   * The first action, if it lifts the primary's `min-replicas-to-write` and cannot wait for the status write.
-   */
+  /** The first action, if it lifts the primary's `min-replicas-to-write` and cannot wait for the status write. */
   readonly lift?: Effect;
   /** The status that begins a change of primary. It is stored before the first action runs. */
   readonly opened?: Status;

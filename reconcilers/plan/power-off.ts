@@ -9,10 +9,7 @@ const maxRebootMs = 120_000;
 
 const queryIntervalMs = 10_000;
 
-/**
- * True if an unreachable machine may be rebooting. It then comes back by itself, unless a fence switches it
- * off.
- */
+/** True if an unreachable machine may be rebooting. It then comes back by itself, unless a fence switches it off. */
 function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
   const { restartingAt, redisProcess, hostUnreachableSince } = memory;
   const { says } = redisProcess ?? {};
@@ -25,17 +22,14 @@ function mayBeBooting({ memory }: NodeFacts, now: number): boolean {
 
 const powerOff = ({ name }: NodeFacts): Effect[] => [{ kind: 'fence', node: name, method: 'outOfBand' }];
 
-/**
- * Queries the power state. That proves at once that a machine is off, and does not harm one that is booting.
- */
+/** Queries the power state. That proves at once that a machine is off, and does not harm one that is booting. */
 const powerQuery = ({ name, memory }: NodeFacts, now: number): Effect[] =>
   now - (memory.askedIfOffAt ?? Number.NEGATIVE_INFINITY) >= queryIntervalMs
     ? [{ kind: 'askWhetherOff', node: name }]
     : [];
 
 /**
- * Powers a failed primary off. If it may be rebooting, and will stop accepting writes anyway, only queries
- * its state.
+ * Powers a failed primary off. If it may be rebooting, and will stop accepting writes anyway, only queries its state.
  */
 export function powerSteps(group: GroupFacts, from: NodeFacts, willRefuseWrites: boolean): Effect[] {
   if (!isFenceInUse(from)) return [];
@@ -47,38 +41,31 @@ const needsProofOfOff = (node: NodeFacts): boolean =>
   isUnreachable(node) && node.off === undefined && isFenceInUse(node);
 
 /**
- * Seeks proof that unreachable nodes are off, so programs may start. Repeats an unconfirmed power-off, or
- * only queries.
+ * Seeks proof that unreachable nodes are off, so programs may start. Repeats an unconfirmed power-off, or only queries.
  */
 export function proofsByFence({ nodes, now }: GroupFacts, primary: NodeFacts): Effect[] {
   return othersThan(nodes, primary)
     .filter(needsProofOfOff)
     .flatMap((node) => {
-      // `order` is an unconfirmed power-off. It has `until` once it is no longer planned, and is then not
-      // repeated.
+      // `order` is an unconfirmed power-off. It has `until` once it is no longer planned, and is then not repeated.
       const command = node.powerFence?.order;
       return command !== undefined && command.until === undefined ? powerOff(node) : powerQuery(node, now);
     });
 }
 
-/**
- * An unreachable machine no longer counts as booting once its fence has reported it as on for this long (ms).
- */
+/** An unreachable machine no longer counts as booting once its fence has reported it as on for this long (ms). */
 const bootedMs = 60_000;
 
 /**
- * Retries failed power-offs after lease expiry has moved the programs: a frozen machine would run them if it
- * resumed.
+ * Retries failed power-offs after lease expiry has moved the programs: a frozen machine would run them if it resumed.
  */
 export function overduePowerOffs({ nodes, now }: GroupFacts, primary: NodeFacts): Effect[] {
-  // Skip a node that has been demoted since the failover (`demotedFor`): it has rejoined, and runs no
-  // program.
+  // Skip a node that has been demoted since the failover (`demotedFor`): it has rejoined, and runs no program.
   const isOverdue = ({ powerFence, memory }: NodeFacts): boolean =>
     powerFence?.failure !== undefined &&
     memory.demotedFor === undefined &&
     now - (powerFence.onSince ?? now) >= bootedMs;
-  // Without host access, a Redis that times out may be frozen, while a refused connection shows that the
-  // machine runs.
+  // Without host access, a Redis that times out may be frozen, while a refused connection shows that the machine runs.
   const mayBeFrozen = (node: NodeFacts): boolean =>
     node.host.state === 'none' ? node.redis.state === 'silent' : !isResponsive(node);
   return othersThan(nodes, primary)

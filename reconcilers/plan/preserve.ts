@@ -32,17 +32,13 @@ type Preserve = EffectOf<'preserve'>;
 /** Why a node cannot become a replica yet: it has data that no other node has, and that was not preserved. */
 export interface Preservation {
   readonly finding: Finding;
-  /**
-   * The next step towards a snapshot. Absent while Redis or the host works on one, and in backoff after a
-   * failure.
-   */
+  /** The next step towards a snapshot. Absent while Redis or the host works on one, and in backoff after a failure. */
   readonly action?: Preserve;
   readonly retryInMs?: number;
 }
 
 /**
- * Returns the next step before `node` may replicate from `primary`. undefined: its data is preserved or may
- * be lost.
+ * Returns the next step before `node` may replicate from `primary`. undefined: its data is preserved or may be lost.
  */
 export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string): Preservation | undefined {
   const { name, data: view } = node;
@@ -73,16 +69,12 @@ export function preserveStep(group: GroupFacts, node: NodeFacts, primary: string
 }
 
 /**
- * True if the policy skips snapshots. Not while paused, when no failover would rescue a replica with the
- * better data.
+ * True if the policy skips snapshots. Not while paused, when no failover would rescue a replica with the better data.
  */
 export const discardsData = ({ spec }: GroupFacts): boolean =>
   spec.divergedData?.policy === 'Discard' && !spec.paused;
 
-/**
- * The disk for the snapshot: the host's, or the controller's without host access. undefined: neither can be
- * used.
- */
+/** The disk for the snapshot: the host's, or the controller's without host access. undefined: neither can be used. */
 function diskFor({ host, pulled }: NodeFacts): SnapshotDisk | undefined {
   if (host.state === 'answers') return host;
   return host.state === 'none' ? pulled : undefined;
@@ -97,8 +89,7 @@ function progressOf(group: GroupFacts, { memory }: NodeFacts, view: ServerView):
 }
 
 /**
- * Until when (ms) this controller has paused the node's writes. The pause holds even if the copy has to begin
- * again.
+ * Until when (ms) this controller has paused the node's writes. The pause holds even if the copy has to begin again.
  */
 const pauseEnd = (
   { memory: { preserving } }: NodeFacts,
@@ -110,9 +101,7 @@ const pauseEnd = (
 
 const minPauseLeftMs = 20_000;
 
-/**
- * The next step towards the snapshot; undefined: wait. `pauseLeftMs`: what is left of the pause of writes.
- */
+/** The next step towards the snapshot; undefined: wait. `pauseLeftMs`: what is left of the pause of writes. */
 function nextStep(
   node: NodeFacts,
   view: ServerView,
@@ -155,10 +144,7 @@ function lacksRoom({ freeDiskBytes }: SnapshotDisk, { usedMemoryBytes }: ServerV
   return freeDiskBytes !== undefined && freeDiskBytes < usedMemoryBytes / maxCompression;
 }
 
-/**
- * True if a replica of `to`, which is about to be promoted, has data that `to` lacks and would lose it by a
- * resync.
- */
+/** True if a replica of `to`, which is about to be promoted, has data that `to` lacks and would lose it by a resync. */
 export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts): boolean {
   const { replica, follows } = node;
   // With the resync guard on, the failover locks this replica out first.
@@ -168,15 +154,11 @@ export function wouldBeWiped(group: GroupFacts, node: NodeFacts, to: NodeFacts):
   if (replica.link !== 'down' || replica.keys === 0 || follows !== to.name) return false;
   const relation = compare(ledgerOf(group), replica, target);
   if (relation.kind !== 'contains') return mayLoseData(ledgerOf(group), replica, target);
-  // The policy gives up `maxLagBytes` of the same replication stream, so that writers need not wait for a
-  // snapshot.
+  // The policy gives up `maxLagBytes` of the same replication stream, so that writers need not wait for a snapshot.
   return extraBytesOf(relation) > group.spec.failover.maxLagBytes;
 }
 
-/**
- * Whether a snapshot, even a former controller's, may have left writes paused. A paused replica would get no
- * data.
- */
+/** Whether a snapshot, even a former controller's, may have left writes paused. A paused replica would get no data. */
 export function mayBePaused({ name, memory }: NodeFacts, status: Status): boolean {
   const { preserved, preserving } = memory;
   if (preserved !== undefined || preserving !== undefined) return true;

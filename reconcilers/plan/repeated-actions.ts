@@ -24,10 +24,7 @@ const forgetAfterMs = 5_000;
 const firstBackoffMs = 1_000;
 const maxBackoffMs = 30_000;
 
-/**
- * Fields that the comparison of actions ignores: offsets and replication IDs move while the action stays the
- * same.
- */
+/** Fields that the comparison of actions ignores: offsets and replication IDs move while the action stays the same. */
 const volatileFields: readonly string[] = ['data', 'expectedData', 'expectedOffset', 'history'];
 
 /** Returns a key that is equal for actions that do the same. */
@@ -46,8 +43,7 @@ export function withoutWaiting<One extends Action>(
   for (let [next, ...rest] = planned; next !== undefined; [next, ...rest] = rest)
     if (ids.length > 0 && ids.includes(identityOf(next))) rest = withoutDependents(rest, [next]);
     else actions.push(next);
-  // `expectAddress` readies the virtual IP for a handover. Drop it while that waits, or every pass would
-  // repeat it.
+  // `expectAddress` readies the virtual IP for a handover. Drop it while that waits, or every pass would repeat it.
   const handsOver = actions.some(({ kind }) => kind === 'handOver');
   return actions.filter(({ kind }) => handsOver || kind !== 'expectAddress');
 }
@@ -72,10 +68,7 @@ function summarize(action: Effect): Pick<Repetition, 'kind' | 'node' | 'purpose'
   return { kind, node, purpose: purposeOf(action), ...(kind === 'preserve' ? { step: action.step } : {}) };
 }
 
-/**
- * Counts a successful action. A failure clears all counts: it explains the repetitions, and has its own
- * backoff.
- */
+/** Counts a successful action. A failure clears all counts: it explains the repetitions, and has its own backoff. */
 export function noteRepetition(
   memory: Memory,
   action: Effect,
@@ -94,10 +87,7 @@ export function noteRepetition(
   return { ...memory, repetitions: [...others, counted] };
 }
 
-/**
- * Forgets the actions that have had their effect. A restart of Redis or a new epoch also starts the count
- * again.
- */
+/** Forgets the actions that have had their effect. A restart of Redis or a new epoch also starts the count again. */
 export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan, epoch: number): Memory {
   if (memory.repetitions === undefined) return memory;
   const planned = plan.actions.map(identityOf);
@@ -111,10 +101,7 @@ export function repetitionsAfter({ memory, nodes, now }: GroupFacts, plan: Plan,
   return withFields(memory, { repetitions: current });
 }
 
-/**
- * True while a snapshot is being written and copied. That can take minutes, and only then does its effect
- * show.
- */
+/** True while a snapshot is being written and copied. That can take minutes, and only then does its effect show. */
 const isStillSaving = ({ node, step }: Repetition, { notFollowing }: Plan): boolean =>
   step === 'save' && notFollowing?.[node]?.reason === Reason.PreservingData;
 

@@ -36,10 +36,7 @@ function runsButRejectsUs(node: NodeFacts): boolean {
   return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
 }
 
-/**
- * True if a restart did not help. The node then leaves `status.stoppedRedis`, so no start follows its next
- * stop.
- */
+/** True if a restart did not help. The node then leaves `status.stoppedRedis`, so no start follows its next stop. */
 export const turnsAwayAfterRestart = (node: NodeFacts): boolean =>
   node.memory.restartsAs !== undefined && runsButRejectsUs(node);
 
@@ -58,8 +55,7 @@ function isReplaced({ status }: GroupFacts, node: NodeFacts, primary: NodeFacts)
 }
 
 /**
- * Plans the first or second stop of each replaced primary that rejects the controller, unless it restarted
- * `closed`.
+ * Plans the first or second stop of each replaced primary that rejects the controller, unless it restarted `closed`.
  */
 export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Effect[] {
   // safeguard: stop-replaced
@@ -72,13 +68,9 @@ export function replacedPrimaryStops(group: GroupFacts, primary: NodeFacts): Eff
 /** A time (ms) longer than Redis waits for its replicas when it stops (redis.conf: shutdown-timeout). */
 const maxShutdownWaitMs = 15_000;
 
-/**
- * Plans a forced stop (`stopRedis`, which ends in SIGKILL) where a failed save has aborted the stop planned
- * above.
- */
+/** Plans a forced stop (`stopRedis`, which ends in SIGKILL) where a failed save has aborted the stop planned above. */
 export function killsAfterFailedStop(group: GroupFacts, primary: NodeFacts): Effect[] {
-  // Redis does not reply while it saves. So if it still rejects us this late in its shutdown, it has given
-  // that up.
+  // Redis does not reply while it saves. So if it still rejects us this late in its shutdown, it has given that up.
   const hasAborted = ({ redis, host, memory: { redisProcess } }: NodeFacts): boolean =>
     turnsControllerAway(redis) &&
     processEvidence(host) === 'stopping' &&

@@ -1,6 +1,5 @@
 /**
- * A last check of the plan, whichever planner made it: no action may let a resync destroy data that is not
- * preserved.
+ * A last check of the plan, whichever planner made it: no action may let a resync destroy data that is not preserved.
  */
 import type { Effect, EffectOf } from '../action.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -12,8 +11,7 @@ import type { Plan } from './plan.ts';
 import { preserveStep } from './preserve.ts';
 
 /**
- * Drops each unsafe REPLICAOF (`repoint`), forced resync or admission of a replica, and the actions that
- * depend on it.
+ * Drops each unsafe REPLICAOF (`repoint`), forced resync or admission of a replica, and the actions that depend on it.
  */
 export function withSafeResyncs(group: GroupFacts, plan: Plan): Plan {
   const { actions } = plan;
@@ -38,8 +36,7 @@ function isSafe(group: GroupFacts, action: Effect, actions: readonly Effect[], i
 function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: readonly Effect[]): boolean {
   const node = nodeOf(group, action.node);
   if (node.follows === action.to) return true;
-  // The source is down. With the resync guard on, the node cannot sync until a later `admitReplicas` passes
-  // this check.
+  // The source is down. With the resync guard on, the node cannot sync until a later `admitReplicas` passes this check.
   if (action.whileDown === true)
     return earlier.some((other) => other.kind === 'setGuard' && other.node === node.name && other.on);
   return mayResync(group, node, nodeOf(group, action.to));
@@ -48,8 +45,7 @@ function mayRepoint(group: GroupFacts, action: EffectOf<'repoint'>, earlier: rea
 function mayAdmit(group: GroupFacts, action: EffectOf<'admitReplicas'>, actions: readonly Effect[]): boolean {
   const source = nodeOf(group, action.node);
   const isPromoted = actions.some((other) => other.kind === 'promote' && other.node === source.name);
-  // If `source` stays a replica, a node that syncs from it gets the data of its primary, so compare with
-  // that.
+  // If `source` stays a replica, a node that syncs from it gets the data of its primary, so compare with that.
   const origin = isPromoted || source.follows === undefined ? source : nodeOf(group, source.follows);
   return action.replicas
     .filter((name) => name !== origin.name && !admittedBy(source).includes(name))

@@ -25,10 +25,7 @@ export const isBackupRetryOpen = ({ repairs = [] }: Status, lastTime: string, cl
       kind === 'failedBackups' && pastInstantOf(clocks, time) > instantOf(clocks.wall, lastTime),
   );
 
-/**
- * Retries a failed scheduled backup, unless it stored something: repeats of that would displace older
- * backups.
- */
+/** Retries a failed scheduled backup, unless it stored something: repeats of that would displace older backups. */
 export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
   const { status, now, wall } = group;
   const due = group.reports.backupDue;
@@ -42,8 +39,7 @@ export function backupRetries(group: GroupFacts, primary: NodeFacts): Repair[] {
 }
 
 /**
- * How long (ms) to wait before retrying a save on the primary, so that a switchover can move the clients away
- * first.
+ * How long (ms) to wait before retrying a save on the primary, so that a switchover can move the clients away first.
  */
 const switchoverFirstMs = 30_000;
 
@@ -72,8 +68,7 @@ function couldRewriteNow({ data, host }: NodeFacts): boolean {
 }
 
 /**
- * Whether a failed save can be retried. Without room, the attempt would fill the disk again for everything
- * else on it.
+ * Whether a failed save can be retried. Without room, the attempt would fill the disk again for everything else on it.
  */
 function couldSaveNow({ data, host }: NodeFacts): boolean {
   if (data?.diskFailing !== true || data.isSaving === true || host.state !== 'answers') return false;
@@ -83,10 +78,7 @@ function couldSaveNow({ data, host }: NodeFacts): boolean {
   return isAllowed && host.freeDiskBytes !== undefined && host.freeDiskBytes >= usedMemoryBytes;
 }
 
-/**
- * BGSAVE overwrites the RDB, so a standby must be in sync: otherwise that file may be the only copy of some
- * writes.
- */
+/** BGSAVE overwrites the RDB, so a standby must be in sync: otherwise that file may be the only copy of some writes. */
 function isSafeToSave({ now }: GroupFacts, node: NodeFacts, primary: NodeFacts): boolean {
   if (node.name !== primary.name) return node.inSyncWith === primary.name;
   return now - (node.memory.diskFailingSince ?? now) >= switchoverFirstMs;

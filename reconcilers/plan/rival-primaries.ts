@@ -4,9 +4,7 @@ import { type GroupFacts, highestEpoch, type NodeFacts } from '../facts/group-fa
 import { assignedPrimary } from '../primary/assigned-primary.ts';
 import { isManaged } from './settings/imposed-settings.ts';
 
-/**
- * Limits a split brain while the primary is undecided: makes all writable primaries but one refuse writes.
- */
+/** Limits a split brain while the primary is undecided: makes all writable primaries but one refuse writes. */
 export function closeRivals(group: GroupFacts, expected: string | undefined): Effect[] {
   const { nodes, spec, status } = group;
   const writable = nodes.filter(({ primary }) => primary !== undefined && !isClosedToWrites(primary));

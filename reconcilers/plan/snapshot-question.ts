@@ -15,8 +15,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import type { Plan } from './plan.ts';
 
 /**
- * Returns the question, less the nodes now in sync. undefined if none is left, or the primary has changed or
- * restarted.
+ * Returns the question, less the nodes now in sync. undefined if none is left, or the primary has changed or restarted.
  */
 function openQuestion(group: GroupFacts, primary: string): SnapshotQuestion | undefined {
   const question = group.status.internal?.snapshotQuestion;
@@ -48,8 +47,7 @@ export interface QuestionInput {
 }
 
 /**
- * Updates the question in status. Starts a new epoch if an earlier answer could be mistaken for one to this
- * question.
+ * Updates the question in status. Starts a new epoch if an earlier answer could be mistaken for one to this question.
  */
 export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }: QuestionInput): Status {
   const { status, overrides } = group;
@@ -63,8 +61,7 @@ export function withSnapshotQuestion(group: GroupFacts, { verdict, plan, asked }
   const isAnswered = asked.acceptDataOf?.epoch === epochOf(status);
   const hasExpired = uncopied.length > 0 && isAnswered && overrides.acceptDataOf === undefined;
   const runId = nodeOf(group, primary).data?.runId;
-  // Ask anew only if another node has joined the question, or if the answer has expired while a node still
-  // needs it.
+  // Ask anew only if another node has joined the question, or if the answer has expired while a node still needs it.
   if (runId === undefined || !(hasNewNode || hasExpired))
     return status.internal?.snapshotQuestion === undefined
       ? status

@@ -1,6 +1,5 @@
 /**
- * Limits the disk use of preserved snapshots: RDB copies of a node's diverged data, made before a resync
- * overwrites it.
+ * Limits the disk use of preserved snapshots: RDB copies of a node's diverged data, made before a resync overwrites it.
  */
 import type { PreservedSnapshot, Status } from '../../crd/status.ts';
 import type { Action, Pruning } from '../action.ts';
@@ -36,8 +35,7 @@ export function pruningFor(
   const others = listed.filter((snapshot) => !isReplaced(snapshot));
   let missingBytes = neededBytes(listed, view) - freeDiskBytes - bytesOf(listed.filter(isReplaced));
   const paths: string[] = [];
-  // The list is newest first. If it omits its middle, only its oldest part may go: deletions are reported by
-  // name.
+  // The list is newest first. If it omits its middle, only its oldest part may go: deletions are reported by name.
   for (const { path, bytes } of others.slice(unlistedCopies > 0 ? -oldestListed : 0).reverse()) {
     if (missingBytes <= 0) break;
     paths.unshift(path);
@@ -47,13 +45,11 @@ export function pruningFor(
 }
 
 /**
- * Returns the space for the new snapshot, plus twice that for Redis: an AOF doubles before its rewrite to a
- * new file.
+ * Returns the space for the new snapshot, plus twice that for Redis: an AOF doubles before its rewrite to a new file.
  */
 function neededBytes(snapshots: readonly Snapshot[], { usedMemoryBytes }: ServerView): number {
   const largest = Math.max(usedMemoryBytes / maxCompression, ...snapshots.map(({ bytes }) => bytes));
-  // Add room for a small AOF, but at most the snapshots' size: deleting small ones would not help a full
-  // disk.
+  // Add room for a small AOF, but at most the snapshots' size: deleting small ones would not help a full disk.
   return 3 * Math.min(largest, usedMemoryBytes) + Math.min(smallAofBytes, bytesOf(snapshots));
 }
 
@@ -61,8 +57,7 @@ const bytesOf = (snapshots: readonly Snapshot[]): number =>
   snapshots.reduce((sum, { bytes }) => sum + bytes, 0);
 
 /**
- * Flags the snapshots that the plan will delete, so that the deletion is reported even if this controller
- * dies first.
+ * Flags the snapshots that the plan will delete, so that the deletion is reported even if this controller dies first.
  */
 export function withPruningMarks(
   snapshots: readonly PreservedSnapshot[],

@@ -11,18 +11,14 @@ import type { Plan } from './plan.ts';
 
 type Reconnect = EffectOf<'reconnectReplica'>;
 
-/**
- * The backlog must have room for this many seconds of further writes, and for at least this share of its
- * size.
- */
+/** The backlog must have room for this many seconds of further writes, and for at least this share of its size. */
 const spareSeconds = 3;
 const spareShare = 0.1;
 const healedCheckMs = 250;
 
 /**
- * Plans CLIENT KILL for replication links that stay stalled after a network partition has healed. TCP's
- * retransmission backoff would keep them idle for up to as long again, whereas a new connection resumes at
- * once.
+ * Plans CLIENT KILL for replication links that stay stalled after a network partition has healed. TCP's retransmission
+ * backoff would keep them idle for up to as long again, whereas a new connection resumes at once.
  */
 export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
   const resumable = group.nodes.flatMap((node) => reconnection(group, node, primary) ?? []);
@@ -31,22 +27,19 @@ export function reconnectStalled(group: GroupFacts, primary: NodeFacts): Plan {
 }
 
 /**
- * Returns the action only if the backlog allows a partial resync, since the kill discards what the old link
- * buffers.
+ * Returns the action only if the backlog allows a partial resync, since the kill discards what the old link buffers.
  */
 function reconnection(group: GroupFacts, node: NodeFacts, source: NodeFacts): Reconnect | undefined {
   const { name, replica, follows, host } = node;
   const { primary } = source;
   if (replica === undefined || primary?.backlog === undefined || follows !== source.name) return undefined;
-  // Only the replica's host can test the path to the primary (`reachesPrimary`). A `silent` host may soon
-  // answer again.
+  // Only the replica's host can test the path to the primary (`reachesPrimary`). A `silent` host may soon answer again.
   if (!isStalled(replica, primary) || host.state === 'none' || host.state === 'unusable') return undefined;
   if (!mayRunCommands(replica, 'client|kill') || !mayRunCommands(primary, 'client|kill')) return undefined;
   if (!couldReconnect(group, node, source)) return undefined;
   // A try of the spec's address replaces the link anyway.
   if (otherWorkingAddress(group, node, source) && !hasSpecFailed(group, node, source)) return undefined;
-  // Wait until the controller has lifted `min-replicas-to-write`, or clients would see NOREPLICAS during the
-  // reconnect.
+  // Wait until the controller has lifted `min-replicas-to-write`, or clients would see NOREPLICAS during the reconnect.
   if (refusesAlone(primary)) return undefined;
   // Rely only on the configured backlog size. Redis 7 keeps more, but only while the old connection is open.
   const { start, bytes } = primary.backlog;

@@ -33,9 +33,8 @@ import { switchOn } from './switched-off.ts';
 const proofWaits: readonly Reason[] = [Reason.WaitingForLease, Reason.UnitsNotProvedStopped];
 
 /**
- * Plans a pass in which the primary stays: moves the programs to it, points replicas at it, applies settings
- * and runs repairs. `lift` is the action that turns off its `min-replicas-to-write`, if one precedes this
- * plan.
+ * Plans a pass in which the primary stays: moves the programs to it, points replicas at it, applies settings and runs
+ * repairs. `lift` is the action that turns off its `min-replicas-to-write`, if one precedes this plan.
  */
 export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Effect): Plan {
   const stops = stopElsewhere(group, primary);
@@ -48,14 +47,10 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
   const settings = configActions(group, primary, replicas.actions, lift, (node, setting) =>
     isWithheld(group, node, setting),
   );
-  // Actions run in the listed order, and action-order.ts says which ones a failure skips. These positions
-  // matter:
-  // - Pauses end, and a closed primary gets its `settings`, before the programs start, so that these can
-  //   write.
-  // - Otherwise `settings` come last, because a failed `applyConfig` on the primary would skip a later
-  //   `startUnits`.
-  // - `stops` precede `start`, so that no program runs twice. `persist` follows it, to leave the CPU to the
-  //   programs.
+  // Actions run in the listed order, and action-order.ts says which ones a failure skips. These positions matter:
+  // - Pauses end, and a closed primary gets its `settings`, before the programs start, so that these can write.
+  // - Otherwise `settings` come last, because a failed `applyConfig` on the primary would skip a later `startUnits`.
+  // - `stops` precede `start`, so that no program runs twice. `persist` follows it, to leave the CPU to the programs.
   // - `standbyAssignments` precede `restarts`, so that an old primary starts as a standby.
   // - `guardActions` precede `replicas`, so that the admissions are in place when a node is repointed.
   const refusesWrites = lift === undefined && primary.data !== undefined && isClosedToWrites(primary.data);
@@ -129,8 +124,7 @@ export function steadyStatePlan(group: GroupFacts, primary: NodeFacts, lift?: Ef
 }
 
 /**
- * Returns the units to stop on the primary: held ones, hung ones that are due a restart, and those we began
- * to stop.
+ * Returns the units to stop on the primary: held ones, hung ones that are due a restart, and those we began to stop.
  */
 function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   const hung = hungPrograms(group, primary).filter(({ next }) => next === 'restart');
@@ -141,13 +135,9 @@ function unitsToStop(group: GroupFacts, primary: NodeFacts): string[] {
   return [...group.held, ...hung, ...stopping].map(({ name }) => name);
 }
 
-/**
- * Ends the write pause that preserve.ts began on this node for a snapshot, before it turned out to be the
- * primary.
- */
+/** Ends the write pause that preserve.ts began on this node for a snapshot, before it turned out to be the primary. */
 function endCopyPause({ name, primary, memory }: NodeFacts, now: number): Effect[] {
   const isPaused = primary !== undefined && (memory.preserving?.pausedUntil ?? 0) > now;
-  // On a node that is primary already, `promote` changes no role. It only lifts the write fence and resumes
-  // writes.
+  // On a node that is primary already, `promote` changes no role. It only lifts the write fence and resumes writes.
   return isPaused ? [{ kind: 'promote', node: name, evenWhileSyncing: false }] : [];
 }

@@ -1,7 +1,4 @@
-/**
- * Powers machines on again after power fencing (STONITH) has switched them off, and reports those that stay
- * off.
- */
+/** Powers machines on again after power fencing (STONITH) has switched them off, and reports those that stay off. */
 
 import { canPowerOn, type FenceSpec, wantsPowerOn } from '../../crd/spec/fence-spec.ts';
 import type { Effect } from '../action.ts';
@@ -68,9 +65,7 @@ function foundOffFinding({ name }: NodeFacts, fence: FenceSpec): Finding {
   });
 }
 
-/**
- * Reports a node whose machine is off, and so does not come back by itself, or is booting after our power-on.
- */
+/** Reports a node whose machine is off, and so does not come back by itself, or is booting after our power-on. */
 export function poweredOffFinding(node: NodeFacts): Finding | undefined {
   const fence = node.spec?.fence;
   if (fence === undefined || !isUnreachable(node)) return undefined;
@@ -94,8 +89,7 @@ const maySwitchOn = (node: NodeFacts, now: number): boolean =>
   now - (node.memory.switchedOnAt ?? Number.NEGATIVE_INFINITY) >= (powerOnFailed(node) ? backoffMs : bootMs);
 
 /**
- * Plans to power fenced nodes on again once the change of primary is complete, if their spec or a drill asks
- * for that.
+ * Plans to power fenced nodes on again once the change of primary is complete, if their spec or a drill asks for that.
  */
 export function switchOn({ status, nodes, now }: GroupFacts, primary: NodeFacts): Effect[] {
   if (status.transition !== undefined) return [];
@@ -128,8 +122,7 @@ export function switchOnWrongNodes(group: Pick<GroupFacts, 'spec' | 'nodes' | 'n
 }
 
 /**
- * How long (ms) after a drill failed its machine is still switched on again: later, a person may have
- * switched it off.
+ * How long (ms) after a drill failed its machine is still switched on again: later, a person may have switched it off.
  */
 const afterDrillMs = 3_600_000;
 
@@ -142,9 +135,8 @@ export function switchOnAfterDrill(
   const drill = open ?? last;
   const node = nodes.find(({ name }) => name === drill?.from);
   if (drill?.kind !== 'power-off' || node === undefined || spec.paused || !isOffByCommand(node)) return [];
-  // A failover is unlikely if this controller has never seen the primary. It then powers the machine on in
-  // mid-drill, once the step that powers it off (Strike) is over. Otherwise this function acts only after the
-  // drill has failed.
+  // A failover is unlikely if this controller has never seen the primary. It then powers the machine on in mid-drill,
+  // once the step that powers it off (Strike) is over. Otherwise this function acts only after the drill has failed.
   const { redisHeardAt, hostHeardAt } = node.memory;
   const wasNeverSeen = redisHeardAt === undefined && hostHeardAt === undefined;
   const isWanted =

@@ -13,9 +13,8 @@ import { stillStopping } from './programs/unit-stop.ts';
 import { streamOptions } from './settings/raised-backlog.ts';
 
 /**
- * Plans a switchover: stop the programs, swap the Redis roles once the replica has caught up, move the
- * virtual IP, start the programs on `to`, repoint other replicas and save the roles. Returns a finding
- * instead if it has to wait.
+ * Plans a switchover: stop the programs, swap the Redis roles once the replica has caught up, move the virtual IP,
+ * start the programs on `to`, repoint other replicas and save the roles. Returns a finding instead if it has to wait.
  */
 export function switchover(group: GroupFacts, from: NodeFacts, to: NodeFacts): Plan | Finding {
   const [address, programs] = addressAndPrograms(group);

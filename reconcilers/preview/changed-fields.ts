@@ -10,10 +10,7 @@ export interface FieldChange {
   readonly to?: unknown;
 }
 
-/**
- * Lists the spec fields and `understudy.dev/` annotations that differ, with defaults applied and secrets
- * masked.
- */
+/** Lists the spec fields and `understudy.dev/` annotations that differ, with defaults applied and secrets masked. */
 export const changedFields = (live: FailoverGroup, next: FailoverGroup): FieldChange[] => [
   ...differences('metadata.annotations', ownAnnotations(live), ownAnnotations(next)),
   ...differences('spec', live.spec, next.spec),
@@ -44,8 +41,7 @@ function differences(field: string, from: unknown, to: unknown): FieldChange[] {
 }
 
 /**
- * Fields masked whole, since no pattern could find their secrets: Redis credentials, a password hash, fence
- * commands.
+ * Fields masked whole, since no pattern could find their secrets: Redis credentials, a password hash, fence commands.
  */
 const secretField =
   /^spec\.redis\.config\..*(pass|auth$|secret|token|key$)|new-password$|\b(command|powerOn)$/;

@@ -40,8 +40,7 @@ export function runningOn(group: GroupFacts, { name, activeUnits, recorded }: No
 }
 
 /**
- * Predicts whether the primary would move and which programs would stop. Runs `reconcile` only if nodes were
- * probed.
+ * Predicts whether the primary would move and which programs would stop. Runs `reconcile` only if nodes were probed.
  */
 export function movesAndStops(situation: Situation): Disruption[] {
   if (situation.spec.paused)
@@ -85,9 +84,7 @@ function primaryMove(group: GroupFacts, decision: Decision | undefined): Disrupt
   return { kind: 'move', when: 'later', message, ...(blocked && { reason: blocked.reason }) };
 }
 
-/**
- * Predicts an automatic failback. One pass cannot show it, because it waits until the node has been stable.
- */
+/** Predicts an automatic failback. One pass cannot show it, because it waits until the node has been stable. */
 function automaticFailback(group: GroupFacts): Disruption | undefined {
   const { primary, failback } = group.spec;
   if (failback.policy !== 'Automatic' || primary === primaryIn(group)) return undefined;

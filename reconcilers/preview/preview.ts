@@ -20,10 +20,7 @@ export interface Preview {
   readonly notes: readonly string[];
 }
 
-/**
- * Predicts what a proposed spec and annotations would do to a running group. Without probes, it relies on
- * status.
- */
+/** Predicts what a proposed spec and annotations would do to a running group. Without probes, it relies on status. */
 export function preview(live: Situation, proposal: Proposal): Preview {
   const { spec, status } = withMembers({ spec: proposal.spec, status: live.status });
   const unprobed = spec.nodes.filter((node) => !live.spec.nodes.some((known) => isSameNode(known, node)));
@@ -75,9 +72,7 @@ const stoppedUnit: Omit<UnitView, 'name'> = {
   restartsItself: false,
 };
 
-/**
- * Adapts a node's probe to the proposed spec: drops a removed node, and assumes that new units are stopped.
- */
+/** Adapts a node's probe to the proposed spec: drops a removed node, and assumes that new units are stopped. */
 function adaptProbe(spec: FailoverGroupSpec, node: NodeObservation): NodeObservation[] {
   const { host } = node;
   if (!spec.nodes.some(({ name }) => name === node.name)) return [];
@@ -134,8 +129,7 @@ function lostAddress(live: FailoverGroupSpec, next: FailoverGroupSpec): Disrupti
 }
 
 /**
- * Predicts what the changed Redis settings would cost. A node that was not probed is assumed to match the
- * live spec.
+ * Predicts what the changed Redis settings would cost. A node that was not probed is assumed to match the live spec.
  */
 function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
   const { nodes } = derive(live);
@@ -168,8 +162,7 @@ function settingCosts(live: Situation, spec: FailoverGroupSpec): Disruption[] {
 }
 
 /**
- * Annotations that only get a warning: they take several passes, and their validity depends on when they are
- * merged.
+ * Annotations that only get a warning: they take several passes, and their validity depends on when they are merged.
  */
 const requestWarnings = [
   ['drill', 'requests a drill, which may move the primary and stop programs'],

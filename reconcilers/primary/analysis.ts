@@ -11,9 +11,7 @@ type FenceNeed =
   | 'none'
   /** Stop its Redis through its host. */
   | 'stopRedis'
-  /**
-   * Its Redis is loading, or its port and replicas show that it has exited. Its systemd units may still run.
-   */
+  /** Its Redis is loading, or its port and replicas show that it has exited. Its systemd units may still run. */
   | 'units'
   /** Nothing is proved: it may be alive and accepting writes. */
   | 'everything';
@@ -21,8 +19,7 @@ type FenceNeed =
 type Policy = FailoverGroupSpec['failover'];
 
 /**
- * How long (s) evidence must last. A server that reports why it cannot serve gets half the time of an
- * unresponsive one.
+ * How long (s) evidence must last. A server that reports why it cannot serve gets half the time of an unresponsive one.
  */
 const timeouts = {
   unreachableAfterSeconds: (policy: Policy) => policy.unreachableAfterSeconds,
@@ -57,9 +54,8 @@ const unreachable = ['silent'] as const;
 const noHost = ['silent', 'none'] as const;
 
 /**
- * Decides whether the primary is dead, from three witnesses: its Redis port, its host, and its replicas'
- * links. The first matching row wins. If Redis gives no reply, two of the three must agree on a failure
- * (docs/design/failover.md).
+ * Decides whether the primary is dead, from three witnesses: its Redis port, its host, and its replicas' links. The
+ * first matching row wins. If Redis gives no reply, two of the three must agree on a failure (docs/design/failover.md).
  */
 export const analysisTable: readonly Row[] = [
   {
@@ -279,10 +275,7 @@ export interface Analysis extends Pick<Row, 'reason' | 'verdict'> {
   readonly decidesInMs?: number;
 }
 
-/**
- * Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would
- * promote.
- */
+/** Decides if the primary is alive or dead. `isAsked`: an operator asks for the node that a failover would promote. */
 export function analyse(evidence: Evidence, policy: Policy, isAsked = false): Analysis & Pick<Row, 'says'> {
   const row = analysisTable.find((candidate) => rowMatches(candidate, evidence, policy));
   if (row === undefined) throw new Error(`no row of the analysis table fits ${JSON.stringify(evidence)}`);
@@ -295,10 +288,7 @@ export function analyse(evidence: Evidence, policy: Policy, isAsked = false): An
   return { reason, verdict: row.verdict, fence, says };
 }
 
-/**
- * How long all evidence of the row has lasted: hours of timeouts do not count if the process stopped just
- * now.
- */
+/** How long all evidence of the row has lasted: hours of timeouts do not count if the process stopped just now. */
 function lastedMs({ host, links }: Row, { lastedMs: lasted }: Evidence): number {
   // safeguard: newest-evidence
   return Math.min(

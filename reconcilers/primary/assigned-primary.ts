@@ -1,6 +1,5 @@
 /**
- * Finds the primary from the role and epoch that each host has stored
- * (docs/design/requests.md#when-status-is-lost).
+ * Finds the primary from the role and epoch that each host has stored (docs/design/requests.md#when-status-is-lost).
  */
 import { fenceNamed, isClosedSinceStart, requiredReplicas } from '../facts/closed-to-writes.ts';
 import { assignmentOf, type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -10,10 +9,7 @@ export const assignedEpoch = (node: NodeFacts): number => assignmentOf(node)?.ep
 
 export const runsPrograms = ({ activeUnits = [] }: NodeFacts): boolean => activeUnits.length > 0;
 
-/**
- * Returns the node assigned as primary in the highest epoch, if it answers as one and no node shows a later
- * change.
- */
+/** Returns the node assigned as primary in the highest epoch, if it answers as one and no node shows a later change. */
 export function assignedPrimary({ nodes }: GroupFacts): NodeFacts | undefined {
   const [latest] = nodes
     .filter((node) => assignmentOf(node)?.role === 'primary')
@@ -41,8 +37,7 @@ function showsLaterChange(node: NodeFacts, latest: NodeFacts): boolean {
   const epochsAhead = assignedEpoch(node) - assignedEpoch(latest);
   if (epochsAhead > 0) return true;
   if (replica !== undefined) return false;
-  // Signs of `understudy-node take-over`: a promotion in the node's own log of Redis, or programs that run
-  // only there.
+  // Signs of `understudy-node take-over`: a promotion in the node's own log of Redis, or programs that run only there.
   if (showsPromotion(host)) return true;
   if (runsPrograms(node) && !runsPrograms(latest)) return true;
   const role = assignmentOf(node)?.role;

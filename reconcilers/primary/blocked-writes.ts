@@ -1,6 +1,4 @@
-/**
- * Handles a primary that answers but accepts no writes: ends a stuck pause, or switches over to a standby.
- */
+/** Handles a primary that answers but accepts no writes: ends a stuck pause, or switches over to a standby. */
 import type { RepairPlan } from '../action.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import type { NodeMemory } from '../facts/memory.ts';
@@ -14,9 +12,7 @@ import { successorsOf } from './choose-successor.ts';
 import { whyNotSwitchOver } from './guards.ts';
 import { begunRequest, type Request } from './request.ts';
 
-/**
- * Tracks what blocks a primary's writes (CLIENT PAUSE, FAILOVER, a failing disk, maxmemory), and since when.
- */
+/** Tracks what blocks a primary's writes (CLIENT PAUSE, FAILOVER, a failing disk, maxmemory), and since when. */
 export function writeBlockNow({ primary, memory }: NodeFacts, now: number): NodeMemory['writeBlock'] {
   const cause = primary?.writeBlock;
   if (cause === undefined) return undefined;
@@ -32,10 +28,7 @@ export function lastingBlock(
   return block !== undefined && observedMs(group, block.since) >= seconds * 1000 ? block.cause : undefined;
 }
 
-/**
- * A write pause is stuck once it outlasts both a switchover's catch-up and half of
- * `failover.blockedAfterSeconds`.
- */
+/** A write pause is stuck once it outlasts both a switchover's catch-up and half of `failover.blockedAfterSeconds`. */
 export const stuckAfterSeconds = ({ spec }: GroupFacts): number =>
   Math.max(spec.failover.blockedAfterSeconds / 2, spec.switchover.catchUpTimeoutSeconds);
 
@@ -61,8 +54,7 @@ export function resumedWrites(group: GroupFacts, primary: NodeFacts): RepairPlan
 const cause = Reason.PrimaryRefusesWrites;
 
 /**
- * Limits switchovers per hour. A restart hides a failing disk until the next save, so two broken nodes could
- * alternate.
+ * Limits switchovers per hour. A restart hides a failing disk until the next save, so two broken nodes could alternate.
  */
 const maxMoves = 2;
 const moveWindowMs = 3_600_000;
@@ -92,8 +84,7 @@ export function requestForRefusedWrites(
   );
   // Yield to a pending request that can be carried out, since it moves the primary as well.
   if (eligible.some(({ name }) => name === pending?.to)) return undefined;
-  // `whyNotSwitchOver` has checked the standby's disk. Skip a target whose last attempt failed and needs an
-  // operator.
+  // `whyNotSwitchOver` has checked the standby's disk. Skip a target whose last attempt failed and needs an operator.
   const to = eligible.find(
     (node) =>
       !(attempt?.to === node.name && waitsForPerson(attempt)) &&
@@ -112,8 +103,7 @@ function mayMove({ spec, status, now, wall }: GroupFacts): boolean {
 }
 
 /**
- * Whether the standby has a higher maxmemory, with room. False if the spec sets one: both nodes are about to
- * get that.
+ * Whether the standby has a higher maxmemory, with room. False if the spec sets one: both nodes are about to get that.
  */
 function hasMoreMemory({ spec }: GroupFacts, { data }: NodeFacts, from: NodeFacts): boolean {
   if (data === undefined || Object.hasOwn(spec.redis.config, 'maxmemory')) return false;

@@ -14,8 +14,7 @@ export interface Succession {
 }
 
 /**
- * The input of the checks that decide whether a node has enough data to be promoted. A failed check returns a
- * finding.
+ * The input of the checks that decide whether a node has enough data to be promoted. A failed check returns a finding.
  */
 export interface Candidacy extends Succession {
   readonly data: ServerView;
@@ -23,8 +22,6 @@ export interface Candidacy extends Succession {
   readonly accepted: boolean;
   /** True if the old primary has restarted without data that its replicas still have. */
   readonly isStale: boolean;
-  /**
-   * True if this node has the best data left after such a restart. It may then take over even in mid-sync.
-   */
+  /** True if this node has the best data left after such a restart. It may then take over even in mid-sync. */
   readonly rescues: boolean;
 }

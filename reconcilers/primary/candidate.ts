@@ -49,10 +49,7 @@ const mayBePromoted: Check<Candidacy> = (candidacy) =>
 const hasNoPrimaryTwin: Check<Candidacy> = ({ node, data }) =>
   data.twins?.some(({ isPrimary }) => isPrimary) ? sharedName(node) : undefined;
 
-/**
- * Refuses a switchover to a node that cannot save. In a failover, such a node takes over if it has the most
- * data.
- */
+/** Refuses a switchover to a node that cannot save. In a failover, such a node takes over if it has the most data. */
 // safeguard: data-before-disk
 const diskWorks: Check<Candidacy> = ({ group, node, planned, data }) =>
   planned && data.diskFailing
@@ -65,15 +62,12 @@ const aofWorks: Check<Candidacy> = ({ group, node, from, planned }) =>
 const hasEnoughMemory: Check<Candidacy> = ({ group, node, from, planned }) =>
   planned ? tooSmallFor(node, from, group) : undefined;
 
-/**
- * Refuses a switchover to a node with a pending power-off. In a failover, such a node is better than none.
- */
+/** Refuses a switchover to a node with a pending power-off. In a failover, such a node is better than none. */
 const noPowerOffPending: Check<Candidacy> = ({ group, node, planned }) =>
   planned ? pendingPowerOff(group, node) : undefined;
 
 /**
- * Rejects a node that is not a replica of the old primary. `accepted`: the operator has run `accept-data-of`
- * for it.
+ * Rejects a node that is not a replica of the old primary. `accepted`: the operator has run `accept-data-of` for it.
  */
 const followsPrimary: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data } = candidacy;
@@ -85,14 +79,10 @@ const followsPrimary: Check<Candidacy> = (candidacy) => {
   return !planned && from.off !== undefined && data.keys > 0 ? withGiveUpAdvice(candidacy, finding) : finding;
 };
 
-/**
- * True if the node's replication stream continues the old primary's, as after a manual promotion when that
- * died.
- */
+/** True if the node's replication stream continues the old primary's, as after a manual promotion when that died. */
 function continuesFrom(group: GroupFacts, data: ServerView, { name, lastSeen }: NodeFacts): boolean {
   if (branchedOff(group.status, data, name)) return true;
-  // If the old primary died right after its own promotion, only the position at which it was promoted is
-  // known.
+  // If the old primary died right after its own promotion, only the position at which it was promoted is known.
   return [lastSeen, positionHandedTo(group, name), promotionOf(group, name)].some(
     (position) => position !== undefined && verdictOn(ledgerOf(group), data, position).by === 'history',
   );
@@ -107,10 +97,7 @@ const holdsWhatWasLost: Check<Candidacy> = (candidacy) => {
 const isNotSyncing: Check<Candidacy> = ({ node, data, rescues }) =>
   data.role === 'replica' && data.link === 'syncing' && !rescues ? stillSyncing(node) : undefined;
 
-/**
- * Rejects a replica that was never in sync, because it may have half a data set. A primary always has a whole
- * one.
- */
+/** Rejects a replica that was never in sync, because it may have half a data set. A primary always has a whole one. */
 const wasInSync: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const wasPrimary = node.name === group.status.currentPrimary;
@@ -132,9 +119,7 @@ const linkIsUp: Check<Candidacy> = (candidacy) => {
   return lacksNothing ? undefined : linkDown(candidacy);
 };
 
-/**
- * The conditions for a promotion. Each returns a finding if it is not met, and the first finding is reported.
- */
+/** The conditions for a promotion. Each returns a finding if it is not met, and the first finding is reported. */
 const checks: readonly Check<Candidacy>[] = [
   followsPrimary,
   holdsWhatWasLost,
@@ -154,15 +139,11 @@ const checks: readonly Check<Candidacy>[] = [
   hasNoPrimaryTwin,
 ];
 
-/**
- * Returns why `node` may not replace the primary `from`, or undefined if it may. `planned` means a
- * switchover.
- */
+/** Returns why `node` may not replace the primary `from`, or undefined if it may. `planned` means a switchover. */
 export function whyNotTakeOver(succession: Succession): Finding | undefined {
   const { group, node, from, planned } = succession;
   const { name, data } = node;
-  // A rollback may return to a drained node: if programs fail on the new primary, the previous one is better
-  // than none.
+  // A rollback may return to a drained node: if programs fail on the new primary, the previous one is better than none.
   const isFallback = name === from.name || group.status.failedAttempt?.back === name;
   if (node.isDrained && !isFallback && succession.despiteDrain !== true) return drainedNode(succession);
   if (isSidelined(group.status, name) && ['answers', 'loading'].includes(node.redis.state))
@@ -182,10 +163,7 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);
 }
 
-/**
- * Returns why units cannot run on `node`. That blocks a switchover. A failover only reports it: writes come
- * first.
- */
+/** Returns why units cannot run on `node`. That blocks a switchover. A failover only reports it: writes come first. */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { host, data } = node;
   const units = group.spec.units.map((unit) => unit.name);
@@ -195,14 +173,12 @@ export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | un
 }
 
 /**
- * A node that was found too small counts as large enough again only below this part of its limit: memory use
- * varies.
+ * A node that was found too small counts as large enough again only below this part of its limit: memory use varies.
  */
 const recoveryShare = 0.95;
 
 /**
- * Reports a node whose data exceeds its `maxmemory`. A replica ignores the limit, but evicts or refuses once
- * promoted.
+ * Reports a node whose data exceeds its `maxmemory`. A replica ignores the limit, but evicts or refuses once promoted.
  */
 export function tooSmallFor(node: NodeFacts, from: NodeFacts, group: GroupFacts): Finding | undefined {
   const [{ name, data }, { data: present }] = [node, from];

@@ -22,24 +22,21 @@ export function chooseSuccessor(
     else refused.push({ node, finding });
   }
   const refusals = refused.map(({ finding }) => finding);
-  // A node that is behind one refused as possibly stale is stale too, so drop it unless `accept-data-of`
-  // names it. It may have passed only because, after a long script, Redis reports that its replication link
-  // was lost just now.
+  // A node that is behind one refused as possibly stale is stale too, so drop it unless `accept-data-of` names it. It
+  // may have passed only because, after a long script, Redis reports that its replication link was lost just now.
   const stale = refused.filter(({ finding }) => finding.reason === Reason.CandidateStalenessUnknown);
   const upToDate = allowed.filter(
     (node) =>
       isDataAccepted(group, node.name) || !stale.some((other) => lagsOnStream(group, node, other.node)),
   );
-  // Drop replicas of a manually promoted candidate: they have no more data, and their promotion would be
-  // refused.
+  // Drop replicas of a manually promoted candidate: they have no more data, and their promotion would be refused.
   const eligible = upToDate.filter(
     ({ inSyncWith }) => !upToDate.some(({ name, primary }) => primary && name === inSyncWith),
   );
   // An operator's choice also wins over a drained node with more data.
   const isChosenByPerson = eligible.some(({ name }) => name === requested || isDataAccepted(group, name));
   const drainedNodes = isChosenByPerson ? [] : drainedRescuers(group, from, eligible);
-  // The most data wins, since any write may have been confirmed to WAIT. Ties go to `requested`, then by
-  // preference.
+  // The most data wins, since any write may have been confirmed to WAIT. Ties go to `requested`, then by preference.
   const preferred = byPreference(group, [...eligible, ...drainedNodes], from);
   const freshest = withMostData(group, preferred);
   if (freshest === undefined) return { refusals };

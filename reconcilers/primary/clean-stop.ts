@@ -1,6 +1,5 @@
 /**
- * Blocks a failover to a standby that lacks writes which the primary saved at a clean stop
- * (docs/design/failover.md).
+ * Blocks a failover to a standby that lacks writes which the primary saved at a clean stop (docs/design/failover.md).
  */
 
 import type { CleanStop } from '../../crd/status/internal-status.ts';
@@ -21,10 +20,7 @@ import type { Candidacy } from './candidacy.ts';
 import { lacksSavedWrites } from './data-wording.ts';
 import { hasWholeAof } from './enough-data.ts';
 
-/**
- * Computes `status.internal.cleanStop`, the offset saved at a clean stop. A stop that fenced Redis does not
- * count.
- */
+/** Computes `status.internal.cleanStop`, the offset saved at a clean stop. A stop that fenced Redis does not count. */
 export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { status } = group;
   const node = group.nodes.find(({ name }) => name === status.currentPrimary);
@@ -35,19 +31,16 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   const { replicationId } = seen;
   const recorded = status.internal?.cleanStop;
   const onRecord = recorded?.node === name && recorded.replicationId === replicationId ? recorded : undefined;
-  // Drop the record once the primary is back, unless it is a restarted pod, which is a replica until it is
-  // promoted.
+  // Drop the record once the primary is back, unless it is a restarted pod, which is a replica until it is promoted.
   if (data?.role === 'replica')
     return hasOnlyItsDisk(data) && data.runId !== onRecord?.runId ? onRecord : undefined;
   const runId = memory.run?.runId;
   const stop = { node: name, replicationId, ...(runId === undefined ? {} : { runId }) };
-  // While Redis still answers, record only that it is about to stop. The offset is added once it no longer
-  // does.
+  // While Redis still answers, record only that it is about to stop. The offset is added once it no longer does.
   if (data !== undefined) return isAboutToStop(node, onRecord) && isPersistent(data) ? stop : undefined;
   const journaled = journaledOffset(node, replicationId);
   if (journaled === undefined && !seemsCleanlyStopped(group, node, onRecord)) return undefined;
-  // A replica that was connected until the stop has the final offset. `isComplete` says that no write lies
-  // beyond it.
+  // A replica that was connected until the stop has the final offset. `isComplete` says that no write lies beyond it.
   const replicaOffsets = othersThan(group.nodes, node).flatMap((other) =>
     other.replica?.link === 'down' &&
     other.replica.replicationId === replicationId &&
@@ -62,19 +55,13 @@ export function cleanStopOf(group: GroupFacts): CleanStop | undefined {
   };
 }
 
-/**
- * True if a live Redis is shutting down. sshd may exit first, so with the host unreachable the record
- * decides.
- */
+/** True if a live Redis is shutting down. sshd may exit first, so with the host unreachable the record decides. */
 function isAboutToStop({ isLeaving, host, data }: NodeFacts, onRecord: CleanStop | undefined): boolean {
   const evidence = processEvidence(host);
   return isLeaving || evidence === 'stopping' || (evidence === undefined && onRecord?.runId === data?.runId);
 }
 
-/**
- * The offset of a clean stop in the host's log of Redis starts and stops, which outlasts reboots and failed
- * starts.
- */
+/** The offset of a clean stop in the host's log of Redis starts and stops, which outlasts reboots and failed starts. */
 function journaledOffset({ host }: NodeFacts, replicationId: string): number | undefined {
   const last = journalOf(host)?.at(-1);
   const isClean = last?.event === 'stop' && last.isClean && last.replicationId === replicationId;
@@ -92,8 +79,7 @@ function seemsCleanlyStopped(
   const evidence = hostHeardAt >= redisHeardAt ? memory.redisProcess?.says : undefined;
   // After a power loss the unit is inactive too, but has not run since the boot.
   const hasRun = host.state !== 'answers' || host.redisUnit?.endedSeconds !== undefined;
-  // Only a Redis with persistence saves at a stop. If we never saw the primary's settings, go by the
-  // standbys'.
+  // Only a Redis with persistence saves at a stop. If we never saw the primary's settings, go by the standbys'.
   const saves = memory.isPersistent ?? nodes.every(({ data }) => data === undefined || isPersistent(data));
   return saves && (evidence === 'stopping' || (evidence === 'stoppedCleanly' && hasRun));
 }
@@ -121,8 +107,7 @@ export const hasSavedWrites: Check<Candidacy> = ({ group, node, from, data, acce
 };
 
 /**
- * True if the old primary is back with its data; only then is it waited for. After an AOF load, this is an
- * estimate.
+ * True if the old primary is back with its data; only then is it waited for. After an AOF load, this is an estimate.
  */
 function isBackWithData(group: GroupFacts, data: ServerView, seen: LastSeen): boolean {
   const verdict = verdictOn(ledgerOf(group), data, seen);

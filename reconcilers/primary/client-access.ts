@@ -5,13 +5,9 @@ import { keepInAcl, redisCommand } from '../facts/redis-command.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * Reports clients of `from` that a switchover would lock out, because their ACL user is missing or differs on
- * `to`.
- */
+/** Reports clients of `from` that a switchover would lock out, because their ACL user is missing or differs on `to`. */
 export function lockedOutClients({ spec }: GroupFacts, from: NodeFacts, to: NodeFacts): Finding | undefined {
-  // The loop reads `connectedUsers` only on demand, as before a non-urgent move
-  // (controller/loop/pass/client-needs.ts).
+  // The loop reads `connectedUsers` only on demand, as before a non-urgent move (controller/loop/pass/client-needs.ts).
   const connected = from.data?.connectedUsers;
   if (from.data === undefined || connected === undefined || to.data === undefined) return undefined;
   const gaps = userGaps(from.data, to.data).filter(({ user }) => connected.includes(user));

@@ -8,9 +8,7 @@ import { isOwnRestart } from '../transition/restart-loss.ts';
 import { analyse } from './analysis.ts';
 import { evidenceOf } from './evidence.ts';
 
-/**
- * Returns when (ms) `failover.cooldownSeconds` after the last failover ends, or undefined outside a cooldown.
- */
+/** Returns when (ms) `failover.cooldownSeconds` after the last failover ends, or undefined outside a cooldown. */
 export function cooldownEnd({ spec, status, now, wall }: GroupFacts): number | undefined {
   // Skip drills, and records in which the primary did not change.
   const lastChange = [status.lastTransition, ...(status.history ?? [])].find(
@@ -44,8 +42,7 @@ export function cooldownWait(group: GroupFacts, primary: NodeFacts): Finding | u
   // A primary that is powered off cannot recover, so a longer wait would only add downtime.
   if (end === undefined || primary.off !== undefined) return undefined;
   const { failover } = group.spec;
-  // A Redis that is known to have exited gets no longer wait either: its rows in analysis.ts use neither
-  // timeout.
+  // A Redis that is known to have exited gets no longer wait either: its rows in analysis.ts use neither timeout.
   const { decidesInMs = 0 } = analyse(evidenceOf(group, primary), {
     ...failover,
     unreachableAfterSeconds: 2 * failover.unreachableAfterSeconds,

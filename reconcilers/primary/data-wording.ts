@@ -119,10 +119,7 @@ function likelyCauses({ node, data, from }: Candidacy): string[] {
   return [...modules, `${node.name} runs ${data.version}, ${from.name} ${version}.`];
 }
 
-/**
- * Advice on a full resync. A promotion forces one by changing the replication ID; MULTI keeps clients from
- * writing.
- */
+/** Advice on a full resync. A promotion forces one by changing the replication ID; MULTI keeps clients from writing. */
 function howToResync({ group, node, data, from, isStale }: Candidacy): Advice | undefined {
   if (from.primary === undefined || from.spec === undefined || isStale) return undefined;
   const obstacle = resyncObstacle(group, node, from);

@@ -47,10 +47,7 @@ import {
 
 /** Which node is primary, which should be, and what stands in the way. */
 export interface PrimaryVerdict {
-  /**
-   * The node that should be primary now (expected-primary.ts), alive or not. undefined: none can be
-   * determined.
-   */
+  /** The node that should be primary now (expected-primary.ts), alive or not. undefined: none can be determined. */
   readonly current?: string;
   /** True if `current` is alive and answers as the primary, so programs and replicas can be pointed at it. */
   readonly settled: boolean;
@@ -58,9 +55,7 @@ export interface PrimaryVerdict {
   readonly change?: Change;
   /** Why a needed or requested change is not made now. */
   readonly blocked?: Finding;
-  /**
-   * Set if `current` was found on the nodes, not in status. `byHand`: it was promoted without the controller.
-   */
+  /** Set if `current` was found on the nodes, not in status. `byHand`: it was promoted without the controller. */
   readonly adopted?: 'first' | 'byHand';
   /** An action that may bring Redis back without a change of primary. */
   readonly remedy?: Remedy;
@@ -105,9 +100,7 @@ type VerdictPart = Pick<PrimaryVerdict, 'change' | 'blocked' | 'decidesInMs' | '
 const blockedBy = ({ retryInMs, ...blocked }: Finding): VerdictPart =>
   withFields<VerdictPart>({ blocked }, { decidesInMs: retryInMs });
 
-/**
- * How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again.
- */
+/** How long (ms) to trust a host's report that Redis answers locally. After that the host is asked again. */
 const localAnswerMs = 5_000;
 
 /** Blocks the failover if the primary's host has just found that Redis still answers locally. */
@@ -117,10 +110,7 @@ function blockIfIsolated({ name, memory }: NodeFacts, now: number): VerdictPart 
   return { blocked: isolatedPrimary(name), decidesInMs: remainingMs };
 }
 
-/**
- * For a primary that is neither usable nor proved dead: says what the controller waits for, and picks a
- * remedy.
- */
+/** For a primary that is neither usable nor proved dead: says what the controller waits for, and picks a remedy. */
 function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis & Advice): VerdictPart {
   const { reason } = analysis;
   const blockedWith = (advice?: Advice): Finding => worded({ reason, ...wordingOf(analysis) }, advice);
@@ -139,9 +129,7 @@ function explainWait(group: GroupFacts, current: NodeFacts, analysis: Analysis &
   return withFields<VerdictPart>({ blocked: blockedWith(advice) }, { remedy });
 }
 
-/**
- * For a live primary: picks the most urgent switchover request, and returns that change or what blocks it.
- */
+/** For a live primary: picks the most urgent switchover request, and returns that change or what blocks it. */
 function decideSwitchover(group: GroupFacts, current: NodeFacts): VerdictPart {
   const asked = requestOf(group, current.name);
   const first =
@@ -166,32 +154,23 @@ function decideSwitchover(group: GroupFacts, current: NodeFacts): VerdictPart {
   return { change: { kind, from: current.name, to, cause, how: 'handOver' } };
 }
 
-/**
- * A request that waits for its standby must not hold up a switchover that ends an outage. Returns that one.
- */
+/** A request that waits for its standby must not hold up a switchover that ends an outage. Returns that one. */
 function urgentInstead(group: GroupFacts, from: NodeFacts, { to, cause }: Request): Request | undefined {
   if (standbyIsReady({ group, from, to: nodeOf(group, to), cause }) === undefined) return undefined;
   return requestForRefusedWrites(group, from, undefined) ?? requestForPrograms(group, from);
 }
 
-/**
- * True if the primary must leave its node, but the target of `asked` is drained or unready. `asked` then goes
- * last.
- */
+/** True if the primary must leave its node, but the target of `asked` is drained or unready. `asked` then goes last. */
 function wouldDelayDrain(group: GroupFacts, from: NodeFacts, asked: Request): boolean {
   if (from.isDrained && nodeOf(group, asked.to).isDrained) return true;
-  // A node that has left the spec may stop at any moment, so it does not wait for the target while another is
-  // ready.
+  // A node that has left the spec may stop at any moment, so it does not wait for the target while another is ready.
   if (!isRemoved(from.spec) || group.status.transition !== undefined) return false;
   const isReady = (to: NodeFacts): boolean =>
     whyNotSwitchOver({ group, from, to, cause: asked.cause }) === undefined;
   return !isReady(nodeOf(group, asked.to)) && successorsOf(group, from).some(isReady);
 }
 
-/**
- * For a primary that is dead, demoted or has lost data in a restart: returns the promotion, or what blocks
- * it.
- */
+/** For a primary that is dead, demoted or has lost data in a restart: returns the promotion, or what blocks it. */
 function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis & Advice): VerdictPart {
   const script = scriptToEnd(from);
   if (script !== undefined) return { blocked: busyScriptFinding(group, from.name), remedy: script };
@@ -203,12 +182,10 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis &
   }
   const open = group.status.transition;
   const continues = open !== undefined && open.to === best.name;
-  // If the old primary dies during a planned change, before it was demoted, the change is a failover: data
-  // may be lost.
+  // If the old primary dies during a planned change, before it was demoted, the change is a failover: data may be lost.
   // safeguard: becomes-failover
   const becomesFailover = continues && isPlanned(open) && analysis.reason !== Reason.PrimaryDemoted;
-  // If the demoted primary is itself the best candidate, nothing moves, so its promotion is recorded as an
-  // adoption.
+  // If the demoted primary is itself the best candidate, nothing moves, so its promotion is recorded as an adoption.
   const kind = continues && !becomesFailover ? open.kind : best.name === from.name ? 'Adoption' : 'Failover';
   const change: Change = {
     kind,
@@ -223,8 +200,7 @@ function decideFailover(group: GroupFacts, from: NodeFacts, analysis: Analysis &
 }
 
 /**
- * Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested
- * wins a tie.
+ * Chooses the successor. If the primary is dead, not just demoted, the node that an operator has requested wins a tie.
  */
 function successor(group: GroupFacts, from: NodeFacts): ReturnType<typeof chooseSuccessor> {
   const asked = from.replica === undefined ? requestedPrimary(group, from.name) : undefined;
@@ -259,8 +235,7 @@ function requestToVacate(group: GroupFacts, from: NodeFacts): Request | undefine
   if (cause === undefined) return undefined;
   const attempt = group.status.failedAttempt;
   const successors = successorsOf(group, from);
-  // Skip a target whose failed attempt needs an operator. A drain tries targets in order, so it skips earlier
-  // ones too.
+  // Skip a target whose failed attempt needs an operator. A drain tries targets in order, so it skips earlier ones too.
   const failedTarget = attempt !== undefined && waitsForPerson(attempt) ? attempt.to : undefined;
   const failedIndex = successors.findIndex(({ name }) => name === failedTarget);
   const untried = successors.filter((_, at) =>

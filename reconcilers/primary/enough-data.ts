@@ -21,42 +21,33 @@ import {
   unrelatedData,
 } from './data-wording.ts';
 
-/**
- * Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a
- * fence.
- */
+/** Seconds of unreplicated writes tolerated beyond the spec's timeouts, to cover a change of controller and a fence. */
 export const maxUnreplicatedSeconds = 30;
 
 /**
- * Limits the loss in bytes: rejects a candidate more than `failover.maxLagBytes` behind the old primary's
- * last probe.
+ * Limits the loss in bytes: rejects a candidate more than `failover.maxLagBytes` behind the old primary's last probe.
  */
 export const isCloseBehind: Check<Candidacy> = (candidacy) => {
   const { group, node, from, accepted, planned, data, rescues } = candidacy;
   const { maxLagBytes } = group.spec.failover;
-  // A node that still has what the old primary lost takes over, whatever the old one has written since its
-  // return.
+  // A node that still has what the old primary lost takes over, whatever the old one has written since its return.
   if (accepted || rescues || candidacy.catchesUp === true) return undefined;
   if (node.name === from.name) return whyLacksOwnData(group, node, data);
-  // The candidate is the recorded primary, restarted as a replica of `from`. First check that it kept its own
-  // data.
+  // The candidate is the recorded primary, restarted as a replica of `from`. First check that it kept its own data.
   const hasReturned = node.name === group.status.currentPrimary && hasOnlyItsDisk(data);
   const finding = hasReturned ? whyLacksOwnData(group, node, data) : undefined;
   if (finding !== undefined) return finding;
   const fromData = dataIfNotReplaced(group, from);
-  // Compare with `from` as it is now, or else as this process last saw it, or else with the position in
-  // status.
+  // Compare with `from` as it is now, or else as this process last saw it, or else with the position in status.
   const reference =
     fromData ??
     latestObservation(group, from.name, from.lastSeen) ??
     lastSeenAheadOf(group.status, from.name, data);
   if (reference === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, historyOf(reference));
-  // `by: 'history'` means that replication IDs link the two data sets. Otherwise their offsets cannot be
-  // compared.
+  // `by: 'history'` means that replication IDs link the two data sets. Otherwise their offsets cannot be compared.
   if (verdict.by !== 'history') {
-    // Allow it in a failover if `from` still answers, as after a demotion by hand, and the node has most of
-    // its keys.
+    // Allow it in a failover if `from` still answers, as after a demotion by hand, and the node has most of its keys.
     if (fromData !== undefined && !planned && !lacksMostOf(pastOf(group), data, fromData)) return undefined;
     return withGiveUpAdvice(candidacy, unrelatedData(candidacy));
   }
@@ -66,8 +57,7 @@ export const isCloseBehind: Check<Candidacy> = (candidacy) => {
 };
 
 /**
- * Returns the node's data, unless it restarted as a replica with data that no replication ID links to its
- * last probe.
+ * Returns the node's data, unless it restarted as a replica with data that no replication ID links to its last probe.
  */
 function dataIfNotReplaced(group: GroupFacts, node: NodeFacts): ServerView | undefined {
   const { data } = node;
@@ -82,10 +72,7 @@ function dataIfNotReplaced(group: GroupFacts, node: NodeFacts): ServerView | und
 export const hasWholeAof = ({ kind, by }: Verdict, data: ServerView): boolean =>
   kind === 'unknown' && by === 'files' && data.aofBytes !== undefined && data.keys > 0;
 
-/**
- * Rejects a primary that is back as a replica without the data of its own last probe, as after loading an old
- * RDB.
- */
+/** Rejects a primary that is back as a replica without the data of its own last probe, as after loading an old RDB. */
 function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): Finding | undefined {
   const { name } = node;
   const ownLastSeen = lastSeenOf(group.status, node);
@@ -93,18 +80,14 @@ function whyLacksOwnData(group: GroupFacts, node: NodeFacts, data: ServerView): 
   if (lastSeen === undefined) return undefined;
   const verdict = verdictOn(ledgerOf(group), data, lastSeen);
   const lacks = verdict.by === 'history' && verdict.bytes > group.spec.failover.maxLagBytes;
-  // The node died right after a switchover to it, and came back with less than half of the keys that it was
-  // handed.
+  // The node died right after a switchover to it, and came back with less than half of the keys that it was handed.
   const lostHandover = lastSeen !== ownLastSeen && hasMoreKeys(lastSeen, data, 2);
   const isAsBefore = hasWholeAof(verdict, data) || dataIfNotReplaced(group, node) !== undefined;
   if (isAsBefore && !lacks && !lostHandover && !hasHandedOverLongAgo(group, name, data)) return undefined;
   return restartedWithout(group, node, lacks);
 }
 
-/**
- * True if the node restarted during a switchover from it, whose target may have had writes for over
- * `toleratedMs`.
- */
+/** True if the node restarted during a switchover from it, whose target may have had writes for over `toleratedMs`. */
 function hasHandedOverLongAgo(
   { status, spec, now, wall }: GroupFacts,
   name: string,
@@ -120,18 +103,14 @@ const toleratedMs = ({ failover }: Pick<GroupFacts, 'spec'>['spec']): number =>
   (maxUnreplicatedSeconds + failover.unreachableAfterSeconds + failover.leaseSeconds) * 1000;
 
 /**
- * Adds the advice to run `accept-data-of`, unless the primary is alive with its data: then the replica will
- * catch up.
+ * Adds the advice to run `accept-data-of`, unless the primary is alive with its data: then the replica will catch up.
  */
 export function withGiveUpAdvice(candidacy: Candidacy, finding: Finding): Finding {
   const { group, from, isStale } = candidacy;
   return dataIfNotReplaced(group, from) !== undefined && !isStale ? finding : askForData(finding, candidacy);
 }
 
-/**
- * Limits in time the loss that no probe saw: rejects a candidate whose link failed long before the primary
- * did.
- */
+/** Limits in time the loss that no probe saw: rejects a candidate whose link failed long before the primary did. */
 export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted }) => {
   const { name } = node;
   if (accepted || name === from.name || from.data !== undefined) return undefined;
@@ -142,10 +121,7 @@ export const hadRecentContact: Check<Candidacy> = ({ group, node, from, accepted
   return lostContact({ group, node, from });
 };
 
-/**
- * Rejects a replica emptied by a failed full resync: it flushes before it loads, but keeps its old
- * replication ID.
- */
+/** Rejects a replica emptied by a failed full resync: it flushes before it loads, but keeps its old replication ID. */
 export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
   const { group, node, from, data, accepted } = candidacy;
   if (accepted || node.replica?.resyncFailed !== true || data.keys > 0) return undefined;
@@ -156,8 +132,7 @@ export const wasNotEmptied: Check<Candidacy> = (candidacy) => {
 };
 
 /**
- * Rejects a replica that dropped writes or keys. Its offset hides that, since it advances over commands that
- * failed.
+ * Rejects a replica that dropped writes or keys. Its offset hides that, since it advances over commands that failed.
  */
 export const appliedEveryWrite: Check<Candidacy> = (candidacy) => {
   const { node, from, data, accepted, planned, rescues } = candidacy;

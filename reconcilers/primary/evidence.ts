@@ -16,23 +16,16 @@ import { hasExited } from '../fencing/unreplicated-writes.ts';
 import { branchedOff, isStale, whyUnverified } from './stale-primary.ts';
 
 /**
- * What three witnesses (the Redis port, the host, the replicas) say about the primary. analysis.ts gives the
- * verdict.
+ * What three witnesses (the Redis port, the host, the replicas) say about the primary. analysis.ts gives the verdict.
  */
 export interface Evidence {
-  /**
-   * `dropped`: it closes each connection at once, and nothing suggests that this is a Redis at maxclients.
-   */
+  /** `dropped`: it closes each connection at once, and nothing suggests that this is a Redis at maxclients. */
   readonly port: ServerView['role'] | Exclude<RedisView['state'], 'answers'> | 'dropped';
   /**
-   * `processWorks`: Redis is loading or using CPU time, though its port times out. `silent`: the host gave no
-   * report.
+   * `processWorks`: Redis is loading or using CPU time, though its port times out. `silent`: the host gave no report.
    */
   readonly host: ProcessEvidence | 'processWorks' | 'silent';
-  /**
-   * The other nodes' replication links to it; unknown when no replica of it answers, unless the node is
-   * proved off.
-   */
+  /** The other nodes' replication links to it; unknown when no replica of it answers, unless the node is proved off. */
   readonly links: 'up' | 'down' | 'unknown';
   /** A replica that was in sync holds data that the node, restarted, no longer has. */
   readonly stale: boolean;
@@ -40,8 +33,7 @@ export interface Evidence {
   readonly unverified?: boolean;
   readonly diskFailing: boolean;
   /**
-   * How long (ms) the probes have shown the same for each witness. For the port: time loading or with no
-   * usable reply.
+   * How long (ms) the probes have shown the same for each witness. For the port: time loading or with no usable reply.
    */
   readonly lastedMs: { readonly port: number; readonly host: number; readonly links: number };
 }
@@ -79,8 +71,7 @@ export function evidenceOf(group: GroupFacts, node: NodeFacts): Evidence {
 }
 
 /**
- * How long the replicas have had no contact. If no Redis was reachable (a blackout), the count may start over
- * after it.
+ * How long the replicas have had no contact. If no Redis was reachable (a blackout), the count may start over after it.
  */
 function linksDownMs(group: GroupFacts, node: NodeFacts): number {
   const { lostSince: lost } = node.memory;
@@ -97,9 +88,7 @@ function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {
   return dropsConnections(redis) && (isOff(node) || lostLinkWithPort(group, node)) ? 'dropped' : redis.state;
 }
 
-/**
- * Updates `closedAt`. A replica with a link shows that Redis runs, and that only the controller was refused.
- */
+/** Updates `closedAt`. A replica with a link shows that Redis runs, and that only the controller was refused. */
 export function closedAtNow({ nodes, now }: GroupFacts, node: NodeFacts): number | undefined {
   const { name, redis, memory } = node;
   if (node.data !== undefined) return undefined;
@@ -109,15 +98,13 @@ export function closedAtNow({ nodes, now }: GroupFacts, node: NodeFacts): number
 }
 
 /**
- * How long (ms) after the grace a closed port still counts. Redis may restart unseen, so the proof must not
- * get old.
+ * How long (ms) after the grace a closed port still counts. Redis may restart unseen, so the proof must not get old.
  */
 const closedForMs = 15_000;
 
 /**
- * Whether a port that was closed a moment ago still shows that Redis has exited. A container's address
- * vanishes soon after its process. A host's report, a lease or a power fence is the better proof, where there
- * is one.
+ * Whether a port that was closed a moment ago still shows that Redis has exited. A container's address vanishes soon
+ * after its process. A host's report, a lease or a power fence is the better proof, where there is one.
  */
 function countsAsClosed({ spec, now }: GroupFacts, node: NodeFacts): boolean {
   const { closedAt } = node.memory;
@@ -130,10 +117,7 @@ function countsAsClosed({ spec, now }: GroupFacts, node: NodeFacts): boolean {
   return isRecent && (processEvidence(node.host) ?? 'none') === 'none';
 }
 
-/**
- * Returns since when (ms) the port has been in its current state. Earlier timeouts do not count as loading or
- * busy.
- */
+/** Returns since when (ms) the port has been in its current state. Earlier timeouts do not count as loading or busy. */
 function portSince({ redis, memory }: NodeFacts, now: number): number {
   const { redisDownSince: down = now, loadingSince = down, busySince = down } = memory;
   if (redis.state === 'loading') return loadingSince;
@@ -159,8 +143,7 @@ function hostSince({ memory }: NodeFacts, now: number): number {
   const changedAt = cpu?.works === true ? cpu.worksSince : cpu?.idleSince;
   if (hostUnreachableSince === undefined)
     return Math.max(redisProcess?.since ?? now, changedAt ?? Number.NEGATIVE_INFINITY);
-  // The host failed after its last reply, and counts as failed for at most one probe interval before the
-  // first miss.
+  // The host failed after its last reply, and counts as failed for at most one probe interval before the first miss.
   return hostHeardAt === undefined
     ? hostUnreachableSince
     : Math.max(hostHeardAt, hostUnreachableSince - maxProbeGapMs);
@@ -189,10 +172,7 @@ function lostContactTimes({ nodes, status, now }: GroupFacts, node: NodeFacts): 
 /** On a working link, a replica has heard from its primary at most this long (ms) before a probe. */
 const maxPingGapMs = 2_000;
 
-/**
- * When (ms) a replica that was promoted by hand since the last probe last heard from its primary: perhaps
- * just now.
- */
+/** When (ms) a replica that was promoted by hand since the last probe last heard from its primary: perhaps just now. */
 function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): number {
   if (heard === undefined) return 0;
   const hadContact = redisHeardAt - heard.at <= maxPingGapMs && redisHeardAt > 0;
@@ -203,17 +183,11 @@ function heardUntil({ heard, redisHeardAt = 0 }: NodeMemory, now: number): numbe
 /** A ping may be this late (ms) without counting as lost contact. */
 const latePingMs = 500;
 
-/**
- * The link's idle time. INFO subtracts whole seconds, so pings just over a second apart can show 2 for a
- * moment.
- */
+/** The link's idle time. INFO subtracts whole seconds, so pings just over a second apart can show 2 for a moment. */
 const idleMs = ({ lastIoSeconds = 0 }: ReplicaView): number =>
   lastIoSeconds * 1000 - (lastIoSeconds === 2 ? latePingMs : 0);
 
-/**
- * When (ms) the replica lost contact. INFO may show 1 s for a link that has just failed, so a probe is more
- * exact.
- */
+/** When (ms) the replica lost contact. INFO may show 1 s for a link that has just failed, so a probe is more exact. */
 function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number): number {
   if (replica.link !== 'down') return now - idleMs(replica);
   const { heard } = memory;
@@ -221,10 +195,7 @@ function unheardSince({ memory }: NodeFacts, replica: ReplicaView, now: number):
   return Math.max(now - (replica.linkDownSeconds ?? 0) * 1000, probedAt);
 }
 
-/**
- * Returns since when (ms) no replica has heard from the node. undefined while one does, or if no replica
- * answers.
- */
+/** Returns since when (ms) no replica has heard from the node. undefined while one does, or if no replica answers. */
 export function lostSince(group: GroupFacts, node: NodeFacts): number | undefined {
   if (node.data !== undefined) return undefined;
   const lost = lostContactTimes(group, node);
@@ -240,8 +211,7 @@ export function lostSince(group: GroupFacts, node: NodeFacts): number | undefine
 }
 
 /**
- * Returns how much link downtime (ms) may only be the wait for a full resync, during which INFO shows the
- * link as down.
+ * Returns how much link downtime (ms) may only be the wait for a full resync, during which INFO shows the link as down.
  */
 export function resyncDelayMs(nodes: readonly NodeFacts[], primary: string): number {
   // The 3 s on top of the sync delay are one for the replica to connect, and two for the transfer to begin.

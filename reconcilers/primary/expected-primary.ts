@@ -26,17 +26,15 @@ import { followsUnknownServer, promotedMeanwhile, undecidedSplit, waitForAll } f
 import { followsOlderData } from './stale-primary.ts';
 
 /**
- * `adopted` marks a node that status does not name: `byHand` if it was promoted without the controller, else
- * `first`.
+ * `adopted` marks a node that status does not name: `byHand` if it was promoted without the controller, else `first`.
  */
 export type ExpectedPrimary =
   | { readonly kind: 'node'; readonly node: string; readonly adopted?: 'first' | 'byHand' }
   | { readonly kind: 'none'; readonly finding: Finding };
 
 /**
- * Decides which node should be primary: normally `status.currentPrimary` (the "recorded" one). If status is
- * missing or outdated, it goes by the roles that the hosts have stored (the "assigned" one), or by which node
- * has all the data.
+ * Decides which node should be primary: normally `status.currentPrimary` (the "recorded" one). If status is missing or
+ * outdated, it goes by the roles that the hosts have stored (the "assigned" one), or by which node has all the data.
  */
 export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
   const { transition, currentPrimary } = group.status;
@@ -52,19 +50,16 @@ export function expectedPrimary(group: GroupFacts): ExpectedPrimary {
 }
 
 /**
- * Handles a standby that was promoted by hand and written to. undefined: there is none, so the recorded
- * primary stays.
+ * Handles a standby that was promoted by hand and written to. undefined: there is none, so the recorded primary stays.
  */
 function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary | undefined {
   const { name, primary: data, memory } = recorded;
   const { transition, primaryReplicationId } = group.status;
   if (data === undefined || transition !== undefined) return undefined;
   const wasAway = data.replicationId !== primaryReplicationId;
-  // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came
-  // too late.
+  // True if a write fence kept the recorded primary from writing meanwhile. A closing by the controller came too late.
   const isFenced = isClosedSinceStart(data) || (refusesAlone(data) && !isClosedToWrites(data));
-  // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept
-  // serving stays.
+  // A standby counts only if the recorded primary has restarted (`wasAway`) or is closed. One that kept serving stays.
   const branches = othersThan(group.nodes, recorded)
     .filter(({ primary }) => wasAway || (refusesAll(data) && primary?.tookOver !== undefined))
     .map((node) => ({
@@ -75,18 +70,14 @@ function afterTakeover(group: GroupFacts, recorded: NodeFacts): ExpectedPrimary 
   const [first, second] = branches;
   if (first === undefined) return undefined;
   const { node, writers } = first;
-  // Adopt the standby only if it alone has accepted writes (`branch`). Otherwise wait for a comparison or an
-  // operator.
+  // Adopt the standby only if it alone has accepted writes (`branch`). Otherwise wait for a comparison or an operator.
   if (writers === 'branch' && second === undefined)
     return operatorChoice(group) ?? { kind: 'node', node, adopted: 'byHand' };
   const finding = writers === 'pending' ? promotedMeanwhile(node, name) : undecidedSplit(group);
   return operatorChoice(group) ?? { kind: 'none', finding };
 }
 
-/**
- * Returns the real primary if the hosts know a newer epoch than status, as when status comes from an old
- * backup.
- */
+/** Returns the real primary if the hosts know a newer epoch than status, as when status comes from an old backup. */
 function primaryOfNewerEpoch(group: GroupFacts, recorded: NodeFacts): NodeFacts | undefined {
   if (recorded.replica !== undefined || highestEpoch(group) <= epochOf(group.status)) return undefined;
   const assigned = assignedPrimary(group);
@@ -98,26 +89,21 @@ function primaryOfNewerEpoch(group: GroupFacts, recorded: NodeFacts): NodeFacts 
     const remembered = assignedOrItsReplica(group, assigned);
     if (remembered !== undefined) return remembered;
   }
-  // The stored roles are inconclusive, but the hosts have seen a newer epoch, so the primary has changed
-  // since. If the recorded one is unreachable, choose the only node that answers as a primary, with a replica
-  // or the group's units.
+  // The stored roles are inconclusive, but the hosts have seen a newer epoch, so the primary has changed since. If the
+  // recorded one is unreachable, choose the only node that answers as a primary, with a replica or the group's units.
   if (recorded.data !== undefined) return undefined;
   const [only, ...others] = group.nodes.filter(({ primary }) => primary !== undefined);
   if (only?.primary === undefined || others.length > 0 || isClosedToWrites(only.primary)) return undefined;
   return runsPrograms(only) || group.nodes.some(({ follows }) => follows === only.name) ? only : undefined;
 }
 
-/**
- * True if the target of the change in progress counts as the primary, though status may still name the old
- * one.
- */
+/** True if the target of the change in progress counts as the primary, though status may still name the old one. */
 function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean {
   const { progress } = group;
   const planned = isPlanned(transition);
   const oldRemains = transition.from !== undefined && nodeOf(group, transition.from).primary !== undefined;
   const to = nodeOf(group, transition.to);
-  // If the old primary of a switchover is still a primary, the target was not promoted: it has restarted in
-  // that role.
+  // If the old primary of a switchover is still a primary, the target was not promoted: it has restarted in that role.
   if (to.primary !== undefined) return !(planned && oldRemains);
   // safeguard: handed-over
   if (planned) return !oldRemains && progress?.handedOver === true;
@@ -126,10 +112,7 @@ function hasTargetTakenOver(group: GroupFacts, transition: Transition): boolean 
   return progress?.promotedAt !== undefined && to.data === undefined;
 }
 
-/**
- * Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted
- * again.
- */
+/** Finds the primary when the recorded one answers as a replica: its source, or else itself, to be promoted again. */
 function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaView): ExpectedPrimary {
   // It replicates from itself, as a pod does after a restart, so no other node can be its primary.
   if (recorded.follows === recorded.name) return { kind: 'node', node: recorded.name };
@@ -140,8 +123,7 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
     );
   if (followsOlderData(group, recorded)) return { kind: 'node', node: recorded.name };
   if (source.primary !== undefined) return { kind: 'node', node: source.name, adopted: 'byHand' };
-  // Its source may be the primary even while unreachable. Only a source that answers as a replica is
-  // certainly not.
+  // Its source may be the primary even while unreachable. Only a source that answers as a replica is certainly not.
   const mayBePrimary = source.data === undefined && !followsByOldConfig(source, demoted);
   if (mayBePrimary) return { kind: 'node', node: source.name };
   // The recorded primary has no live source, yet another node is a primary. So the record is from an older
@@ -150,16 +132,12 @@ function afterDemotion(group: GroupFacts, recorded: NodeFacts, demoted: ReplicaV
   return hasPrimary ? primaryWithoutStatus(group) : { kind: 'node', node: recorded.name };
 }
 
-/**
- * True if an old config file made the node a replica: it has not connected since its start, and its source is
- * down.
- */
+/** True if an old config file made the node a replica: it has not connected since its start, and its source is down. */
 const followsByOldConfig = ({ redis }: NodeFacts, replica: ReplicaView): boolean =>
   redis.state === 'refused' && hasOnlyItsDisk(replica);
 
 /**
- * The node that a replica replicates from. Found by its address or, if that is spelled differently, by
- * replication ID.
+ * The node that a replica replicates from. Found by its address or, if that is spelled differently, by replication ID.
  */
 function sourceOf(
   nodes: readonly NodeFacts[],
@@ -184,9 +162,7 @@ function upstreamOf(
   return next?.primary === undefined ? source : next;
 }
 
-/**
- * Returns the node that the operator has chosen with `accept-data-of` in the current epoch, if it answers.
- */
+/** Returns the node that the operator has chosen with `accept-data-of` in the current epoch, if it answers. */
 function operatorChoice(group: GroupFacts): ExpectedPrimary | undefined {
   const answer = group.overrides.acceptDataOf;
   const asked = { ...group.status, epoch: askedEpoch(group) };
@@ -196,24 +172,18 @@ function operatorChoice(group: GroupFacts): ExpectedPrimary | undefined {
     : undefined;
 }
 
-/**
- * True if `accept-data-of` names a connected replica of a primary that has all data, so there is nothing to
- * choose.
- */
+/** True if `accept-data-of` names a connected replica of a primary that has all data, so there is nothing to choose. */
 function isChoiceNeedless(group: GroupFacts): boolean {
   const { follows, replica } = nodeOf(group, group.overrides.acceptDataOf?.node ?? '');
   const source = group.nodes.find(({ name, primary }) => name === follows && primary !== undefined);
   return replica?.link === 'up' && source !== undefined && containsAllOthers(group, source);
 }
 
-/**
- * Chooses a primary without status: by `accept-data-of`, then by the hosts' stored roles, then by the data.
- */
+/** Chooses a primary without status: by `accept-data-of`, then by the hosts' stored roles, then by the data. */
 function primaryWithoutStatus(group: GroupFacts): ExpectedPrimary {
   const { nodes } = group;
   const answer = operatorChoice(group);
-  // Ignore a needless `accept-data-of`: it is left from an earlier decision, whose expiry was lost with the
-  // status.
+  // Ignore a needless `accept-data-of`: it is left from an earlier decision, whose expiry was lost with the status.
   if (answer !== undefined && !isChoiceNeedless(group)) return answer;
   for (const node of nodes)
     if (
@@ -241,8 +211,7 @@ function nodeWithAllData(group: GroupFacts): NodeFacts | undefined {
 }
 
 /**
- * Finds a restarted primary pod, which replicates from itself. After an AOF load, replication IDs cannot
- * identify it.
+ * Finds a restarted primary pod, which replicates from itself. After an AOF load, replication IDs cannot identify it.
  */
 function restartedPod(group: GroupFacts): NodeFacts | undefined {
   const [pod, second] = group.nodes.filter(({ name, follows }) => follows === name);
@@ -255,8 +224,7 @@ function restartedPod(group: GroupFacts): NodeFacts | undefined {
 }
 
 /**
- * Picks the node with all the data among the assigned primary and its replicas, unless some other node may
- * have more.
+ * Picks the node with all the data among the assigned primary and its replicas, unless some other node may have more.
  */
 function assignedOrItsReplica(group: GroupFacts, assigned: NodeFacts): NodeFacts | undefined {
   const cohort = group.nodes.filter((node) => node === assigned || node.follows === assigned.name);
@@ -289,10 +257,7 @@ function hasKeptItsData({ primary, host }: NodeFacts): boolean {
   return start === undefined ? !isClosedSinceStart(primary) : start.isClean || start.role === 'replica';
 }
 
-/**
- * True if every other node is empty, replicates from this one, or has only a part of this one's replication
- * stream.
- */
+/** True if every other node is empty, replicates from this one, or has only a part of this one's replication stream. */
 function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   const { data } = node;
   if (data === undefined) return false;
@@ -304,16 +269,11 @@ function containsAllOthers(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/**
- * A down link counts only if it points at a primary: old config files can make two nodes replicas of each
- * other.
- */
+/** A down link counts only if it points at a primary: old config files can make two nodes replicas of each other. */
 const replicatesFrom = ({ follows, replica }: NodeFacts, { name, primary }: NodeFacts): boolean =>
   follows === name && (primary !== undefined || replica?.link !== 'down');
 
-/**
- * True if the resync guard keeps the replica from syncing with a primary that has restarted with less data.
- */
+/** True if the resync guard keeps the replica from syncing with a primary that has restarted with less data. */
 function hasWhatWasLost(group: GroupFacts, node: NodeFacts, source: NodeFacts): boolean {
   const [{ replica }, { primary }] = [node, source];
   if (replica === undefined || primary === undefined || !isGuarded(node)) return false;

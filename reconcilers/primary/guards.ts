@@ -48,9 +48,7 @@ const modeAllows: Check<Failover> = (failover) => {
   return to?.primary === undefined ? manualMode : undefined;
 };
 
-/**
- * Applies the cooldown. Without `to` it finds nothing: the cooldown only prolongs the detection of a failure.
- */
+/** Applies the cooldown. Without `to` it finds nothing: the cooldown only prolongs the detection of a failure. */
 const cooldownAllows: Check<Failover> = (failover) => {
   const { group, from, to } = failover;
   if (from === undefined || to === undefined || to.primary !== undefined || isRequested(failover))
@@ -66,8 +64,7 @@ const replicasAnswer: Check<Failover> = (failover) => {
 };
 
 /**
- * Guards that block until the spec is edited. FailoverReady passes no `to`, so checks of the target go in
- * candidate.ts.
+ * Guards that block until the spec is edited. FailoverReady passes no `to`, so checks of the target go in candidate.ts.
  */
 export const policyGuards: readonly Check<Failover>[] = [modeAllows];
 
@@ -79,8 +76,7 @@ export function whyNotFailOver(
   failover: Required<Failover> & { readonly from: NodeFacts },
 ): Finding | undefined {
   const { group, from, to } = failover;
-  // Never wait if the primary has restarted with less data than a replica still has: waiting would lose that
-  // data.
+  // Never wait if the primary has restarted with less data than a replica still has: waiting would lose that data.
   if (isStale(group, from)) return undefined;
   const finding = firstFinding([...policyGuards, ...temporaryGuards], failover);
   return finding && failoverHeldUp(group, finding, to);
@@ -108,9 +104,7 @@ const unitsCanBeStopped: Check<Move> = ({ group, to }) => {
   return unreachable && unprovedStop(unreachable);
 };
 
-/**
- * Requires replica-read-only, or clients could go on writing to the old primary and lose acknowledged writes.
- */
+/** Requires replica-read-only, or clients could go on writing to the old primary and lose acknowledged writes. */
 const oldPrimaryWillRefuseWrites: Check<Move> = ({ from }) => {
   const { name, data } = from;
   // safeguard: read-only-replica
@@ -118,8 +112,7 @@ const oldPrimaryWillRefuseWrites: Check<Move> = ({ from }) => {
 };
 
 /**
- * Blocks a switchover to a node whose `check` units failed, except in a shutdown or rollback: programs are
- * down anyway.
+ * Blocks a switchover to a node whose `check` units failed, except in a shutdown or rollback: programs are down anyway.
  */
 const checksPass: Check<Move> = ({ group, from, to }) => {
   const failed = failedChecks(group, to);
@@ -159,8 +152,7 @@ const hostReasons: readonly (Reason | undefined)[] = [
 ];
 
 /**
- * Returns what blocks a switchover. Once begun, it has passed all guards, and stops only if it cannot end
- * without loss.
+ * Returns what blocks a switchover. Once begun, it has passed all guards, and stops only if it cannot end without loss.
  */
 export function whyNotSwitchOver(switchover: Move): Finding | undefined {
   const { group, to } = switchover;
@@ -172,9 +164,7 @@ export function whyNotSwitchOver(switchover: Move): Finding | undefined {
   return isBrief ? undefined : finding;
 }
 
-/**
- * Delays a failover for an unreachable replica, which may be the only one that confirmed a write to WAIT 1.
- */
+/** Delays a failover for an unreachable replica, which may be the only one that confirmed a write to WAIT 1. */
 function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined {
   const { spec, nodes } = group;
   const { waitForReplicaSeconds: seconds = 0 } = spec.failover;
@@ -191,13 +181,11 @@ function awaitedReplica(group: GroupFacts, from: NodeFacts): Finding | undefined
 }
 
 /**
- * Returns a finding that pauses a switchover while a host has been unreachable for less than
- * `unreachableAfterSeconds`.
+ * Returns a finding that pauses a switchover while a host has been unreachable for less than `unreachableAfterSeconds`.
  */
 export function briefHostTimeout(group: GroupFacts): Finding | undefined {
   const { nodes, spec } = group;
-  // A switchover that waits for a slow program probes a hundred times. One timeout is no reason to roll it
-  // back.
+  // A switchover that waits for a slow program probes a hundred times. One timeout is no reason to roll it back.
   const toleratedMs = spec.failover.unreachableAfterSeconds * 1000;
   const timedOut = nodes.find(({ host, memory }) => {
     const since = memory.hostUnreachableSince ?? Number.NEGATIVE_INFINITY;

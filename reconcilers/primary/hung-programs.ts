@@ -1,6 +1,4 @@
-/**
- * Decides what to do about a program that hangs or keeps failing: restart it, switch over, or only report it.
- */
+/** Decides what to do about a program that hangs or keeps failing: restart it, switch over, or only report it. */
 
 import type { HeartbeatSpec } from '../../crd/failover-group.ts';
 import type { HungUnit } from '../../crd/status.ts';
@@ -30,9 +28,8 @@ export interface HungProgram {
   readonly since: number;
   readonly record: HungUnit | undefined;
   /**
-   * `move`: switch over. `stay`: no other node would do better. `wait`: a restart is not due or not possible
-   * yet. `report`: restarts are used up, and a switchover is not allowed or was tried. `doubt`: no heartbeat
-   * was ever seen.
+   * `move`: switch over. `stay`: no other node would do better. `wait`: a restart is not due or not possible yet.
+   * `report`: restarts are used up, and a switchover is not allowed or was tried. `doubt`: no heartbeat was ever seen.
    */
   readonly next: 'restart' | 'move' | 'wait' | 'report' | 'stay' | 'doubt';
 }
@@ -63,17 +60,14 @@ function monitoredPrograms(group: GroupFacts, primary: NodeFacts): MonitoredProg
 }
 
 /**
- * True if the heartbeat had been unchanged (since `movedAt`) for too long at the last successful read
- * (`goodAt`). The limit is `staleAfterSeconds`, or 1.5 times the program's usual interval if that is longer,
- * multiplied by `times`.
+ * True if the heartbeat had been unchanged (since `movedAt`) for too long at the last successful read (`goodAt`). The
+ * limit is `staleAfterSeconds`, or 1.5 times the program's usual interval if that is longer, multiplied by `times`.
  */
 const isOverdue = ({ known, spec }: MonitoredProgram, times = 1): boolean =>
   known.goodAt - (known.lagMs ?? 0) - known.movedAt >
   times * Math.max(spec.staleAfterSeconds * 1000, 1.5 * (known.paceMs ?? 0));
 
-/**
- * Finds the hung programs on the primary's node, each with its next step: first restarts, then a switchover.
- */
+/** Finds the hung programs on the primary's node, each with its next step: first restarts, then a switchover. */
 export function hungPrograms(group: GroupFacts, primary: NodeFacts): HungProgram[] {
   const all = monitoredPrograms(group, primary);
   return all
@@ -112,8 +106,7 @@ function nextStep(
   );
   if (hasEverBeaten !== true) return 'doubt';
   if (record?.moved === true && record.restarts >= maxRestartsBeforeMove) return 'report';
-  // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that
-  // refuses writes.
+  // If all heartbeats of a source go stale at once, the source may be at fault, such as a database that refuses writes.
   const shared = all.filter((one) => sharedSource(one.name, one.spec) === sharedSource(name, spec));
   const isSourceSuspect = shared.length > 1 && shared.every((one) => isOverdue(one));
   if (isSourceSuspect && !isOverdue(program, 2)) return 'wait';
@@ -131,10 +124,7 @@ function nextStep(
 /** A program that is missing on the primary's host, does not start there or keeps exiting. */
 export interface FailedProgram extends UnitFailure {
   readonly name: string;
-  /**
-   * `move`: switch over. Any other value says why not, such as `stay` (no better node) or `moved` (tried
-   * already).
-   */
+  /** `move`: switch over. Any other value says why not, such as `stay` (no better node) or `moved` (tried already). */
   readonly next: 'move' | 'stay' | 'moved' | 'untried' | 'manual' | 'turnedOff';
 }
 
@@ -154,10 +144,7 @@ export function failedPrograms(group: GroupFacts, primary: NodeFacts): FailedPro
 
 type Failing = Pick<ProgramProblem, 'name' | 'since'>;
 
-/**
- * A crash within this time (ms) means that the program cannot start. A later one may be caused by its
- * workload.
- */
+/** A crash within this time (ms) means that the program cannot start. A later one may be caused by its workload. */
 const minRunMs = 3_000;
 
 const areOtherProgramsDown = (group: GroupFacts, node: NodeFacts, unit: string): boolean =>
@@ -186,17 +173,14 @@ const helpfulTargets = (group: GroupFacts, from: NodeFacts, problem: ProgramProb
   successorsOf(group, from).filter((to) => wouldMoveHelp({ group, from, to, problem }));
 
 /**
- * When (ms) the problem of a program in state `stay` began. rehearsals.ts then runs its check, to compare the
- * nodes.
+ * When (ms) the problem of a program in state `stay` began. rehearsals.ts then runs its check, to compare the nodes.
  */
 export function problemSince(group: GroupFacts, primary: NodeFacts, unit: string): number | undefined {
   const stuck = [...failedPrograms(group, primary), ...hungPrograms(group, primary)];
   return stuck.find(({ name, next }) => name === unit && next === 'stay')?.since;
 }
 
-/**
- * Requests a switchover for a hung or failing program that restarts did not help, at most once per program.
- */
+/** Requests a switchover for a hung or failing program that restarts did not help, at most once per program. */
 export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request | undefined {
   const begun = begunRequest(group.status, from, 'programs');
   if (begun !== undefined) return begun;
@@ -224,8 +208,7 @@ export function requestForPrograms(group: GroupFacts, from: NodeFacts): Request 
 }
 
 /**
- * True if programs failed on the node lately, so a move would be useless. guards.ts covers checks and missing
- * units.
+ * True if programs failed on the node lately, so a move would be useless. guards.ts covers checks and missing units.
  */
 function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   const { spec, status } = group;
@@ -237,10 +220,7 @@ function isKnownToFail(group: GroupFacts, node: NodeFacts): boolean {
   );
 }
 
-/**
- * Returns an ID of the unit's process once that has written a heartbeat, which ends its `startupSeconds`
- * early.
- */
+/** Returns an ID of the unit's process once that has written a heartbeat, which ends its `startupSeconds` early. */
 export function startedUpProcess(
   { memory, status }: GroupFacts,
   { host, memory: { unitRuns } }: NodeFacts,

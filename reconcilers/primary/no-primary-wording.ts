@@ -31,8 +31,7 @@ export function followsUnknownServer(group: GroupFacts, name: string, replica: R
 }
 
 /**
- * The operator's choices. A copy of another group's disk replicates from that group's primary, which must be
- * spared.
+ * The operator's choices. A copy of another group's disk replicates from that group's primary, which must be spared.
  */
 function detachAdvice({ name, spec }: NodeFacts, { of, link }: ReplicaView): string {
   const detach = `leave that server alone. To detach ${name} and continue with the data that it has, run`;

@@ -8,10 +8,7 @@ export interface ProgramProblem {
   readonly name: string;
   /** When the problem began (ms). */
   readonly since: number;
-  /**
-   * True if it cannot even start and no other program works there, so a switchover would interrupt no
-   * program.
-   */
+  /** True if it cannot even start and no other program works there, so a switchover would interrupt no program. */
   readonly isNothingWorking: boolean;
 }
 
@@ -19,10 +16,7 @@ interface Comparison extends Move {
   readonly problem: ProgramProblem;
 }
 
-/**
- * Files must differ for this long (ms) to count: they are hashed every 30 s, and a deployment may be under
- * way.
- */
+/** Files must differ for this long (ms) to count: they are hashed every 30 s, and a deployment may be under way. */
 const deploymentMs = 60_000;
 
 const specOf = ({ group, problem }: Comparison) => group.spec.units.find(({ name }) => name === problem.name);
@@ -51,8 +45,7 @@ function filesDiffer(comparison: Comparison): boolean {
 }
 
 /**
- * True if the problem began right after a failover from `to`, where the program worked. No rollback covers a
- * failover.
+ * True if the problem began right after a failover from `to`, where the program worked. No rollback covers a failover.
  */
 function beganWithFailover({ group, to, problem }: Comparison): boolean {
   const last = group.status.lastTransition;
@@ -61,10 +54,7 @@ function beganWithFailover({ group, to, problem }: Comparison): boolean {
   return afterMs >= 0 && afterMs < retriedWithinMs;
 }
 
-/**
- * Signs that this node is at fault. Without one, the cause (bad code, a poison job) would move with the
- * program.
- */
+/** Signs that this node is at fault. Without one, the cause (bad code, a poison job) would move with the program. */
 const nodeDifferences: readonly ((comparison: Comparison) => boolean)[] = [
   isMissingHere,
   checkFailsOnlyHere,

@@ -14,10 +14,7 @@ import { lossByRestart, lossFound, restartRecord } from '../transition/restart-l
 import { switchoverCause } from '../transition/switchover-causes.ts';
 import type { PrimaryVerdict } from './decide-primary.ts';
 
-/**
- * Updates status with what this pass has established: the primary, fulfilled requests, and changes that have
- * ended.
- */
+/** Updates status with what this pass has established: the primary, fulfilled requests, and changes that have ended. */
 export function recordVerdict(
   group: GroupFacts,
   verdict: PrimaryVerdict,
@@ -33,10 +30,7 @@ export function recordVerdict(
   return isSuperseded(recorded, verdict) ? withStatus(recorded, closeTransition(recorded)) : recorded;
 }
 
-/**
- * Forgets that the nodes in `configNotSaved` had saved their roles, since those may have been changed by
- * hand.
- */
+/** Forgets that the nodes in `configNotSaved` had saved their roles, since those may have been changed by hand. */
 function withUnsavedRoles(group: GroupFacts, before: Status): GroupFacts {
   if (group.status.configNotSaved === before.configNotSaved) return group;
   const { memory, status } = group;
@@ -50,8 +44,7 @@ function withUnsavedRoles(group: GroupFacts, before: Status): GroupFacts {
 }
 
 /**
- * True if the target of the change in progress became primary, but is being replaced: it died, or another is
- * requested.
+ * True if the target of the change in progress became primary, but is being replaced: it died, or another is requested.
  */
 function isSuperseded({ status, spec }: GroupFacts, { settled, current, change }: PrimaryVerdict): boolean {
   const { transition } = status;
@@ -61,15 +54,13 @@ function isSuperseded({ status, spec }: GroupFacts, { settled, current, change }
 }
 
 /**
- * Without a live primary, catches up with the hosts' epoch, unless paused or a change is due, which raises it
- * anyway.
+ * Without a live primary, catches up with the hosts' epoch, unless paused or a change is due, which raises it anyway.
  */
 const unsettledStatus = (group: GroupFacts, { change }: PrimaryVerdict): Status =>
   group.spec.paused || change !== undefined ? group.status : withSeenEpoch(group, group.status);
 
 /**
- * Raises the epoch above the hosts' if status is behind, as after its restore from a backup. They refuse
- * older epochs.
+ * Raises the epoch above the hosts' if status is behind, as after its restore from a backup. They refuse older epochs.
  */
 function withSeenEpoch(group: GroupFacts, status: Status): Status {
   const highest = highestEpoch(group);
@@ -90,8 +81,7 @@ interface LivePrimary {
 function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, current }: LivePrimary): Status {
   const { spec } = before;
   const { name } = current;
-  // The replication ID is recorded even while paused: after a second restart, nothing would link it to the
-  // old one.
+  // The replication ID is recorded even while paused: after a second restart, nothing would link it to the old one.
   if (spec.paused)
     return probed.status.currentPrimary === name
       ? withReplicationId(withRestartLoss(probed, current), current)
@@ -112,17 +102,14 @@ function settledStatus(before: GroupFacts, probed: GroupFacts, { verdict, curren
   // leaves that field alone, or the old request would be carried out again.
   const answersRequest = isReached && switchoverCause(transition.cause).request === 'answers';
   if (spec.primary === name || answersRequest) return withRequested(status, name);
-  // An adopted primary stays where it was found, as after a loss of status. Only an edit of `spec.primary`
-  // moves it.
+  // An adopted primary stays where it was found, as after a loss of status. Only an edit of `spec.primary` moves it.
   return verdict.adopted === undefined ? status : withRequested(status, spec.primary);
 }
 
 const withRequested = (status: Status, primary: string): Status =>
   status.lastRequestedPrimary === primary ? status : { ...status, lastRequestedPrimary: primary };
 
-/**
- * Records the writes that the primary lost in a restart. Call it before the new replication ID is recorded.
- */
+/** Records the writes that the primary lost in a restart. Call it before the new replication ID is recorded. */
 function withRestartLoss(group: GroupFacts, current: NodeFacts, dropped?: Transition): Status {
   const { status } = group;
   const loss = lossByRestart(group, current, dropped);
@@ -130,39 +117,30 @@ function withRestartLoss(group: GroupFacts, current: NodeFacts, dropped?: Transi
 }
 
 /**
- * Records the primary's `master_replid`. If it was a replica meanwhile, its config file is marked to be saved
- * again.
+ * Records the primary's `master_replid`. If it was a replica meanwhile, its config file is marked to be saved again.
  */
 function withReplicationId(status: Status, { name, primary }: NodeFacts): Status {
   const { replicationId, previousReplicationId } = primary ?? {};
   const { primaryReplicationId: own, configNotSaved = [], transition } = status;
   if (replicationId === undefined || replicationId === own) return status;
   const changed = { ...status, primaryReplicationId: replicationId };
-  // After a restart, `master_replid2` is the recorded ID. Any other means that it was a replica between two
-  // probes.
+  // After a restart, `master_replid2` is the recorded ID. Any other means that it was a replica between two probes.
   const wasReplica = own !== undefined && (previousReplicationId ?? own) !== own;
   return wasReplica && transition?.to !== name && !configNotSaved.includes(name)
     ? { ...changed, configNotSaved: [...configNotSaved, name] }
     : changed;
 }
 
-/**
- * Drops a change that is no longer wanted (cancelled, or its dead primary is alive again) or no longer
- * possible.
- */
+/** Drops a change that is no longer wanted (cancelled, or its dead primary is alive again) or no longer possible. */
 function withoutChange(group: GroupFacts, { blocked }: PrimaryVerdict): Status {
   const { transition, ...rest } = group.status;
   const isImpossible = transition !== undefined && isPlanned(transition) && blocked !== undefined;
   const updated = isImpossible ? withFailedAttempt(group, blocked, 'later') : rest;
-  // The process that began the change may be frozen. The new epoch makes its late commands void when it wakes
-  // up.
+  // The process that began the change may be frozen. The new epoch makes its late commands void when it wakes up.
   return group.progress === undefined ? { ...updated, epoch: highestEpoch(group) + 1 } : updated;
 }
 
-/**
- * Records a new primary: the first one, the target of the change in progress, or one found in that role
- * (adopted).
- */
+/** Records a new primary: the first one, the target of the change in progress, or one found in that role (adopted). */
 function withPrimary(group: GroupFacts, status: Status, { verdict, current }: LivePrimary): Status {
   const { name } = current;
   if (status.transition?.to === name) return { ...status, currentPrimary: name };
@@ -185,8 +163,7 @@ function withPrimary(group: GroupFacts, status: Status, { verdict, current }: Li
     completionTime: time,
     ...lossFound(group, current) /* safeguard: report-found-loss */,
   };
-  // A manual role change leaves clients connected to the previous primary, so its demotion must still be
-  // completed.
+  // A manual role change leaves clients connected to the previous primary, so its demotion must still be completed.
   const demoting = verdict.adopted === 'byHand' && {
     demoting: [...new Set([...(status.demoting ?? []), from])],
   };

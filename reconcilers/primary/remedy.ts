@@ -25,18 +25,14 @@ export interface Remedy {
 }
 
 /**
- * Returns SCRIPT KILL as the remedy for a BUSY Redis, unless that has failed already because the script has
- * written.
+ * Returns SCRIPT KILL as the remedy for a BUSY Redis, unless that has failed already because the script has written.
  */
 export function scriptToEnd({ name, redis, memory }: NodeFacts): Remedy | undefined {
   const canEnd = redis.state === 'busy' && memory.scriptStays !== true;
   return canEnd ? { kind: 'endScript', node: name } : undefined;
 }
 
-/**
- * Frees connections on a primary at maxclients that refuses writes until the controller or a replica can
- * connect.
- */
+/** Frees connections on a primary at maxclients that refuses writes until the controller or a replica can connect. */
 export function maxclientsRemedy({ name, redis, host }: NodeFacts): Remedy | undefined {
   // safeguard: make-room
   const isStranded =
@@ -50,8 +46,7 @@ export function redisToStart(
   primary: NodeFacts,
   others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Remedy | undefined {
-  // It must have failed or been fenced, not stopped by an operator. No start may overwrite another node's
-  // newer data.
+  // It must have failed or been fenced, not stopped by an operator. No start may overwrite another node's newer data.
   const down = [primary, ...others].filter((node) => hasUnitFailed(node) || isOursToStart({ status }, node));
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),
@@ -61,17 +56,13 @@ export function redisToStart(
   return { kind: 'startRedis', node: node.name };
 }
 
-/**
- * True if the last primary has data but is now a replica of `name`, so starting `name` would overwrite that
- * data.
- */
+/** True if the last primary has data but is now a replica of `name`, so starting `name` would overwrite that data. */
 const wouldOverwrite = (name: string, { data, follows }: NodeFacts): boolean =>
   data !== undefined && data.keys > 0 && follows === name;
 
 function hasCrashed(group: Pick<GroupFacts, 'status' | 'now' | 'wall'>, node: NodeFacts): boolean {
   if (!hasUnitFailed(node)) return false;
-  // Not every failure is a crash: an operator's slow stop ends as `timeout`. That counts only after a start
-  // of ours.
+  // Not every failure is a crash: an operator's slow stop ends as `timeout`. That counts only after a start of ours.
   const isTimeout = redisUnitOn(node.host)?.result === 'timeout';
   return !isTimeout || recentRepair(group, { kind: 'crashedRedis', node: node.name }) !== undefined;
 }
@@ -108,8 +99,7 @@ function manualStartAdvice({ spec, status }: GroupFacts, node: NodeFacts): Advic
 }
 
 /**
- * True if Redis has exited with an error or a timeout, and systemd is not restarting it. A clean stop is no
- * failure.
+ * True if Redis has exited with an error or a timeout, and systemd is not restarting it. A clean stop is no failure.
  */
 function hasUnitFailed({ redis, host }: NodeFacts): boolean {
   const unit = redisUnitOn(host);
@@ -119,9 +109,7 @@ function hasUnitFailed({ redis, host }: NodeFacts): boolean {
   return unit.state === 'failed' || (unit.state === 'stopped' && unit.result !== 'success');
 }
 
-/**
- * True if the controller must start this Redis: fencing stopped it, or it is a local one that has never run.
- */
+/** True if the controller must start this Redis: fencing stopped it, or it is a local one that has never run. */
 export function isOursToStart({ status }: Pick<GroupFacts, 'status'>, node: NodeFacts): boolean {
   const isFenced = status.stoppedRedis?.includes(node.name) === true || isStoppedByWatchdog(node);
   return (isFenced && endedUnit(node) !== undefined) || isNeverStarted(node);
@@ -141,8 +129,7 @@ const inBackoff = ({ memory }: NodeFacts, now: number): boolean => backoffLeftMs
 function mayWipeReplica(status: Status, primary: NodeFacts, others: readonly NodeFacts[]): boolean {
   if (primary.lastSeen?.aofBytes !== undefined || hasSavedForWatchdog(primary)) return false;
   const hasGuard = status.internal?.resyncGuard === 'Verified';
-  // A replica behind the resync guard is safe. An unreachable one that was in sync is at risk: it may still
-  // be running.
+  // A replica behind the resync guard is safe. An unreachable one that was in sync is at risk: it may still be running.
   return others.some((node) => {
     const { data, follows, recorded } = node;
     if (hasGuard && isGuarded({ data })) return false;
@@ -166,9 +153,7 @@ function isKnownDown({ redis, host, off, memory }: NodeFacts): boolean {
   return says === 'crashed' || says === 'stoppedCleanly' || (says === 'stopping' && host.state === 'silent');
 }
 
-/**
- * Says what the controller will do, or the operator must do, about a dead primary that no node can replace.
- */
+/** Says what the controller will do, or the operator must do, about a dead primary that no node can replace. */
 export function startAdvice(
   { whyIdle, spec, status, nodes, now }: GroupFacts,
   primary: NodeFacts,
@@ -191,16 +176,12 @@ export function startAdvice(
   return start && isRisky && hasUnitFailed(primary) ? worded({ why }, start) : start;
 }
 
-/**
- * Tells the operator how to start a Redis that has exited. It does not check whether the data on its disk is
- * old.
- */
+/** Tells the operator how to start a Redis that has exited. It does not check whether the data on its disk is old. */
 export function howToStart(node: NodeFacts): Advice | undefined {
   const { name, spec } = node;
   const unit = endedUnit(node);
   if (unit === undefined || isNeverStarted(node)) return undefined;
-  // A local node has no systemd. Without its record file, Redis counts as never started, and the controller
-  // starts it.
+  // A local node has no systemd. Without its record file, Redis counts as never started, and the controller starts it.
   if (spec?.local !== undefined)
     return say`To have the controller start Redis on ${name} again, run: ${runOn(name, 'rm', recordFile(spec.local.directory, unit.name))}`;
   const why = `${unit.name} timed out. If it was loading its data, raise its TimeoutStartSec first.`;
@@ -208,10 +189,7 @@ export function howToStart(node: NodeFacts): Advice | undefined {
   return unit.result === 'timeout' ? worded({ why, step }) : step;
 }
 
-/**
- * Advises on an unreachable standby. Its data comes from the primary, so a restart of Redis is safe to
- * suggest.
- */
+/** Advises on an unreachable standby. Its data comes from the primary, so a restart of Redis is safe to suggest. */
 export function howToReach(
   { name, redis, host, spec }: NodeFacts,
   { primary }: NodeFacts,

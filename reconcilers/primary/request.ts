@@ -17,20 +17,14 @@ import {
 } from '../transition/switchover-causes.ts';
 import { cooldownEnd } from './cooldown.ts';
 
-/**
- * A planned change of primary that an operator or a policy asks for. A failback is a return to
- * `spec.primary`.
- */
+/** A planned change of primary that an operator or a policy asks for. A failback is a return to `spec.primary`. */
 export interface Request {
   readonly kind: 'Switchover' | 'Failback';
   readonly to: string;
   readonly cause: SwitchoverCause;
 }
 
-/**
- * Returns the pending move away from the primary `current`: a rollback, an edit of `spec.primary`, or a
- * failback.
- */
+/** Returns the pending move away from the primary `current`: a rollback, an edit of `spec.primary`, or a failback. */
 export function requestOf(group: GroupFacts, current: string): Request | undefined {
   const { spec, status, overrides, memory, now } = group;
   const attempt = status.failedAttempt;
@@ -41,9 +35,8 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   // Without a primary in status, leave it where it is: nobody knows whether `spec.primary` has been edited.
   if (to === current || status.currentPrimary === undefined) return undefined;
   if (to !== status.lastRequestedPrimary) return { kind: 'Switchover', to, cause: Reason.Requested };
-  // `spec.primary` was not edited, so the controller moved the primary. `understudy failback` asks to move it
-  // back, and names an epoch. That request still counts if only a rolled-back attempt has raised the epoch
-  // since.
+  // `spec.primary` was not edited, so the controller moved the primary. `understudy failback` asks to move it back, and
+  // names an epoch. That request still counts if only a rolled-back attempt has raised the epoch since.
   const attemptEpoch = attempt?.to === to ? attempt.fromEpoch : undefined;
   const requestEpoch = overrides.failbackEpoch;
   if (requestEpoch !== undefined && (requestEpoch === epochOf(status) || requestEpoch === attemptEpoch))
@@ -51,8 +44,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
   // A failback in progress continues, although it has raised the epoch above the requested one.
   if (status.transition?.kind === 'Failback' && status.transition.to === to)
     return { kind: 'Failback', to, cause: Reason.FailbackRequested };
-  // Only an automatic failback is left. It needs a target without known faults that has been in sync for long
-  // enough.
+  // Only an automatic failback is left. It needs a target without known faults that has been in sync for long enough.
   if (attempt?.to === to && waitsForPerson(attempt)) return undefined;
   if (isFailbackManual(group, to) || !mayStart(group, 'automaticFailback')) return undefined;
   if (nodeOf(group, to).isDrained) return undefined;
@@ -64,8 +56,7 @@ export function requestOf(group: GroupFacts, current: string): Request | undefin
 }
 
 /**
- * True if only an operator may fail back to `node`, because the fault that moved the primary away may still
- * be there.
+ * True if only an operator may fail back to `node`, because the fault that moved the primary away may still be there.
  */
 export function isFailbackManual(group: GroupFacts, node: string): boolean {
   const { transition, lastTransition: last } = group.status;
@@ -77,8 +68,7 @@ export function isFailbackManual(group: GroupFacts, node: string): boolean {
 }
 
 /**
- * Returns the node that an operator wants instead of `current`, by an edit of `spec.primary` or
- * `understudy failback`.
+ * Returns the node that an operator wants instead of `current`, by an edit of `spec.primary` or `understudy failback`.
  */
 export function requestedPrimary(
   { spec, status, overrides }: GroupFacts,
@@ -100,10 +90,7 @@ interface FailbackWait {
   readonly until: number;
 }
 
-/**
- * Returns until when the cooldown or `failback.window` delays an automatic failback. A manual one does not
- * wait.
- */
+/** Returns until when the cooldown or `failback.window` delays an automatic failback. A manual one does not wait. */
 export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   const { window } = group.spec.failback;
   const cooldownEndsAt = cooldownEnd(group);
@@ -114,10 +101,7 @@ export function failbackWait(group: GroupFacts): FailbackWait | undefined {
   return cooldownEndsAt === undefined ? undefined : { cause: 'cooldown', until: cooldownEndsAt };
 }
 
-/**
- * Returns the switchover that a running drill needs next: to the standby in step TakeOver, and back in step
- * Return.
- */
+/** Returns the switchover that a running drill needs next: to the standby in step TakeOver, and back in step Return. */
 export function requestForDrill({ status }: GroupFacts, current: NodeFacts): Request | undefined {
   const drill = status.drills?.open;
   if (drill === undefined) return undefined;
@@ -129,8 +113,7 @@ export function requestForDrill({ status }: GroupFacts, current: NodeFacts): Req
 
 /** Returns the switchover of a running rollout (a deployment). */
 export function requestForRollout(group: GroupFacts, current: NodeFacts): Request | undefined {
-  // The old programs may have stopped already, so a recorded switchover continues even if the rollout has
-  // ended.
+  // The old programs may have stopped already, so a recorded switchover continues even if the rollout has ended.
   const inProgress = begunRequest(group.status, current, 'rollout');
   if (inProgress !== undefined) return inProgress;
   const open = group.status.rollouts?.open;
@@ -139,8 +122,7 @@ export function requestForRollout(group: GroupFacts, current: NodeFacts): Reques
 }
 
 /**
- * Returns the switchover in progress from this node, if `origin` started it. It continues even if its cause
- * is gone.
+ * Returns the switchover in progress from this node, if `origin` started it. It continues even if its cause is gone.
  */
 export function begunRequest(
   { transition: open }: Status,

@@ -1,7 +1,4 @@
-/**
- * Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses
- * it too.
- */
+/** Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses it too. */
 
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status } from '../../crd/status.ts';
@@ -29,16 +26,12 @@ import { verdictOn } from '../lineage/verdict.ts';
 import { type Advice, Reason } from '../reasons.ts';
 
 /**
- * True if the server was a replica of the recorded primary `name` and has been promoted, as its replication
- * IDs show.
+ * True if the server was a replica of the recorded primary `name` and has been promoted, as its replication IDs show.
  */
 export const branchedOff = (status: Status, view: ServerView, name: string): boolean =>
   status.currentPrimary === name && hasBranchedOff(view, status.primaryReplicationId);
 
-/**
- * True if the primary, or the target of a change, restarted with less data than one of its replicas still
- * has.
- */
+/** True if the primary, or the target of a change, restarted with less data than one of its replicas still has. */
 export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   const { name, primary } = node;
   const { status } = group;
@@ -63,10 +56,7 @@ export function isStale(group: GroupFacts, node: NodeFacts): boolean {
   });
 }
 
-/**
- * Returns both key counts if a replica has more keys than its primary, so that the operator can choose its
- * data.
- */
+/** Returns both key counts if a replica has more keys than its primary, so that the operator can choose its data. */
 export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | undefined): Fault['offer'] {
   const { name, replica, follows } = node;
   const source = group.nodes.find((one) => one.name === primary)?.primary;
@@ -78,8 +68,7 @@ export function dataOffer(group: GroupFacts, node: NodeFacts, primary: string | 
 }
 
 /**
- * True if the operator ran `accept-data-of` for this replica's `dataOffer`. Only then may it replace a live
- * primary.
+ * True if the operator ran `accept-data-of` for this replica's `dataOffer`. Only then may it replace a live primary.
  */
 function isChosenOverPrimary(group: GroupFacts, { name, replica }: NodeFacts): boolean {
   if (replica?.link !== 'down' || !isDataAccepted(group, name)) return false;
@@ -89,34 +78,26 @@ function isChosenOverPrimary(group: GroupFacts, { name, replica }: NodeFacts): b
 }
 
 /**
- * True if the recorded primary is about to resync from a node with less data, as when both start from old
- * config files.
+ * True if the recorded primary is about to resync from a node with less data, as when both start from old config files.
  */
 export function followsOlderData(group: GroupFacts, node: NodeFacts): boolean {
   const { name, replica, follows } = node;
   const source = group.nodes.find((other) => other.name === follows);
   if (group.status.currentPrimary !== name || replica === undefined || replica.link === 'up') return false;
   if (source?.primary === undefined || replica.linkDownSeconds !== undefined) return false;
-  // Exempt a deliberate swap: the source was promoted from this node or admits it, and the guard is on where
-  // possible.
+  // Exempt a deliberate swap: the source was promoted from this node or admits it, and the guard is on where possible.
   const continues = branchedOff(group.status, source.primary, name) || admittedBy(source).includes(name);
   if (continues && (isGuarded(node) || cannotAdmit(source))) return false;
   return outranksSource(pastOf(group), replica, source.primary);
 }
 
-/**
- * True if `view` is still on the stream that `primary` left in a failover. A lead of `view` then shows no
- * restart.
- */
+/** True if `view` is still on the stream that `primary` left in a failover. A lead of `view` then shows no restart. */
 function isOnOldStream(group: GroupFacts, view: ServerView, primary: PrimaryView): boolean {
   const { transition: open, primaryReplicationId: old } = group.status;
   return open?.kind === 'Failover' && view.replicationId === old && primary.previousReplicationId === old;
 }
 
-/**
- * How long (ms) to wait for a comparison of keys. Then an estimate chooses the primary, and the comparison
- * goes on.
- */
+/** How long (ms) to wait for a comparison of keys. Then an estimate chooses the primary, and the comparison goes on. */
 const comparisonWaitMs = 2_000;
 /**
  * How long (s) to wait for an unreachable standby, by whether the restarted primary has lost writes (`whole`:
@@ -124,10 +105,7 @@ const comparisonWaitMs = 2_000;
  */
 const standbyWaitSeconds = { lacksWrites: 90, unknown: 15, whole: 0 } as const;
 
-/**
- * Returns why a restarted primary is not trusted yet, or undefined once it is. All waits begin at its first
- * reply.
- */
+/** Returns why a restarted primary is not trusted yet, or undefined once it is. All waits begin at its first reply. */
 export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | undefined {
   const { status } = group;
   const { name, primary, replica, memory } = node;
@@ -144,8 +122,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
     });
   };
   const others = othersThan(group.nodes, node);
-  // A restarted pod starts as a replica of itself. Skip a standby whose Redis is down: that too has only its
-  // disk.
+  // A restarted pod starts as a replica of itself. Skip a standby whose Redis is down: that too has only its disk.
   if (replica !== undefined && node.follows === name && hasOnlyItsDisk(replica)) {
     const unreachable = others.find(
       (other) => other.redis.state !== 'refused' && mayBeAhead(group, other, replica),
@@ -155,8 +132,7 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   if (primary === undefined) return undefined;
   const { primaryReplicationId: recordedId = primary.replicationId } = status;
   if (recordedId === primary.replicationId) return undefined;
-  // Wait for a key-by-key comparison only if the resync guard holds that replica back, or it would resync
-  // meanwhile.
+  // Wait for a key-by-key comparison only if the resync guard holds that replica back, or it would resync meanwhile.
   const compared = others.find((other) => other.content?.state === 'running' && isGuarded(other));
   if (compared !== undefined && waitedMs < comparisonWaitMs)
     return { message: `The controller compares its keys with those of ${compared.name}.` };
@@ -176,16 +152,12 @@ function mayBeAhead(group: GroupFacts, node: NodeFacts, primary: ServerView): bo
   const { data, off, recorded, memory } = node;
   if (data !== undefined || off !== undefined || recorded?.inSync === undefined) return false;
   if (recorded.inSync) return true;
-  // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts
-  // down.
+  // A standby recorded as out of sync may have stopped just before its primary, as when a whole site shuts down.
   const { replicationId = '', syncedOffset: offset = 0 } = group.status.primaryLastSeen ?? {};
   return leadInBytes(pastOf(group), memory.run?.position ?? { replicationId, offset }, primary) > 0;
 }
 
-/**
- * Says whether the restart lost writes, by comparing the primary's data with its last probe before that
- * restart.
- */
+/** Says whether the restart lost writes, by comparing the primary's data with its last probe before that restart. */
 function verdictAtRestart(
   group: GroupFacts,
   name: string,
@@ -197,8 +169,7 @@ function verdictAtRestart(
   const { kind } = verdictOn(ledgerOf(group), primary, seen);
   if (last !== undefined || kind === 'lacksWrites') return kind;
   if (kind === 'unknown') return primary.keys === 0 ? 'lacksWrites' : kind;
-  // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire
-  // stream.
+  // Here `seen` is from status and may be hours old. So `whole` needs proof that the primary has that entire stream.
   const streamEnd = { replicationId: seen.replicationId, offset: endOfHistory };
   return verdictOn(ledgerOf(group), primary, streamEnd).kind === 'whole' ? 'whole' : 'unknown';
 }

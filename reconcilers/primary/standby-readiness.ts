@@ -107,9 +107,7 @@ const nothingDiffers: Check<Move> = (move) => {
   return finding && worded({ ...finding, more: say`To go on regardless, ${howToForce(move)}` });
 };
 
-/**
- * A rollout never goes on with a program that has not loaded. It fails instead, and has its own time limit.
- */
+/** A rollout never goes on with a program that has not loaded. It fails instead, and has its own time limit. */
 const programsHaveLoaded: Check<Move> = ({ group, to, cause }) => {
   const isRollout = cause === Reason.Rollout;
   const names = isRollout ? programsExcept(group, to, isLoaded) : loadingPrograms(group, to);
@@ -122,8 +120,7 @@ const programsHaveLoaded: Check<Move> = ({ group, to, cause }) => {
 /** What needs an operator comes first, so that it is not found only after a wait. */
 const checks: readonly Check<Move>[] = [
   ({ group, from, to }) => lockedOutClients(group, from, to),
-  // A drained node that was promoted for its data runs no programs, so the move away from it ends their
-  // outage.
+  // A drained node that was promoted for its data runs no programs, so the move away from it ends their outage.
   (move) =>
     isVacated(move.group, move.from) ? undefined : firstFinding([nothingDiffers, programsHaveLoaded], move),
 ];
@@ -134,9 +131,7 @@ export const whyNotReady = (move: Move): Finding | undefined => firstFinding(che
 export const everyUnreadiness = (move: Move): Finding[] =>
   [...differences, programsHaveLoaded].flatMap((check) => check(move) ?? []);
 
-/**
- * The reasons of this list that `--force` overrides, and that status reports before any move is asked for.
- */
+/** The reasons of this list that `--force` overrides, and that status reports before any move is asked for. */
 export const unreadyReasons: readonly (string | undefined)[] = [
   Reason.ClocksDiffer,
   Reason.FilesDiffer,

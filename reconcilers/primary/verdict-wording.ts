@@ -37,8 +37,7 @@ export function adviceIfExited(
 }
 
 export function unreachableAdvice(group: GroupFacts, { name, host }: NodeFacts): Advice {
-  // Another node may have data without being a replica, as when a new primary dies at once and the old one is
-  // back.
+  // Another node may have data without being a replica, as when a new primary dies at once and the old one is back.
   const other = othersThan(group.nodes, { name }).find(({ data }) => data !== undefined && data.keys > 0);
   if (other === undefined || host.state !== 'silent')
     return say`Start ${name} or its replica, or repair the network.`;

@@ -16,10 +16,7 @@ import type { Place } from './fencing-readiness.ts';
 const wildcards = { ipv4: ['*', '0.0.0.0'], ipv6: ['::*', '::'] } as const;
 const bindArgsFor = (ip: string): readonly string[] => [ip, ...wildcards[ip.includes(':') ? 'ipv6' : 'ipv4']];
 
-/**
- * The virtual IPs that the node's `bind` does not cover. Without a wildcard, Redis ignores an IP added to its
- * host.
- */
+/** The virtual IPs that the node's `bind` does not cover. Without a wildcard, Redis ignores an IP added to its host. */
 function unboundIps({ data }: NodeFacts, spec: FailoverGroupSpec): readonly string[] {
   const bind = data?.config.bind;
   if (bind === undefined || bind === '') return [];
@@ -50,8 +47,7 @@ export const doesNotListen: Check<{ readonly group: GroupFacts }> = ({ group }) 
 };
 
 /**
- * Reports hosts that still use an earlier `spec.address`. The primary's is to be updated last, when the rest
- * are ready.
+ * Reports hosts that still use an earlier `spec.address`. The primary's is to be updated last, when the rest are ready.
  */
 export const outdatedAddress: Check<{ readonly group: GroupFacts }> = ({ group }) => {
   const { spec, nodes, status } = group;
@@ -87,10 +83,7 @@ export const ipConflict: Check<Place> = ({ node: { name, host } }) => {
   return worded({ reason: Reason.AddressTaken, subject: name, fact, why, step });
 };
 
-/**
- * Returns why clients cannot reach a healthy primary at the virtual IP: an IP conflict, or its `bind`
- * setting.
- */
+/** Returns why clients cannot reach a healthy primary at the virtual IP: an IP conflict, or its `bind` setting. */
 export function whyNotReached(group: GroupFacts, primary: NodeFacts): Finding | undefined {
   const isUnbound = unboundIps(primary, group.spec).length > 0;
   return (

@@ -1,6 +1,5 @@
 /**
- * Turns status's records of failovers, switchovers and outages into text: cause, downtime, lost writes and
- * timeline.
+ * Turns status's records of failovers, switchovers and outages into text: cause, downtime, lost writes and timeline.
  */
 
 import { forCount } from '../../crd/plural.ts';
@@ -84,9 +83,7 @@ export function describeChange(record: TransitionRecord): ChangeText {
   };
 }
 
-/**
- * The change in one line. Watchdog stops and restores are stored as `Adoption`, so they need their own text.
- */
+/** The change in one line. Watchdog stops and restores are stored as `Adoption`, so they need their own text. */
 function summaryOf(record: TransitionRecord): string {
   const { from, to, cause } = record;
   if (cause === Reason.StoppedByWatch) return `The watchdog of ${to} stopped its programs`;
@@ -132,10 +129,7 @@ export function downtimeFigure(outage: Pick<Outage, 'atLeast'> | undefined, seco
 const changesInOutage = ({ outage, lastTransition: last, history = [] }: Status): TransitionRecord[] =>
   [last ?? [], history.slice(1)].flat().filter((one) => one.outage?.startTime === outage?.startTime);
 
-/**
- * Describes the last outage's downtime. An outage omits the write pauses of switchovers, so they are added
- * here.
- */
+/** Describes the last outage's downtime. An outage omits the write pauses of switchovers, so they are added here. */
 export function outageDowntime(status: Status): string[] {
   const { outage } = status;
   const handovers = changesInOutage(status)
@@ -161,8 +155,7 @@ export function describeOutage(status: Status): Pick<Notice, 'title' | 'text'> |
 }
 
 /**
- * Returns the total write downtime (s) of an outage, without switchover pauses. undefined until writes have
- * resumed.
+ * Returns the total write downtime (s) of an outage, without switchover pauses. undefined until writes have resumed.
  */
 export function stoppedSeconds(outage: Outage | undefined): number | undefined {
   const { writesStopTime: stop, writesResumeTime: resume, earlierStopSeconds = 0 } = outage ?? {};
@@ -172,15 +165,13 @@ export function stoppedSeconds(outage: Outage | undefined): number | undefined {
 }
 
 /**
- * True if this change ended its outage's write stop, as a failover does: writes resumed only after the change
- * began.
+ * True if this change ended its outage's write stop, as a failover does: writes resumed only after the change began.
  */
 const resumesWrites = ({ outage, startTime }: TransitionRecord): boolean =>
   (outage?.writesResumeTime ?? '') >= startTime;
 
 /**
- * Returns a change's write downtime (s) from its outage. Switchovers and older records have `writeGapSeconds`
- * instead.
+ * Returns a change's write downtime (s) from its outage. Switchovers and older records have `writeGapSeconds` instead.
  */
 const writeGap = (change: TransitionRecord): number | undefined =>
   resumesWrites(change) ? stoppedSeconds(change.outage) : change.writeGapSeconds;
@@ -216,8 +207,7 @@ export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): strin
 ];
 
 /**
- * Describes how long programs and writes were down. Records of older releases have `unitsSeconds` instead of
- * an outage.
+ * Describes how long programs and writes were down. Records of older releases have `unitsSeconds` instead of an outage.
  */
 function downtimeTexts(
   outage: Outage | undefined,
@@ -240,8 +230,7 @@ function programDowntime(outage: Outage | undefined, writeSeconds: number, units
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
   const start = `the last program was started after ${downtimeFigure(outage, started)}`;
   if (!hasEnded) return [`${start}, but have written no heartbeat yet`];
-  // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would
-  // mislead.
+  // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   if (started < writeSeconds) return [];
   if (outage?.atLeast) return [`the programs were down for ${downtimeFigure(outage, started)}`];
   return [`${start} (unit start, not counting its load time)`];
@@ -252,9 +241,8 @@ function timelineOf(record: TransitionRecord): ChangeText['timeline'] {
   const at = (time: string | undefined) => secondsInto(outage, time);
   const decided = at(startTime) ?? detectSeconds;
   const detected = kind === 'Failover' ? (at(outage?.detectionTime) ?? decided) : undefined;
-  // `fenceSeconds` and `promoteSeconds` count from `base`: the decision, or the takeover if another
-  // controller finished the change. So for a failover, derive `base` from the promotion, which is when writes
-  // resumed.
+  // `fenceSeconds` and `promoteSeconds` count from `base`: the decision, or the takeover if another controller finished
+  // the change. So for a failover, derive `base` from the promotion, which is when writes resumed.
   const resumed =
     kind === 'Failover' && (outage?.writesStopTime ?? '') <= record.completionTime
       ? at(outage?.writesResumeTime)
@@ -298,8 +286,7 @@ const countText = (count: number, noun: string): string =>
   `${formatCount(count)} ${forCount(count, noun, `${noun}s`)}`;
 
 /**
- * Describes the loss as exact or as a lower bound. An inexact failover count without `lostBytesKnown` is an
- * estimate.
+ * Describes the loss as exact or as a lower bound. An inexact failover count without `lostBytesKnown` is an estimate.
  */
 function lostText(record: TransitionRecord): string {
   const { kind, lostBytes = 0, lostBytesExact, lostBytesKnown, lostKeys, unreplicatedSeconds } = record;
@@ -320,8 +307,7 @@ function lostText(record: TransitionRecord): string {
 }
 
 /**
- * The snapshots that hosts have deleted for lack of disk space between two records of status, with a message
- * per node.
+ * The snapshots that hosts have deleted for lack of disk space between two records of status, with a message per node.
  */
 export function prunedSnapshots(
   { preserved: before = [] }: Status,

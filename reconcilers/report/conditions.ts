@@ -43,16 +43,12 @@ const mergeFindings = (findings: readonly [Found, ...Found[]]): Found => ({
 });
 
 /**
- * Whether the newer condition types are safe to write. An old CRD rejects a whole status that has an unknown
- * type. Such a CRD also drops `primaryLastSeen`, so a stored status that has this field proves that the CRD
- * is new enough.
+ * Whether the newer condition types are safe to write. An old CRD rejects a whole status that has an unknown type. Such
+ * a CRD also drops `primaryLastSeen`, so a stored status that has this field proves that the CRD is new enough.
  */
 const acceptsNewTypes = ({ status }: GroupFacts): boolean => status.primaryLastSeen !== undefined;
 
-/**
- * The rule for each condition, in the order of `status.conditions`. Ready comes before them, and Paused
- * after.
- */
+/** The rule for each condition, in the order of `status.conditions`. Ready comes before them, and Paused after. */
 const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> = {
   PrimaryAvailable: {
     otherwise: ({ verdict }) => yes(Reason.PrimaryAlive, `${verdict.current} answers as the primary.`),
@@ -92,8 +88,7 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
     summary: (findings, { spec }) => {
       const unacknowledged = findings.filter((one) => !isAcknowledged(spec, one));
       const [first = findings[0], ...others] = unacknowledged;
-      // Append WriteFenceUnproven: the fault behind it comes first, but does not say what a failover would
-      // cost.
+      // Append WriteFenceUnproven: the fault behind it comes first, but does not say what a failover would cost.
       const cost = others.filter(({ reason }) => reason === Reason.WriteFenceUnproven);
       return cost.length === 0 ? first : { ...first, ...joined([first, ...cost], '\n') };
     },
@@ -151,10 +146,7 @@ const rules: Readonly<Record<Exclude<ConditionType, 'Ready' | 'Paused'>, View>> 
 
 const ruleTypes = Object.keys(rules) as (keyof typeof rules)[];
 
-/**
- * Returns the findings of one condition. A condition is read alone, so each message also names its root
- * cause.
- */
+/** Returns the findings of one condition. A condition is read alone, so each message also names its root cause. */
 const findingsOf = (found: readonly Found[], type: ConditionType): Found[] =>
   found
     .filter(({ condition }) => condition === type)
@@ -171,8 +163,7 @@ function stateOf({ summary, otherwise }: View, [first, ...others]: readonly Foun
 }
 
 /**
- * Computes Ready. Its reason is the first of: an overriding finding, a primary fault, a failed part, its own
- * finding.
+ * Computes Ready. Its reason is the first of: an overriding finding, a primary fault, a failed part, its own finding.
  */
 function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State>): State {
   const findings = findingsOf(found, 'Ready');
@@ -180,13 +171,11 @@ function ready(found: readonly Found[], states: ReadonlyMap<ConditionType, State
   const failedPart = partsOfReady
     .map((type) => states.get(type))
     .find((state) => state && state.status !== 'True' && state.reason !== Reason.HeartbeatUnreadable);
-  // The last finding says why no standby takes over, which helps more than the first: what is wrong with the
-  // primary.
+  // The last finding says why no standby takes over, which helps more than the first: what is wrong with the primary.
   const outage = findingsOf(found, 'PrimaryAvailable').at(-1);
   const cause = findings.find(({ overrides }) => overrides) ?? outage ?? failedPart ?? findings[0];
   if (cause === undefined) return yes(Reason.Converged, 'Healthy');
-  // If another finding overrides the primary's, append the latter's command: writes may be down until it is
-  // run.
+  // If another finding overrides the primary's, append the latter's command: writes may be down until it is run.
   const hidesRemedy = outage?.remedies !== undefined && cause !== outage;
   return { ...cause, ...(hidesRemedy ? joined([cause, outage], '\n') : {}), status: 'False' };
 }
@@ -198,9 +187,7 @@ const pausedState = (group: GroupFacts): State =>
 
 type Moment = Pick<GroupFacts, 'status' | 'generation' | 'now' | 'wall'>;
 
-/**
- * Builds an entry of `status.conditions`. `lastTransitionTime` changes only when the condition's status does.
- */
+/** Builds an entry of `status.conditions`. `lastTransitionTime` changes only when the condition's status does. */
 export function asCondition(at: Moment, type: string, { status, reason, message }: State): Condition {
   const before = at.status.conditions?.find((condition) => condition.type === type);
   const lastTransitionTime = before?.status === status ? before.lastTransitionTime : stamp(at.wall, at.now);
@@ -216,8 +203,7 @@ interface Report {
 }
 
 /**
- * Runs all checks, and returns `status.findings`, `status.conditions` and, as `record`, fields for
- * `status.internal`.
+ * Runs all checks, and returns `status.findings`, `status.conditions` and, as `record`, fields for `status.internal`.
  */
 export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: Plan): Report {
   const primary = verdict.current === undefined ? undefined : nodeOf(group, verdict.current);
@@ -225,8 +211,7 @@ export function conditionsOf(group: GroupFacts, verdict: PrimaryVerdict, plan: P
   const types = ruleTypes.filter((type) => rules[type].applies?.(group) ?? true);
   const found = findingList(pass, ['Ready', ...types]);
   const states = new Map(types.map((type) => [type, stateOf(rules[type], findingsOf(found, type), pass)]));
-  // Hide a True ResyncGuarded while paused: the `pause` command of version 0.2.0 waits until it is no longer
-  // True.
+  // Hide a True ResyncGuarded while paused: the `pause` command of version 0.2.0 waits until it is no longer True.
   if (group.spec.paused && states.get('ResyncGuarded')?.status === 'True') states.delete('ResyncGuarded');
   const all = [['Ready', ready(found, states)] as const, ...states, ['Paused', pausedState(group)] as const];
   return {

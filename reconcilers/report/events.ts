@@ -27,9 +27,7 @@ export interface EventContext {
   readonly wall: Wall;
 }
 
-/**
- * Compares the old and the new status, and returns the events for the timeline: causes first, each fact once.
- */
+/** Compares the old and the new status, and returns the events for the timeline: causes first, each fact once. */
 export function eventsOf(before: Status, after: Status, context: EventContext): readonly GroupEvent[] {
   const occurred = occurrencesOf(before, after, context.wall);
   const events = (...lists: readonly Occurrence[][]) => lists.flat().flatMap(({ event }) => event ?? []);
@@ -85,9 +83,7 @@ export const startEvent = (identity: string | undefined): GroupEvent =>
 /** A shorter stall (ms) of the controller's process is ordinary load. */
 const minFreezeMs = 10_000;
 
-/**
- * Reports the controller's own stalls that ended after `since` (ms). While frozen, it could record nothing.
- */
+/** Reports the controller's own stalls that ended after `since` (ms). While frozen, it could record nothing. */
 export const freezeEvents = (absences: readonly Absence[], since: number): GroupEvent[] =>
   absences
     .filter(({ from, to }) => to > since && to - from >= minFreezeMs)
@@ -99,9 +95,7 @@ export const freezeEvents = (absences: readonly Absence[], since: number): Group
       ),
     );
 
-/**
- * Reports a backup or snapshot deletion that a new controller finds marked as running. Neither is resumed.
- */
+/** Reports a backup or snapshot deletion that a new controller finds marked as running. Neither is resumed. */
 export const interruptionEvents = (status: Status): GroupEvent[] =>
   [works.backup, works.dismiss]
     .filter(({ isRunning }) => isRunning(status))
@@ -110,8 +104,7 @@ export const interruptionEvents = (status: Status): GroupEvent[] =>
     );
 
 /**
- * Events of the Git source. Commits to other files are left out: they would push the group's history off the
- * timeline.
+ * Events of the Git source. Commits to other files are left out: they would push the group's history off the timeline.
  */
 function commitEvents(before: Status, after: Status, { edit }: EventContext): GroupEvent[] {
   const { source } = after;
@@ -184,8 +177,7 @@ function firstPrimary({ currentPrimary: known }: Status, { currentPrimary, epoch
 }
 
 /**
- * These recoveries of a condition get no event in a pass that ends a change of primary, whose own event
- * implies them.
+ * These recoveries of a condition get no event in a pass that ends a change of primary, whose own event implies them.
  */
 const impliedByChange: readonly string[] = [Reason.PrimaryAlive, Reason.AsRequested];
 
@@ -242,16 +234,12 @@ function openFaultsText(findings: readonly ReportedFinding[]): string {
   return faults.length === 0 ? '' : ` Still open: ${reasonList(faults)}.`;
 }
 
-/**
- * Whether the finding's removal is an event. One with `until` merely expires, but KeysCollapsed may also end
- * early.
- */
+/** Whether the finding's removal is an event. One with `until` merely expires, but KeysCollapsed may also end early. */
 const canEnd = ({ reason, until }: ReportedFinding): boolean =>
   until === undefined || reason === Reason.KeysCollapsed;
 
 /**
- * Reports resolved findings by subject, with the faults that remain, so a replaced finding does not read as a
- * recovery.
+ * Reports resolved findings by subject, with the faults that remain, so a replaced finding does not read as a recovery.
  */
 function endedFindings(before: Status, after: Status): GroupEvent[] {
   // Without a probe, nothing is known to have ended.
@@ -279,8 +267,7 @@ const impliedByPrimaryFault: readonly string[] = [
 ];
 
 /**
- * Reports a failing condition's new reason if no finding has it (such as NoReplica), for alerts on Kubernetes
- * Events.
+ * Reports a failing condition's new reason if no finding has it (such as NoReplica), for alerts on Kubernetes Events.
  */
 function failedConditions(
   { conditions: known = [] }: Status,
@@ -306,8 +293,7 @@ function recoveries({ conditions: known = [] }: Status, after: Status): GroupEve
 }
 
 /**
- * Reports completed backups and password rotations. They need no notification. A running request is a finding
- * instead.
+ * Reports completed backups and password rotations. They need no notification. A running request is a finding instead.
  */
 function requestEvents(before: Status, after: Status): GroupEvent[] {
   const backupTime = after.backups?.lastGoodTime;

@@ -1,6 +1,5 @@
 /**
- * The checks behind the FailoverReady condition. Each finds an obstacle to a failover away from the primary,
- * `from`.
+ * The checks behind the FailoverReady condition. Each finds an obstacle to a failover away from the primary, `from`.
  */
 
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
@@ -54,10 +53,7 @@ const anyNode = onNodes(() => true);
 const anyStandby = onNodes((isPrimary) => !isPrimary);
 const thePrimary = onNodes((isPrimary) => isPrimary);
 
-/**
- * Makes a check that stops at the first faulty unit report them all, by rerunning it on a spec with one unit
- * each.
- */
+/** Makes a check that stops at the first faulty unit report them all, by rerunning it on a spec with one unit each. */
 const eachUnit =
   (check: (group: GroupFacts, node: NodeFacts) => Finding | undefined): Checks<Place> =>
   ({ group, node }) =>
@@ -101,8 +97,7 @@ const sentinelPresent: Check<Place> = ({ node: { name, data } }) => {
 };
 
 /**
- * A standby with a failing disk takes over only if it has the most data, and stop-writes-on-bgsave-error may
- * block it.
+ * A standby with a failing disk takes over only if it has the most data, and stop-writes-on-bgsave-error may block it.
  */
 const failingDisk: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
@@ -111,10 +106,7 @@ const failingDisk: Check<Place> = ({ group, node }) => {
   return worded({ reason: Reason.CandidateDiskFailing, fact }, failedSave(group.spec, node));
 };
 
-/**
- * Finds a primary whose watchdog cannot be checked, in a group without programs whose failover relies on the
- * lease.
- */
+/** Finds a primary whose watchdog cannot be checked, in a group without programs whose failover relies on the lease. */
 const unseenWatchdog: Check<Place> = ({ group: { spec }, node: { name, host, powerFence } }) => {
   if (host.state === 'answers' || host.state === 'none' || leaseSecondsOf(spec) === 0) return undefined;
   if (isDependable(powerFence) || spec.failover.fencing === 'BestEffort') return undefined;
@@ -151,10 +143,7 @@ const unusableHost: Check<Place> = ({ group, node: { name, host } }) => {
   });
 };
 
-/**
- * The password must work in both directions: each node accepts the group's password, and would use it as a
- * replica.
- */
+/** The password must work in both directions: each node accepts the group's password, and would use it as a replica. */
 const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   if (redis.state === 'unauthorised') {
     const fact = `Redis on ${name} refuses the group's password.`;
@@ -172,10 +161,7 @@ const wrongLogin: Check<Place> = ({ group, node: { name, redis } }) => {
   return worded({ reason: Reason.LoginWrong, fact, why, step });
 };
 
-/**
- * Finds Redis commands that an ACL denies or `rename-command` hides. Otherwise only a failover would reveal
- * them.
- */
+/** Finds Redis commands that an ACL denies or `rename-command` hides. Otherwise only a failover would reveal them. */
 function missingCommand({ group: { spec }, node }: Place): Finding | undefined {
   const { name, data } = node;
   const { deniedCommands = [], renamedCommands = [] } = data ?? {};
@@ -200,16 +186,12 @@ const cannotRunUnits: Checks<Place> = (place) => {
   return finding?.reason === Reason.CandidateUnitMissing ? eachUnit(whyNotRunUnits)(place) : finding;
 };
 
-/**
- * Finds a standby whose last switchover was rolled back because a program exited. A failover would not roll
- * back.
- */
+/** Finds a standby whose last switchover was rolled back because a program exited. A failover would not roll back. */
 const programsFail: Check<Place> = ({ group, node: { name } }) => {
   const attempt = group.status.failedAttempt;
   if (attempt?.to !== name || attempt.reason !== Reason.UnitsNotRunning) return undefined;
   const isOld = group.now - instantOf(group.wall, attempt.time) > recoveredMs;
-  // Excuse a single failure if a signal killed the program, or if its cause is unknown and it is
-  // `recoveredMs` old.
+  // Excuse a single failure if a signal killed the program, or if its cause is unknown and it is `recoveredMs` old.
   if (attempt.count === 1 && (attempt.unitResult === undefined ? isOld : attempt.unitResult === 'signal'))
     return undefined;
   return worded({
@@ -235,8 +217,7 @@ const enabledAtBoot: Checks<Place> = ({ node: { name, host } }) => {
 };
 
 /**
- * Finds a disk too full for the snapshot that preserves diverged data before a resync. It needs about
- * `used_memory`.
+ * Finds a disk too full for the snapshot that preserves diverged data before a resync. It needs about `used_memory`.
  */
 const lacksDiskSpace: Check<Place> = ({ node: { name, host, data } }) => {
   if (host.state !== 'answers' || host.freeDiskBytes === undefined || data === undefined) return undefined;
@@ -299,8 +280,7 @@ const outsideUnit: Check<Place> = ({ group, node }) => {
 };
 
 /**
- * Reports that new logins fail, but only if a failover would meet a new obstacle once the open connections
- * were lost.
+ * Reports that new logins fail, but only if a failover would meet a new obstacle once the open connections were lost.
  */
 const failingLogins: Checks<Failover> = ({ group, from }) => {
   const { failedLogins, ...reports } = group.reports;
@@ -346,8 +326,7 @@ const checks: readonly Checks<Failover>[] = [
   thePrimary(restartsItself),
   anyStandby(lostStandby),
   failingLogins,
-  // Listed last because such a group may do without fencing permanently, and that must not hide a new
-  // obstacle.
+  // Listed last because such a group may do without fencing permanently, and that must not hide a new obstacle.
   thePrimary((place) => (needsStopProof(place.group.spec) ? undefined : missingFencing(place))),
 ];
 

@@ -1,6 +1,5 @@
 /**
- * Checks for FailoverReady: if a machine were lost, could a power fence or an expired lease prove that it has
- * stopped?
+ * Checks for FailoverReady: if a machine were lost, could a power fence or an expired lease prove that it has stopped?
  */
 
 import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
@@ -27,8 +26,7 @@ export interface Place {
 }
 
 /**
- * Reports that, if the primary's machine became unreachable, the promotion or the programs would wait for an
- * operator.
+ * Reports that, if the primary's machine became unreachable, the promotion or the programs would wait for an operator.
  */
 export const missingFencing: Check<Place> = ({ group, node }) => {
   const { spec } = node;
@@ -37,14 +35,12 @@ export const missingFencing: Check<Place> = ({ group, node }) => {
   if (isDependable(node.powerFence)) return undefined;
   const findObstacle = group.spec.failover.fencing === 'BestEffort' ? bestEffortObstacle : withoutPowerFence;
   const obstacle = findObstacle(group, node);
-  // If the node has a power fence that is faulty, report that instead: a working one would remove the
-  // obstacle.
+  // If the node has a power fence that is faulty, report that instead: a working one would remove the obstacle.
   return obstacle && (fenceFault(group, node) ?? obstacle);
 };
 
 /**
- * Even BestEffort waits while an unreachable node may be the primary's replica. With two nodes, no successor
- * is left.
+ * Even BestEffort waits while an unreachable node may be the primary's replica. With two nodes, no successor is left.
  */
 function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | undefined {
   const unreachable = nodes.length > 2 ? bestEffortMissingNode(othersThan(nodes, node)) : undefined;
@@ -55,15 +51,13 @@ function bestEffortObstacle({ nodes }: GroupFacts, node: NodeFacts): Finding | u
 }
 
 /**
- * With `fencing: Required` and no dependable power fence, the proof must come from the lease, which needs a
- * watchdog.
+ * With `fencing: Required` and no dependable power fence, the proof must come from the lease, which needs a watchdog.
  */
 function withoutPowerFence(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { units, failover, paused } = group.spec;
   const { name } = node;
   if (hasWatchdog(node)) return leaseObstacle(group, node);
-  // While the group is paused or all other nodes are drained, no node could take over, so the lease is off on
-  // purpose.
+  // While the group is paused or all other nodes are drained, no node could take over, so the lease is off on purpose.
   if (failover.leaseSeconds > 0 && (paused || areOthersDrained(group.nodes, group.drained, name)))
     return undefined;
   const crash =
@@ -114,8 +108,7 @@ function howToGetLease(group: GroupFacts, { name, spec, host }: NodeFacts): Word
 }
 
 /**
- * Returns why the lease may prove nothing. Any replica, even one that the controller cannot reach, can keep
- * it alive.
+ * Returns why the lease may prove nothing. Any replica, even one that the controller cannot reach, can keep it alive.
  */
 function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name } = node;
@@ -144,10 +137,7 @@ function leaseObstacle(group: GroupFacts, node: NodeFacts): Finding | undefined 
   return worded({ reason: Reason.FencingMissing, fact, why, step });
 }
 
-/**
- * Finds a primary that rejects new connections. Its watchdog may be unable to close it, so a failover waits
- * longer.
- */
+/** Finds a primary that rejects new connections. Its watchdog may be unable to close it, so a failover waits longer. */
 export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
   const { name, host, data, recorded } = node;
   const [lease, closing] = [recorded?.lease, closingOf(node)];
@@ -174,8 +164,7 @@ export const unprovenWriteFence: Check<Place> = ({ group, node }) => {
 };
 
 /**
- * Finds an unreachable standby that would block the programs: they start only once proved stopped on all
- * other nodes.
+ * Finds an unreachable standby that would block the programs: they start only once proved stopped on all other nodes.
  */
 export const lostStandby: Check<Place> = ({ group, node }) => {
   const { name, data } = node;
@@ -188,9 +177,7 @@ export const lostStandby: Check<Place> = ({ group, node }) => {
   });
 };
 
-/**
- * Finds a controller that would die with the primary's machine. Ignored if the whole group is on one machine.
- */
+/** Finds a controller that would die with the primary's machine. Ignored if the whole group is on one machine. */
 function controllerOnPrimary(nodes: readonly NodeFacts[], primary: NodeFacts): Finding | undefined {
   if (!primary.hasController || nodes.every(({ hasController }) => hasController)) return undefined;
   return worded({
@@ -201,10 +188,7 @@ function controllerOnPrimary(nodes: readonly NodeFacts[], primary: NodeFacts): F
   });
 }
 
-/**
- * Finds a controller on the standbys' machine. If that dies, no replica acknowledges, and nothing renews the
- * lease.
- */
+/** Finds a controller on the standbys' machine. If that dies, no replica acknowledges, and nothing renews the lease. */
 export const controllerOnStandby: Check<Place> = ({ group, node }) => {
   const { name } = node;
   const standbys = othersThan(group.nodes, node);

@@ -49,21 +49,16 @@ import { unreadyStandbys } from './standby-findings.ts';
 
 interface Check {
   /**
-   * The condition that the findings keep from being True, unless they name another. A group without it skips
-   * the check.
+   * The condition that the findings keep from being True, unless they name another. A group without it skips the check.
    */
   readonly keeps?: ConditionType;
   /**
-   * `earlier` holds the findings so far. A message must not have a changing number, or every probe would
-   * write status.
+   * `earlier` holds the findings so far. A message must not have a changing number, or every probe would write status.
    */
   readonly find: (pass: Pass, earlier: readonly Found[]) => Found | readonly Found[] | undefined;
 }
 
-/**
- * Every check, the most important first. Where several report the same fault, the first one gives the
- * message.
- */
+/** Every check, the most important first. Where several report the same fault, the first one gives the message. */
 const checks: readonly Check[] = [
   { find: ({ group }) => operatorRequests(group) },
   { find: ({ group }) => unresolvedNames(group) ?? unreachableDns(group) },
@@ -117,9 +112,7 @@ const checks: readonly Check[] = [
   { keeps: 'Ready', find: (pass, earlier) => (earlier.some(blocksReady) ? [] : pendingSetting(pass)) },
 ];
 
-/**
- * Runs the checks and returns their findings. A fault that affects several conditions appears once for each.
- */
+/** Runs the checks and returns their findings. A fault that affects several conditions appears once for each. */
 export function findingList(pass: Pass, conditions: readonly ConditionType[]): Found[] {
   const found: Found[] = [];
   for (const { keeps, find } of checks) {
@@ -131,18 +124,14 @@ export function findingList(pass: Pass, conditions: readonly ConditionType[]): F
   return withCauses(withRoutineSteps(pass, found).concat(pass.group.reports.findings ?? []));
 }
 
-/**
- * The conditions that Ready requires, most important first: stopped programs are worse than a missing
- * standby.
- */
+/** The conditions that Ready requires, most important first: stopped programs are worse than a missing standby. */
 export const partsOfReady = ['PrimaryAvailable', 'UnitsPlaced', 'ReplicaInSync', 'ProgramsAlive'] as const;
 
 const blocksReady = ({ condition, isUncertain }: Found): boolean =>
   condition === 'Ready' || (isUncertain !== true && partsOfReady.some((part) => part === condition));
 
 /**
- * True if the finding is critical, and neither past nor latent. It then blocks Ready, unless it has another
- * condition.
+ * True if the finding is critical, and neither past nor latent. It then blocks Ready, unless it has another condition.
  */
 const isOutage = (found: Found): boolean =>
   severityOf(found) === 'critical' && found.until === undefined && !isLatent(found);
@@ -153,8 +142,7 @@ const overriding = (found: Found | undefined): Found | undefined => found && { .
 const isOldCrd = (problem: Found | undefined): boolean => problem?.reason === Reason.CrdTooOld;
 
 /**
- * Returns the findings for PrimaryAvailable: the primary's fault, followed by the reason why no other node
- * takes over.
+ * Returns the findings for PrimaryAvailable: the primary's fault, followed by the reason why no other node takes over.
  */
 function primaryFaults(pass: Pass): Found | Found[] {
   const { group, verdict, primary, plan } = pass;
@@ -182,10 +170,7 @@ const temporaryReasons: readonly Reason[] = [
   Reason.PreservingData,
 ];
 
-/**
- * Fails FailoverReady while a needed failover is blocked indefinitely, for a reason that no earlier check
- * found.
- */
+/** Fails FailoverReady while a needed failover is blocked indefinitely, for a reason that no earlier check found. */
 function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined {
   const { verdict, plan } = pass;
   const blocked = plan.blocked ?? verdict.blocked;
@@ -195,10 +180,7 @@ function stuckFailover(pass: Pass, earlier: readonly Found[]): Found | undefined
   return hasDeadline || isForeseen ? undefined : withSubject(pass, blocked);
 }
 
-/**
- * Returns the main fault of the primary's programs, then a finding for each failing program that it does not
- * name.
- */
+/** Returns the main fault of the primary's programs, then a finding for each failing program that it does not name. */
 function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
   if (group.spec.units.length === 0 || primary === undefined || !verdict.settled) return [];
   const { host, name } = primary;
@@ -211,16 +193,14 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
     const finding = isHeld(group, unit.name) ? undefined : unitFault(primary, unit);
     return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
   });
-  // Avoid duplicates: a main fault of UnitsNotRunning covers every program with that reason, any other only
-  // the first.
+  // Avoid duplicates: a main fault of UnitsNotRunning covers every program with that reason, any other only the first.
   const withSameReason = others.filter(({ reason }) => reason === first.reason);
   const alreadyNamed = first.reason === Reason.UnitsNotRunning ? withSameReason : withSameReason.slice(0, 1);
   return [first, ...others.filter((one) => !alreadyNamed.includes(one))];
 }
 
 /**
- * Makes UnitsStopping critical once the outage has lasted `criticalGraceMs`: no program starts until the stop
- * is over.
+ * Makes UnitsStopping critical once the outage has lasted `criticalGraceMs`: no program starts until the stop is over.
  */
 function slowStop({ status, now, wall }: GroupFacts, stop: Found): Found {
   const outage = openOutage(status);

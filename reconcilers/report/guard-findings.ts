@@ -1,7 +1,4 @@
-/**
- * Checks the resync guard: ACL users that keep replicas from syncing with a restarted primary until it is
- * verified.
- */
+/** Checks the resync guard: ACL users that keep replicas from syncing with a restarted primary until it is verified. */
 
 import { say } from '../facts/advice.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -13,10 +10,7 @@ import { whyNotWritten } from '../findings/settings.ts';
 import { ineffectiveActions } from '../plan/repeated-actions.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * Returns the findings that make the ResyncGuarded condition False. Faults that this pass repairs do not
- * count.
- */
+/** Returns the findings that make the ResyncGuarded condition False. Faults that this pass repairs do not count. */
 export function guardFindings(group: GroupFacts): Finding[] {
   const denied = missingPermissions(group);
   return denied.length > 0 ? denied : group.nodes.flatMap((node) => bypassingFile(group, node) ?? []);
@@ -41,8 +35,7 @@ const missingPermissions = ({ nodes, spec }: GroupFacts): Finding[] =>
     });
 
 /**
- * Finds a config or ACL file that enables a guard user at startup, and that the controller cannot or must not
- * rewrite.
+ * Finds a config or ACL file that enables a guard user at startup, and that the controller cannot or must not rewrite.
  */
 function bypassingFile({ status }: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, data } = node;

@@ -1,6 +1,5 @@
 /**
- * Reports on programs that run but send no heartbeat ("hung"), and records the restarts and switchovers made
- * for them.
+ * Reports on programs that run but send no heartbeat ("hung"), and records the restarts and switchovers made for them.
  */
 
 import type { HungUnit, Status } from '../../crd/status.ts';
@@ -19,10 +18,7 @@ import { type HungProgram, hungPrograms, startedUpProcess } from '../primary/hun
 import { type Finding, Reason } from '../reasons.ts';
 import type { Change } from '../transition/change.ts';
 
-/**
- * Returns the new `status.hungUnits`: the remedies tried for each hung or failed program, counted before they
- * run.
- */
+/** Returns the new `status.hungUnits`: the remedies tried for each hung or failed program, counted before they run. */
 export function hungUnitsStatus(
   group: GroupFacts,
   primary: NodeFacts | undefined,
@@ -35,8 +31,7 @@ export function hungUnitsStatus(
   const unitsToStop = actions.flatMap((action) =>
     action.kind === 'beginStop' && action.node === primary?.name ? action.units : [],
   );
-  // An entry stays until `hasRecovered`, so that repeated hangs escalate from `restarts` to one switchover
-  // (`moved`).
+  // An entry stays until `hasRecovered`, so that repeated hangs escalate from `restarts` to one switchover (`moved`).
   return spec.units.flatMap(({ name, heartbeat }): HungUnit[] => {
     const program = hung.find((one) => one.name === name);
     const before = status.hungUnits?.find((unit) => unit.name === name);
@@ -56,8 +51,7 @@ export function hungUnitsStatus(
 }
 
 /**
- * Returns the new `status.heartbeats`: those seen to work with their current source. Only these can trigger a
- * restart.
+ * Returns the new `status.heartbeats`: those seen to work with their current source. Only these can trigger a restart.
  */
 export function workingHeartbeats(
   group: GroupFacts,
@@ -83,8 +77,7 @@ const movesForFailure = ({ status: { transition }, now, wall }: GroupFacts, { na
   transition.startTime === stamp(wall, now);
 
 /**
- * Whether to forget the remedies: the last is `recoveredMs` old, and a program with a heartbeat has written
- * one since.
+ * Whether to forget the remedies: the last is `recoveredMs` old, and a program with a heartbeat has written one since.
  */
 function hasRecovered(
   { spec, memory, now, wall }: GroupFacts,
@@ -132,8 +125,7 @@ function hungFinding({ whyIdle, wall }: GroupFacts, primary: NodeFacts, hung: Hu
 /** Reports hung programs that were restarted or moved, until a new heartbeat shows that it helped. */
 function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   const { status, memory, wall } = group;
-  // If ProgramsAlive was True, the program had recovered. A new controller has merely not seen its heartbeat
-  // yet.
+  // If ProgramsAlive was True, the program had recovered. A new controller has merely not seen its heartbeat yet.
   const wasAlive = isTrue(status, 'ProgramsAlive');
   const restartedUnits = (status.hungUnits ?? []).filter(
     ({ name, lastStep, restarts }) =>
@@ -153,10 +145,7 @@ function awaitingHeartbeat(group: GroupFacts, primary: NodeFacts): Finding[] {
   );
 }
 
-/**
- * Reports heartbeats that come from a node other than the primary: an unmanaged copy of the program runs
- * there.
- */
+/** Reports heartbeats that come from a node other than the primary: an unmanaged copy of the program runs there. */
 function secondCopies(
   { spec, memory, now }: GroupFacts,
   { name: primary, memory: node }: NodeFacts,
@@ -213,10 +202,7 @@ function unreadableHeartbeats(group: GroupFacts): Finding[] {
 /** A crash loop is reported on its own, so exits of one program are recorded at most this often. */
 const minExitIntervalMs = 600_000;
 
-/**
- * Returns the new `status.unitExits`: each monitored program's last unplanned exit. A new entry causes a
- * notice.
- */
+/** Returns the new `status.unitExits`: each monitored program's last unplanned exit. A new entry causes a notice. */
 export function unitExits(
   { spec, status, now, wall }: GroupFacts,
   primary: NodeFacts | undefined,

@@ -7,10 +7,7 @@ import type { PrimaryVerdict } from '../primary/decide-primary.ts';
 import { Reason } from '../reasons.ts';
 import { isObservationDue } from './primary-observation.ts';
 
-/**
- * True if the new status differs enough from the stored one to be written. In steady state nothing is
- * written.
- */
+/** True if the new status differs enough from the stored one to be written. In steady state nothing is written. */
 export function isWorthWriting(before: Status, after: Status, wall: Wall): boolean {
   return (
     !isSame(stableFields(before), stableFields(after)) ||
@@ -36,8 +33,7 @@ const stableFields = (status: Status): Status => ({
   primaryLastSeen: undefined,
   lineage: undefined,
   findings: undefined,
-  // Ignore faults with an expiry time (`until`): status already shows when they end, so their removal can
-  // wait.
+  // Ignore faults with an expiry time (`until`): status already shows when they end, so their removal can wait.
   internal: {
     ...status.internal,
     faults: status.internal?.faults?.filter(({ until }) => until === undefined) ?? [],
@@ -45,8 +41,7 @@ const stableFields = (status: Status): Status => ({
 });
 
 /**
- * Compares the findings, ignoring the removal of one with an expiry time (`until`): that can wait for another
- * write.
+ * Compares the findings, ignoring the removal of one with an expiry time (`until`): that can wait for another write.
  */
 function sameFindings({ findings: before = [] }: Status, { findings: after = [] }: Status): boolean {
   const relevantBefore = before.filter(
@@ -56,8 +51,7 @@ function sameFindings({ findings: before = [] }: Status, { findings: after = [] 
 }
 
 /**
- * How long (ms) status waits after the primary stops answering. The cause is unclear, and each write costs an
- * fsync.
+ * How long (ms) status waits after the primary stops answering. The cause is unclear, and each write costs an fsync.
  */
 const downGraceMs = 300;
 /** When (ms) to probe again if a status write was postponed. */
@@ -65,10 +59,7 @@ export const momentaryProbeMs = 1_000;
 /** A standby that is out of sync for less than this (ms) is not reported. Otherwise status would flap. */
 const stallGraceMs = 3_000;
 
-/**
- * True if the status write should be postponed, because a node has only just stalled and may recover in a
- * moment.
- */
+/** True if the status write should be postponed, because a node has only just stalled and may recover in a moment. */
 export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryVerdict): boolean {
   const since = group.memory.nodes[verdict.current ?? '']?.redisDownSince;
   const isJustDown =
@@ -79,8 +70,7 @@ export function isMomentary(before: Status, group: GroupFacts, verdict: PrimaryV
 }
 
 /**
- * True if a replica dropped writes and status lacks that. Once replica and controller restart, nothing else
- * shows it.
+ * True if a replica dropped writes and status lacks that. Once replica and controller restart, nothing else shows it.
  */
 const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolean =>
   nodes.some(
@@ -90,8 +80,7 @@ const hasNewFault = ({ nodes: recorded }: Status, { nodes }: GroupFacts): boolea
   );
 
 /**
- * True if the primary works, and neither it nor the spec is changing. Only then may a standby's stall delay a
- * write.
+ * True if the primary works, and neither it nor the spec is changing. Only then may a standby's stall delay a write.
  */
 function isOtherwiseSteady(
   before: Status,
@@ -105,8 +94,7 @@ function isOtherwiseSteady(
 }
 
 /**
- * Whether a standby that was in sync has just timed out or fallen behind. If its process has exited, that is
- * no stall.
+ * Whether a standby that was in sync has just timed out or fallen behind. If its process has exited, that is no stall.
  */
 function hasStalledStandby(before: Status, { nodes, now }: GroupFacts): boolean {
   return nodes.some(({ name, memory, redis, replica }) => {

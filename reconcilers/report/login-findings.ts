@@ -1,6 +1,5 @@
 /**
- * Reports Redis and SSH logins that would fail now, although the open connection works. No decision depends
- * on them.
+ * Reports Redis and SSH logins that would fail now, although the open connection works. No decision depends on them.
  */
 
 import { say } from '../facts/advice.ts';
@@ -43,10 +42,7 @@ export function loginFindings(group: GroupFacts): Finding[] {
   });
 }
 
-/**
- * The facts as they would be if every connection had to be made again. Failover readiness is checked on them
- * too.
- */
+/** The facts as they would be if every connection had to be made again. Failover readiness is checked on them too. */
 export function afterReconnect(group: GroupFacts): GroupFacts {
   const { failedLogins = {}, ...reports } = group.reports;
   const probes = group.nodes.map(({ name, redis, host, hasController }) => ({

@@ -24,9 +24,7 @@ const growth = 1 / 20;
 /** A wait whose delay has grown to this (ms) is left to the usual probes. */
 const usualMs = 1_000;
 
-/**
- * Returns the delay until the next probe, or none for the usual interval. An event may trigger one sooner.
- */
+/** Returns the delay until the next probe, or none for the usual interval. An event may trigger one sooner. */
 export function nextProbe(
   { memory, now }: Pick<GroupFacts, 'memory' | 'now'>,
   waits: readonly Wait[],
@@ -43,10 +41,7 @@ export function nextProbe(
   };
 }
 
-/**
- * A delay that the planner asks for. A poll asks for the same one in each pass, and grows. A countdown never
- * does.
- */
+/** A delay that the planner asks for. A poll asks for the same one in each pass, and grows. A countdown never does. */
 export const askedWait = (firstMs: number): Wait => ({ name: `${firstMs} ms`, firstMs });
 
 /** Lists what a pass waits for. */
@@ -68,10 +63,7 @@ export function waitsOf(
   return waits;
 }
 
-/**
- * What will soon change on a node: a unit starts or stops, its link or data is not ready, or its Redis may
- * return.
- */
+/** What will soon change on a node: a unit starts or stops, its link or data is not ready, or its Redis may return. */
 function waitsAt({ status }: GroupFacts, node: NodeFacts): Wait[] {
   const { name, redis, replica, follows, host, memory } = node;
   const waits: Wait[] = unitsOn(host)
@@ -84,8 +76,7 @@ function waitsAt({ status }: GroupFacts, node: NodeFacts): Wait[] {
   const since = Math.max(redisDownSince, redisStarts?.at ?? 0);
   // Each start renews the wait, so starts that keep failing must renew it with a longer delay.
   const starts = since > redisDownSince ? (redisStarts?.count ?? 1) : 1;
-  // Probe often: a crashed primary restarts as a primary, and the writes that it accepts until its demotion
-  // are lost.
+  // Probe often: a crashed primary restarts as a primary, and the writes that it accepts until its demotion are lost.
   if (mayBeDown && memory.lastSeen !== undefined && name !== status.currentPrimary)
     waits.push({ name: `${name} is down`, firstMs: backoffMs(starts, 20, usualMs), since });
   return waits;

@@ -44,15 +44,9 @@ export type Target = Pick<Situation, 'spec' | 'commandOptions'>;
 export interface News extends Pick<Notice, 'kind' | 'subject' | 'severity' | 'title' | 'text'> {
   /** Returns what the operator can do now. It is appended to `text`, and may end with a command. */
   readonly advice?: (target: Target) => string;
-  /**
-   * Tells apart faults with the same subject, such as hangs on two nodes. An incident sends each variant only
-   * once.
-   */
+  /** Tells apart faults with the same subject, such as hangs on two nodes. An incident sends each variant only once. */
   readonly variant?: string | undefined;
-  /**
-   * Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands
-   * alone.
-   */
+  /** Its place in an incident, which decides whether it is sent or left to the summary. Absent: it stands alone. */
   readonly part?: 'change' | 'fault' | 'consequence' | 'loss' | 'aftermath' | 'recovery' | undefined;
 }
 
@@ -64,8 +58,7 @@ export interface Occurrence {
 }
 
 /**
- * Compares the old and new status, and returns what happened, in notification order. The timeline has its own
- * order.
+ * Compares the old and new status, and returns what happened, in notification order. The timeline has its own order.
  */
 export const occurrencesOf = (before: Status, after: Status, wall: Wall) =>
   ({
@@ -108,8 +101,7 @@ const isIncident = (record: TransitionRecord): boolean =>
 
 function completedChange(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
   const event = completionEvent(record);
-  // A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has
-  // its own.
+  // A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own.
   const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
   if (isOfRollout || isOfDrill(after, record, wall)) return { event };
   const { kind, from, epoch } = record;
@@ -201,16 +193,14 @@ function endedRestore({ restores: known }: Status, { restores }: Status): Occurr
 }
 
 /**
- * Reports the end of an outage, unless a change of primary is open or has just completed: its message has the
- * length.
+ * Reports the end of an outage, unless a change of primary is open or has just completed: its message has the length.
  */
 function outageEnd(before: Status, after: Status): Occurrence[] {
   const { outage, lastTransition: last, drills, rollouts } = after;
   const isWithChange =
     after.transition !== undefined || freshChanges(before, after).some((one) => one.outage);
   const isNews = before.outage?.endTime !== outage?.endTime || before.outage?.startTime !== outage?.startTime;
-  // A `relapsed` outage has not ended: its programs failed again, and have yet to show that they have
-  // recovered.
+  // A `relapsed` outage has not ended: its programs failed again, and have yet to show that they have recovered.
   const hasEnded = isNews && outage?.relapsed !== true;
   const ended = hasEnded && !isWithChange ? describeOutage(after) : undefined;
   if (ended === undefined || outage === undefined) return [];
@@ -220,8 +210,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
   const isOfPrimary = outage.writesStopTime !== undefined || last?.outage?.startTime === outage.startTime;
   const kind = isOfPrimary ? 'PrimaryChanged' : 'ProgramTrouble';
   const isOfSwitchover = last?.outage?.startTime === outage.startTime && !isIncident(last);
-  // The downtime of a restore is planned, as is that of a switchover's programs. It is no incident's
-  // recovery.
+  // The downtime of a restore is planned, as is that of a switchover's programs. It is no incident's recovery.
   const isIntended =
     outage.cause === Reason.RestoreInProgress || (isOfSwitchover && outage.writesStopTime === undefined);
   const notice = { kind, subject: `outage-${outage.startTime}`, severity: 'info', ...ended } as const;
@@ -230,10 +219,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
-/**
- * Reports a corrected count of lost writes: the old primary is back, and its data shows more exactly what was
- * lost.
- */
+/** Reports a corrected count of lost writes: the old primary is back, and its data shows more exactly what was lost. */
 function lossRecount({ lastTransition: known }: Status, after: Status): Occurrence[] {
   const last = after.lastTransition;
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
@@ -247,15 +233,11 @@ function lossRecount({ lastTransition: known }: Status, after: Status): Occurren
 export const fromToText = ({ from, to }: { from?: string | undefined; to: string }): string =>
   from === undefined ? `to ${to}` : `from ${from} to ${to}`;
 
-/**
- * Notifies only if the recount adds an exact count, the first known loss or a snapshot. `known` is the old
- * record.
- */
+/** Notifies only if the recount adds an exact count, the first known loss or a snapshot. `known` is the old record. */
 function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;
-  // Notify an exact loss only once: PINGs and expiring keys keep raising the count until the old primary is
-  // demoted.
+  // Notify an exact loss only once: PINGs and expiring keys keep raising the count until the old primary is demoted.
   const isReported = known.lostBytesExact === true && (known.lostBytes ?? 0) > 0;
   if (isReported && last.preserved === known.preserved) return undefined;
   const from = last.from ?? 'the old primary';
@@ -287,8 +269,7 @@ function whereKept(snapshot: PreservedSnapshot): string {
 function newSnapshots(before: Status, after: Status): Occurrence[] {
   const { preserved = [], lastTransition } = after;
   const known = new Set((before.preserved ?? []).map(({ node, path: at }) => `${node}:${at}`));
-  // A new snapshot is pending until its comparison with the primary's data ends or times out. It is then
-  // `settled`.
+  // A new snapshot is pending until its comparison with the primary's data ends or times out. It is then `settled`.
   const settled = settledSnapshots(before, after);
   return preserved.flatMap((snapshot, index) => {
     const { node, path: at, bytes, comparison } = snapshot;
@@ -306,8 +287,7 @@ function newSnapshots(before: Status, after: Status): Occurrence[] {
     if (settled.includes(snapshot)) return [{ event, notice: snapshotNotice(snapshot, found, after) }];
     // Skip an old snapshot that is listed again only because its host now has fewer.
     if (preserved.slice(0, index).some((newer) => known.has(`${node}:${newer.path}`))) return [];
-    // Skip a snapshot that is pending or known, or that the event of its change of primary has already
-    // reported.
+    // Skip a snapshot that is pending or known, or that the event of its change of primary has already reported.
     if (isPending(snapshot) || known.has(place) || lastTransition?.preserved === place) return [];
     return [{ event }];
   });
@@ -417,15 +397,11 @@ function rollback(before: Status, { failedAttempt: attempt }: Status): Occurrenc
   return [{ event, notice: { ...news, kind: 'ActionNeeded', advice } }];
 }
 
-/**
- * Describes what power fencing did to the old primary `name`. The text ends with a space or newline, or is
- * empty.
- */
+/** Describes what power fencing did to the old primary `name`. The text ends with a space or newline, or is empty. */
 function powerText(name: string, status: Status, { spec }: Pick<Situation, 'spec'>): string {
   const fence = spec.nodes.find((node) => node.name === name)?.fence;
   const powerFence = status.powerFences?.find(({ node }) => node === name);
-  // `order` is a power-off command. `offByOrder` is true if that switched the node off, and false if it was
-  // found off.
+  // `order` is a power-off command. `offByOrder` is true if that switched the node off, and false if it was found off.
   const { failure, order, offByOrder } = powerFence ?? {};
   if (fence === undefined) return '';
   if (offByOrder === false)

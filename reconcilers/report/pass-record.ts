@@ -1,7 +1,4 @@
-/**
- * Computes fields of `status.internal`, so that later passes need not take these facts from findings or
- * conditions.
- */
+/** Computes fields of `status.internal`, so that later passes need not take these facts from findings or conditions. */
 
 import { type Fault, faultReasons, type Internal } from '../../crd/status/internal-status.ts';
 import type { Condition } from '../../crd/status.ts';
@@ -15,10 +12,7 @@ import { Reason } from '../reasons.ts';
 
 const guardStates = { True: 'Verified', Unknown: 'Unverified', False: undefined } as const;
 
-/**
- * `guarded` is the status of the ResyncGuarded condition. `vacated` lists drained nodes that may start no
- * program.
- */
+/** `guarded` is the status of the ResyncGuarded condition. `vacated` lists drained nodes that may start no program. */
 export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Condition['status']): Internal {
   const { blocked } = pass.plan;
   const { nodes, status } = pass.group;
@@ -33,20 +27,15 @@ export function passRecord(pass: Pass, findings: readonly Found[], guarded?: Con
   };
 }
 
-/**
- * Picks the findings that one probe cannot show, such as a crash loop. Later passes read them back with
- * `faultOn`.
- */
+/** Picks the findings that one probe cannot show, such as a crash loop. Later passes read them back with `faultOn`. */
 const faultsIn = ({ group, verdict }: Pass, findings: readonly Found[]): Fault[] =>
   group.nodes.flatMap((node) =>
     faultReasons.flatMap((reason): Fault[] => {
-      // Of several findings with this reason and node, take the first: only that one is shown to the
-      // operator.
+      // Of several findings with this reason and node, take the first: only that one is shown to the operator.
       const finding = findings.find((one) => isSameFinding(one, { reason, subject: node.name }));
       if (finding === undefined) return [];
       const { until, asksForData } = finding;
-      // Record the key counts shown with `accept-data-of`. Only after this offer may it replace a live
-      // primary.
+      // Record the key counts shown with `accept-data-of`. Only after this offer may it replace a live primary.
       const offer = asksForData === true ? dataOffer(group, node, verdict.current) : undefined;
       const pod = reason === Reason.PodLost ? podLoss(group, node) : undefined;
       return [{ ...pod, node: node.name, reason, ...(until && { until }), ...(offer && { offer }) }];

@@ -24,10 +24,7 @@ export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Adoption: Reason.AdoptionInProgress,
 };
 
-/**
- * Sets the subject of a blocking finding to the node under which other checks report it, so that it is listed
- * once.
- */
+/** Sets the subject of a blocking finding to the node under which other checks report it, so that it is listed once. */
 export function withSubject({ verdict, plan }: Pass, blocked: Finding | undefined): Finding | undefined {
   if (blocked === undefined || blocked.subject !== undefined) return blocked;
   const { analysis, current } = verdict;
@@ -69,9 +66,7 @@ function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   return { fact, why: `If one of them fails before that, ${from} becomes primary again.` };
 }
 
-/**
- * Returns the finding for PrimaryAsRequested: why `spec.primary` is not primary, or a drained node still is.
- */
+/** Returns the finding for PrimaryAsRequested: why `spec.primary` is not primary, or a drained node still is. */
 export function whyNotAsRequested(pass: Pass): Finding | undefined {
   const { group, verdict, plan } = pass;
   const { spec, status } = group;

@@ -26,10 +26,7 @@ export function primaryObservation(
   return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
 }
 
-/**
- * Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old
- * value.
- */
+/** Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old value. */
 function withSyncedOffset(seen: LastSeen, before: LastSeen | undefined, isSynced: boolean): LastSeen {
   const known = before?.replicationId === seen.replicationId ? before.syncedOffset : undefined;
   const syncedOffset = isSynced ? seen.offset : known;
@@ -37,8 +34,7 @@ function withSyncedOffset(seen: LastSeen, before: LastSeen | undefined, isSynced
 }
 
 /**
- * Returns the status to write when the controller exits, or undefined if the primary's stored position is up
- * to date.
+ * Returns the status to write when the controller exits, or undefined if the primary's stored position is up to date.
  */
 export function statusAtExit(status: Status, memory: Memory): Status | undefined {
   const { currentPrimary = '', primaryLastSeen: known } = status;
@@ -54,13 +50,10 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
 const minIntervalMs = 1_000;
 const maxIntervalMs = 3_600_000;
 
-/**
- * True if the primary's position alone justifies a status write. It does only while no replica is in sync.
- */
+/** True if the primary's position alone justifies a status write. It does only while no replica is in sync. */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
-  // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at
-  // every probe.
+  // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
   if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;

@@ -40,10 +40,7 @@ export function formatTime(rfc3339: string): string {
   return rfc3339.replace('T', ' ').replace(/\.\d+(?=Z)/, '');
 }
 
-/**
- * Formats the time since `rfc3339` and appends `suffix`. Returns `ifAhead` for a future date. `now` is in
- * Unix ms.
- */
+/** Formats the time since `rfc3339` and appends `suffix`. Returns `ifAhead` for a future date. `now` is in Unix ms. */
 export function formatAge(rfc3339: string, now: number, ifAhead = 'an unknown time', suffix = ''): string {
   if (isDatedAhead(rfc3339, now)) return ifAhead;
   return `${formatSeconds(Math.max(0, now - Date.parse(rfc3339)) / 1000)}${suffix}`;

@@ -4,10 +4,7 @@ import { understudy } from '../facts/operator-command.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * Returns a finding if a program's rehearsal, a run of its `units[].check` on the standby, failed or cannot
- * be run.
- */
+/** Returns a finding if a program's rehearsal, a run of its `units[].check` on the standby, failed or cannot be run. */
 export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { rehearsal } = node.memory;
   if (rehearsal === undefined) return undefined;
@@ -41,10 +38,7 @@ export function whyNotRehearsed(group: GroupFacts, node: NodeFacts): Finding | u
 /** A deployment reaches the nodes one after the other: a difference counts after this long (ms). */
 const deploymentMs = 600_000;
 
-/**
- * Reports files in `units[].sameFiles` that differ from the primary's, or exist nowhere, for over
- * `deploymentMs`.
- */
+/** Reports files in `units[].sameFiles` that differ from the primary's, or exist nowhere, for over `deploymentMs`. */
 export function fileDifferences(
   { nodes, spec, now }: GroupFacts,
   primary: NodeFacts,

@@ -11,9 +11,7 @@ import { proofFor } from '../findings/left-faults.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { formatTime } from './quantities.ts';
 
-/**
- * Updates `status.backups` with the scheduled backup that is running (`open`) and the latest result (`last`).
- */
+/** Updates `status.backups` with the scheduled backup that is running (`open`) and the latest result (`last`). */
 export function withBackup(group: GroupFacts): Status {
   const { spec, status, reports } = group;
   const { backup: last, backupSince } = reports;

@@ -18,8 +18,7 @@ type Difference = Omit<Finding, 'reason'>;
 const asFinding = (difference: Difference): Finding => ({ ...difference, reason: Reason.SettingsDiffer });
 
 /**
- * Name, Redis state and facts of the primary (`primary`, `wanted`, `from`) and a standby (`node`, `shown`,
- * `other`).
+ * Name, Redis state and facts of the primary (`primary`, `wanted`, `from`) and a standby (`node`, `shown`, `other`).
  */
 interface NodePair {
   readonly group: GroupFacts;
@@ -32,9 +31,7 @@ interface NodePair {
   readonly other: NodeFacts;
 }
 
-/**
- * Reports where a standby differs from the primary, `from`: in version, modules, config, ACL users or files.
- */
+/** Reports where a standby differs from the primary, `from`: in version, modules, config, ACL users or files. */
 export function settingsDifferences(group: GroupFacts, from: NodeFacts | undefined): Finding[] {
   const { nodes, spec } = group;
   // Keep the previous result while a node is unreachable.
@@ -62,10 +59,7 @@ function recordedDifferences({ status }: GroupFacts): Difference[] {
   return listed.length === 0 && before?.status === 'False' ? [{ message: before.message }] : listed;
 }
 
-/**
- * Returns why the SettingsAlike condition is Unknown, or undefined if there is a comparison or an earlier
- * result.
- */
+/** Returns why the SettingsAlike condition is Unknown, or undefined if there is a comparison or an earlier result. */
 export function whyNotCompared(
   { nodes, status }: GroupFacts,
   primary: NodeFacts | undefined,
@@ -81,8 +75,7 @@ export function whyNotCompared(
 }
 
 /**
- * Reports different servers or minor versions: the RDB format may change with each, and an older Redis cannot
- * load it.
+ * Reports different servers or minor versions: the RDB format may change with each, and an older Redis cannot load it.
  */
 function versionDifference({ primary, node, wanted, shown }: NodePair): string[] {
   const [one, other] = [releaseOf(wanted.version), releaseOf(shown.version)];
@@ -99,8 +92,7 @@ function versionDifference({ primary, node, wanted, shown }: NodePair): string[]
 }
 
 /**
- * Modules that one node lacks. Skipped for different releases, which bundle different ones and are reported
- * already.
+ * Modules that one node lacks. Skipped for different releases, which bundle different ones and are reported already.
  */
 function moduleDifferences(pair: NodePair): Difference[] {
   if (versionDifference(pair).length > 0) return [];
@@ -123,8 +115,7 @@ function configDifferences(pair: NodePair): Difference[] {
     const [one, other] = [wanted.config[name], shown.config[name]];
     if (one === undefined || other === undefined || one === other || Object.hasOwn(spec.redis.config, name))
       return [];
-    // Do not simply suggest the primary's value: the primary may just have moved to the node that lacks the
-    // setting.
+    // Do not simply suggest the primary's value: the primary may just have moved to the node that lacks the setting.
     const step = howToAlign(pair, name, saferValue(name, one, other));
     const fact = `${name} is ${quoted(other)} on ${node} and ${quoted(one)} on ${primary}.`;
     return worded({ subject: `${node}/${name}`, fact, step });
@@ -148,8 +139,7 @@ function howToAlign({ group, from, other }: NodePair, name: string, value: strin
 const flagsOf = (value: string): string[] => [...value.replace('A', 'Ag$lshzxetd')];
 
 /**
- * Returns the value that loses no keys, events, connections or persistence, or undefined if the operator must
- * choose.
+ * Returns the value that loses no keys, events, connections or persistence, or undefined if the operator must choose.
  */
 function saferValue(name: string, one: string, other: string): string | undefined {
   const both = [one, other];

@@ -109,18 +109,12 @@ const toStatusEntry = ({ name, untilTime: until, bySpec }: InForce) => ({
   ...(bySpec ? { bySpec } : {}),
 });
 
-/**
- * Returns 0 for a tolerated lag, or else rounds down to a power of ten. The exact lag, a metric, changes too
- * often.
- */
+/** Returns 0 for a tolerated lag, or else rounds down to a power of ten. The exact lag, a metric, changes too often. */
 function reportedLag(bytes: number, maxLagBytes: number): number {
   return bytes <= maxLagBytes ? 0 : 10 ** Math.floor(Math.log10(bytes));
 }
 
-/**
- * Keeps a failed switchover until the old primary (`back`) is restored, then while the spec or a drain asks
- * for it.
- */
+/** Keeps a failed switchover until the old primary (`back`) is restored, then while the spec or a drain asks for it. */
 function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
   const { failedAttempt: attempt, currentPrimary = '' } = group.status;
   if (attempt === undefined) return undefined;
@@ -132,10 +126,7 @@ function pendingAttempt(group: GroupFacts): FailedAttempt | undefined {
 /** How long (ms) an operator's `accept-data-of` stays valid while a node is unreachable. */
 const acceptanceValidMs = 60_000;
 
-/**
- * True if `accept-data-of` must not expire yet: it is being applied, or waits for a pause, a snapshot or a
- * node.
- */
+/** True if `accept-data-of` must not expire yet: it is being applied, or waits for a pause, a snapshot or a node. */
 function mayNeedAcceptance({ spec, nodes, now }: GroupFacts, { actions, notFollowing = {} }: Plan): boolean {
   if (spec.paused || actions.length > 0 || Object.keys(notFollowing).length > 0) return true;
   return nodes.some(
@@ -143,10 +134,7 @@ function mayNeedAcceptance({ spec, nodes, now }: GroupFacts, { actions, notFollo
   );
 }
 
-/**
- * Builds `status.nodes`. `inSync` is updated only while the primary, `current`, is alive and has lost no
- * data.
- */
+/** Builds `status.nodes`. `inSync` is updated only while the primary, `current`, is alive and has lost no data. */
 export function nodeStatuses(group: GroupFacts, current: string | undefined): NodeStatus[] {
   const primary = current === undefined ? undefined : nodeOf(group, current);
   return group.nodes.map((node) => {
@@ -183,8 +171,7 @@ function syncVerdict(group: GroupFacts, node: NodeFacts, primary: NodeFacts): bo
   const before = node.recorded?.inSync;
   if (primary.primary === undefined) return before;
   if (node.inSyncWith === primary.name) return true;
-  // The primary lost data that this replica still has. It stays recorded as in sync, so that it can take
-  // over.
+  // The primary lost data that this replica still has. It stays recorded as in sync, so that it can take over.
   if (before === true && holdsLostData(pastOf(group), node, primary.primary)) return true;
   if (whyUnverified(group, primary) !== undefined) return before;
   return before === undefined ? undefined : false;
@@ -197,10 +184,7 @@ function lagOf({ name, replica, recorded }: NodeFacts, primary: NodeFacts | unde
   return view && replica?.replicationId === view.replicationId ? lagBytes(replica, view) : undefined;
 }
 
-/**
- * The last report of the node's watchdog. While the host is unreachable, the lease's expiry is calculated
- * from it.
- */
+/** The last report of the node's watchdog. While the host is unreachable, the lease's expiry is calculated from it. */
 function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const { host, data, memory, recorded } = node;
   if (host.state !== 'answers') return recorded?.lease;
@@ -209,8 +193,7 @@ function leaseOf(group: GroupFacts, node: NodeFacts): NodeStatus['lease'] {
   const { state, refusesAll, killAfterSeconds } = lease;
   const leaseSeconds = leaseSecondsOf(group.spec);
   const last = state === 'absent' ? 0 : (recorded?.lease?.seconds ?? 0);
-  // If the spec has shortened the lease, keep the longer one on record until a probe has sent the new one to
-  // the node.
+  // If the spec has shortened the lease, keep the longer one on record until a probe has sent the new one to the node.
   const announced = memory.leaseSent === leaseSeconds ? leaseSeconds : Math.max(leaseSeconds, last);
   const runId = state === 'absent' ? undefined : (data?.runId ?? recorded?.lease?.runId);
   return withFields<NonNullable<NodeStatus['lease']>>(
@@ -233,10 +216,7 @@ function unitStates(node: NodeFacts): NodeStatus['units'] {
   }));
 }
 
-/**
- * Lists the nodes whose Redis the controller or the watchdog stops, until it answers, so that it is started
- * again.
- */
+/** Lists the nodes whose Redis the controller or the watchdog stops, until it answers, so that it is started again. */
 function stoppedRedis({ nodes, status, spec }: GroupFacts, planned: readonly Effect[]): string[] {
   const before = (status.stoppedRedis ?? []).filter((name) =>
     nodes.some((node) => node.name === name && node.data === undefined),
@@ -250,15 +230,12 @@ function stoppedRedis({ nodes, status, spec }: GroupFacts, planned: readonly Eff
     (action.kind === 'kill' && action.units.includes(spec.redis.unit));
   const begun = planned.flatMap((action) => (stopsRedis(action) && 'node' in action ? [action.node] : []));
   const byWatchdog = nodes.filter(isStoppedByWatchdog).map(({ name }) => name);
-  // This Redis still rejects the controller after a restart. Unlist it, so that no start follows its next
-  // stop.
+  // This Redis still rejects the controller after a restart. Unlist it, so that no start follows its next stop.
   const givenUp = nodes.filter(turnsAwayAfterRestart).map(({ name }) => name);
   return [...new Set([...before, ...begun, ...byWatchdog])].filter((name) => !givenUp.includes(name)).sort();
 }
 
-/**
- * Previous primaries whose demotion is planned or not known to be complete. They stay recorded until it is.
- */
+/** Previous primaries whose demotion is planned or not known to be complete. They stay recorded until it is. */
 function demotionsUnderWay({ nodes, status }: GroupFacts, planned: readonly Effect[]): string[] {
   const { currentPrimary: current, demoting = [] } = status;
   const before = demoting.filter((name) =>
@@ -270,17 +247,13 @@ function demotionsUnderWay({ nodes, status }: GroupFacts, planned: readonly Effe
   return [...new Set([...before, ...begun])].sort();
 }
 
-/**
- * Returns the nodes that stay in the group even if an edit removes them from `spec.nodes` (see
- * facts/members.ts).
- */
+/** Returns the nodes that stay in the group even if an edit removes them from `spec.nodes` (see facts/members.ts). */
 function neededMembers(group: GroupFacts, demoting: readonly string[]): Internal['members'] {
   const { currentPrimary, transition, failedAttempt, internal } = group.status;
   if (currentPrimary === undefined) return internal?.members;
   // The primary, both ends of a change of primary, and the node that a failed switchover returns to.
   const requiredNames = [currentPrimary, transition?.from, transition?.to, failedAttempt?.back];
-  // A node that was needed stays until it is demoted and its programs are proved stopped, or two nodes might
-  // be active.
+  // A node that was needed stays until it is demoted and its programs are proved stopped, or two nodes might be active.
   const mayStillBeActive = (node: NodeFacts): boolean =>
     node.primary !== undefined ||
     (node.data !== undefined && demoting.includes(node.name)) ||

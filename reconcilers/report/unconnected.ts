@@ -8,8 +8,7 @@ import { asCondition } from './conditions.ts';
 import { withGroupSettling } from './downtime/settling.ts';
 
 /**
- * Builds the status of a group that the controller cannot probe: Ready is False, and all other conditions are
- * Unknown.
+ * Builds the status of a group that the controller cannot probe: Ready is False, and all other conditions are Unknown.
  */
 export function unconnectedStatus(
   status: Status,
@@ -27,16 +26,11 @@ export function unconnectedStatus(
   });
 }
 
-/**
- * Whether a reconcile pass wrote this status. `unconnectedStatus` leaves every condition but Ready unknown.
- */
+/** Whether a reconcile pass wrote this status. `unconnectedStatus` leaves every condition but Ready unknown. */
 export const isFromPass = ({ conditions = [] }: Status): boolean =>
   conditions.some(({ type, status }) => type !== 'Ready' && status !== 'Unknown');
 
-/**
- * Builds the finding for a group that is left alone because another controller, `rival`, is connected to its
- * Redis.
- */
+/** Builds the finding for a group that is left alone because another controller, `rival`, is connected to its Redis. */
 export function otherController(
   group: string,
   rival: { readonly group: string; readonly address: string },
@@ -55,9 +49,7 @@ export function otherController(
   });
 }
 
-/**
- * Returns the OtherController finding if the controller that wrote this status is waiting for another one.
- */
+/** Returns the OtherController finding if the controller that wrote this status is waiting for another one. */
 export function recordedRival(status: Status): Finding | undefined {
   const ready = conditionOf(status, 'Ready');
   return ready?.reason === Reason.OtherController

@@ -1,6 +1,5 @@
 /**
- * Checks programs with `standby: Warm`. They start on a standby, load, and block at a gate until the node is
- * primary.
+ * Checks programs with `standby: Warm`. They start on a standby, load, and block at a gate until the node is primary.
  */
 
 import { firstAmong } from '../checklist.ts';

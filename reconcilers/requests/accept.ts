@@ -9,10 +9,7 @@ const maxRequestAgeMs = 60_000;
 export const hasExpired = (at: number, { now, wall }: Clocks): boolean =>
   Math.abs(onWall(wall, now) - at) > maxRequestAgeMs;
 
-/**
- * What status stores for one kind of request: the running one (`open`), the last finished one and the last
- * refusal.
- */
+/** What status stores for one kind of request: the running one (`open`), the last finished one and the last refusal. */
 export interface Records<Open = { readonly request?: string | undefined }> {
   readonly open?: Open | undefined;
   readonly last?: { readonly request?: string | undefined } | undefined;
@@ -26,10 +23,7 @@ interface RequestInput<Known, Open> {
   readonly kind: Wanted;
   readonly asked: TimedRequest | undefined;
   readonly known: Known | undefined;
-  /**
-   * Called if no running work blocks the request. Returns the new `open` record, a refusal, or undefined to
-   * wait.
-   */
+  /** Called if no running work blocks the request. Returns the new `open` record, a refusal, or undefined to wait. */
   readonly begin: (request: string) => Open | Finding | undefined;
 }
 

@@ -8,10 +8,7 @@ import { type Clocks, pastInstantOf } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
 import { type Finding, Reason } from '../reasons.ts';
 
-/**
- * Only status is read, never a probe, so that the reconciler, pollers and CLI commands all reach the same
- * result.
- */
+/** Only status is read, never a probe, so that the reconciler, pollers and CLI commands all reach the same result. */
 export type Recorded = Pick<Situation, 'status' | 'now' | 'wall'> & Target;
 
 interface Work {
@@ -23,15 +20,13 @@ interface Work {
 }
 
 /**
- * A password change that stalls this long (ms) stops blocking other work: its command or a node may be gone
- * for good.
+ * A password change that stalls this long (ms) stops blocking other work: its command or a node may be gone for good.
  */
 const maxStallMs = 60_000;
 
 function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status, clocks: Clocks): boolean {
   if (newPassword?.step === 'Adding' || newPassword?.step === 'Removing') return true;
-  // A change may stall while it waits for the new secret (`Added`), or for every node to use it (no
-  // `formerUntil` yet).
+  // A change may stall while it waits for the new secret (`Added`), or for every node to use it (no `formerUntil` yet).
   const addedAt = newPassword?.step === 'Added' ? newPassword.stepTime : undefined;
   const since = addedAt ?? (rotation?.formerUntil === undefined ? rotation?.startTime : undefined);
   return since !== undefined && clocks.now - pastInstantOf(clocks, since) <= maxStallMs;
@@ -40,10 +35,7 @@ function isPasswordChanging({ newPassword, passwordRotation: rotation }: Status,
 const hasTask = ({ tasks = [] }: Status, wanted: string): boolean =>
   tasks.some(({ kind, endTime }) => kind === wanted && endTime === undefined);
 
-/**
- * The kinds of running work. Messages name the first match, so each precedes the change of primary that it
- * causes.
- */
+/** The kinds of running work. Messages name the first match, so each precedes the change of primary that it causes. */
 export const works = {
   restore: {
     name: 'A restore',
@@ -111,10 +103,7 @@ function row(...cells: Cells): Record<keyof typeof works, Cell> {
 
 const [go, ends, wait, no] = ['starts', 'ends', 'waits', 'refused'] as const;
 
-/**
- * Rows are new work, columns running work. A failover has no row: nothing may delay it
- * (docs/design/requests.md).
- */
+/** Rows are new work, columns running work. A failover has no row: nothing may delay it (docs/design/requests.md). */
 // biome-ignore format: a table
 export const exclusions = {
   //                      restore drill rollout change password grace backup dismiss check
@@ -144,9 +133,7 @@ export type Wanted = keyof typeof exclusions;
 export const isIdle = (group: Recorded): boolean =>
   columns.every((kind) => !works[kind].isRunning(group.status, group));
 
-/**
- * Returns a finding about running work that refuses or delays `wanted`. With `only`, mere delays are ignored.
- */
+/** Returns a finding about running work that refuses or delays `wanted`. With `only`, mere delays are ignored. */
 export function blocker(group: Recorded, wanted: Wanted, only?: 'refused'): Finding | undefined {
   const cells = exclusions[wanted];
   const kind = columns.find(

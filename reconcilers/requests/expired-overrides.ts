@@ -1,6 +1,5 @@
 /**
- * Expires overrides: the annotations by which an operator accepts a node's data, confirms it is off, holds or
- * drains.
+ * Expires overrides: the annotations by which an operator accepts a node's data, confirms it is off, holds or drains.
  */
 import {
   acceptDataOfAnnotation,
@@ -38,18 +37,14 @@ export function withoutExpired(situation: Situation): Situation {
   return { ...situation, overrides, status: isGone ? { ...status, expiredOverrides: expired } : status };
 }
 
-/**
- * True if the node is empty now, but had keys. The operator accepted those, not an empty Redis (test seed
- * 400276).
- */
+/** True if the node is empty now, but had keys. The operator accepted those, not an empty Redis (test seed 400276). */
 function isDataGone({ memory, observation }: Situation, node: string): boolean {
   const redis = observation.nodes.find(({ name }) => name === node)?.redis;
   return memory.nodes[node]?.hadKeys === true && redis?.state === 'answers' && redis.keys === 0;
 }
 
 /**
- * Why `accept-data-of` may still be needed: a finding asks for it, or the controller is still applying it
- * (`isAtWork`).
+ * Why `accept-data-of` may still be needed: a finding asks for it, or the controller is still applying it (`isAtWork`).
  */
 interface AcceptanceNeed {
   readonly asksForData: boolean;
@@ -57,8 +52,7 @@ interface AcceptanceNeed {
 }
 
 /**
- * Returns the entries for `status.expiredOverrides`, as ANNOTATION=NODE@EPOCH. `status` is the one after this
- * probe.
+ * Returns the entries for `status.expiredOverrides`, as ANNOTATION=NODE@EPOCH. `status` is the one after this probe.
  */
 export function expiredOverrides(
   { acceptDataOf, confirmedFenced }: Overrides,
@@ -67,12 +61,10 @@ export function expiredOverrides(
   { asksForData, isAtWork }: AcceptanceNeed,
 ): string[] {
   const { conditions = [], expiredOverrides: before = [], currentPrimary, transition } = status;
-  // Once the primary is back with its last writes, they need not be given up, even if only its replicas reach
-  // it.
+  // Once the primary is back with its last writes, they need not be given up, even if only its replicas reach it.
   const isHeardByReplicas = conditions.some(({ reason }) => reason === Reason.PrimaryIsolatedFromController);
   const isPrimaryBack = (isTrue(status, 'PrimaryAvailable') || isHeardByReplicas) && transition === undefined;
-  // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (test seed
-  // 330163).
+  // An `accept-data-of` left in force could, hours later, give up data that nobody was asked about (test seed 330163).
   const isNeedless = isPrimaryBack && (acceptDataOf?.node !== currentPrimary || !isAtWork);
   const expired: string[] = [];
   if (acceptDataOf !== undefined) {
@@ -89,10 +81,7 @@ export function expiredOverrides(
   return expired;
 }
 
-/**
- * Lists ended holds and drains for status. Their annotations may stay, and a clock set back must not revive
- * them.
- */
+/** Lists ended holds and drains for status. Their annotations may stay, and a clock set back must not revive them. */
 export function endedCommands({
   overrides: { holds = [], drains = [] },
   spec,

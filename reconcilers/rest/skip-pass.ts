@@ -1,7 +1,4 @@
-/**
- * Saves CPU for a healthy group with nothing to do ("at rest"): reuses the last decision and skips the
- * planner.
- */
+/** Saves CPU for a healthy group with nothing to do ("at rest"): reuses the last decision and skips the planner. */
 import type { NodeStatus, Status } from '../../crd/status.ts';
 import { clientShare } from '../facts/clients/turned-away.ts';
 import { isStandbyReady } from '../facts/condition-of.ts';
@@ -45,9 +42,8 @@ export interface Decided {
 const never = Number.NEGATIVE_INFINITY;
 
 /**
- * Gives the same decision as a full pass. Only a changed input or a timer can change a decision, so the
- * planner is skipped while the inputs differ only harmlessly, and a look-ahead (`isQuietAt`) has shown that
- * no timer fires.
+ * Gives the same decision as a full pass. Only a changed input or a timer can change a decision, so the planner is
+ * skipped while the inputs differ only harmlessly, and a look-ahead (`isQuietAt`) has shown that no timer fires.
  */
 export function decideOrSkip(situation: Situation, rest: Rest | undefined): Decided {
   const reused = rest && reusedDecision(situation, rest);
@@ -59,8 +55,7 @@ export function decideOrSkip(situation: Situation, rest: Rest | undefined): Deci
 }
 
 /**
- * Returns the cached decision with this probe's figures, or undefined to run the planner. Memory is updated
- * for proofs.
+ * Returns the cached decision with this probe's figures, or undefined to run the planner. Memory is updated for proofs.
  */
 function reusedDecision(situation: Situation, rest: Rest): Decision | undefined {
   const { now } = situation;
@@ -88,16 +83,14 @@ const differsHarmlessly = (before: Situation, after: Situation): boolean =>
   hasSameInputs(before, after, 'gauges') && !dependsOnGauges(before) && !dependsOnGauges(after);
 
 /**
- * True if a gauge (`used_memory`, the client count) could change the decision unseen by `isWithinLimits` and
- * `Memory`.
+ * True if a gauge (`used_memory`, the client count) could change the decision unseen by `isWithinLimits` and `Memory`.
  */
 function dependsOnGauges({ spec, observation }: Situation): boolean {
   const views = observation.nodes.map(({ redis }) => redis).filter((view) => view.state === 'answers');
   return views.some(
     (view) =>
       clientShare(view) >= fewClientsShare ||
-      // `used_memory` decides whether a standby is too small, a save is overdue, or a withheld setting is
-      // affordable.
+      // `used_memory` decides whether a standby is too small, a save is overdue, or a withheld setting is affordable.
       view.maxMemoryBytes !== views[0]?.maxMemoryBytes ||
       view.childSeconds !== undefined ||
       deviatingSettings(spec, view).length > 0,
@@ -124,8 +117,7 @@ function updatedNodes({ nodes = [], currentPrimary }: Status, facts: GroupFacts)
 }
 
 /**
- * Builds the cache. Looks ahead only after two passes with the same inputs, so a changing group does not pay
- * for it.
+ * Builds the cache. Looks ahead only after two passes with the same inputs, so a changing group does not pay for it.
  */
 function restAfter(situation: Situation, decision: Decision, before: Rest | undefined): Rest {
   const { now } = situation;
@@ -161,8 +153,7 @@ function isQuietAt(now: number, { situation, decision }: Rest): boolean {
 }
 
 /**
- * Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to
- * wait for.
+ * Whether a full pass found the group healthy and converged, with no request, no recorded work and nothing to wait for.
  */
 function isAtRest(situation: Situation, decision: Decision): boolean {
   const { spec, overrides, problem, now, wall } = situation;
@@ -241,8 +232,7 @@ const movingFields: Tolerance = new Map([
 ]);
 
 /**
- * Adds the gauges that only a complete probe reads. They have their own limits, but start timers only through
- * `Memory`.
+ * Adds the gauges that only a complete probe reads. They have their own limits, but start timers only through `Memory`.
  */
 const movingAndGauges: Tolerance = new Map([
   ...movingFields,
@@ -265,10 +255,7 @@ const refreshedMemory: Tolerance = new Map([
   ),
 ]);
 
-/**
- * True if only time, `Memory` and `movingFields` differ. 'gauges' also lets memory use and client counts
- * differ.
- */
+/** True if only time, `Memory` and `movingFields` differ. 'gauges' also lets memory use and client counts differ. */
 function hasSameInputs(before: Situation, after: Situation, also?: 'gauges'): boolean {
   for (const name in after) {
     if (name === 'now' || name === 'memory' || name === 'observation') continue;

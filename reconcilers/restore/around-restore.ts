@@ -30,10 +30,7 @@ export function verdictOfRestore(group: GroupFacts): PrimaryVerdict | undefined 
   return lost && lostCopyVerdict(group, lost);
 }
 
-/**
- * Suggests `accept-data-of` for sidelined nodes: if the primary is gone for good, their data is better than
- * none.
- */
+/** Suggests `accept-data-of` for sidelined nodes: if the primary is gone for good, their data is better than none. */
 export function withLastResort(group: GroupFacts, verdict: PrimaryVerdict): PrimaryVerdict {
   const { blocked, current = '' } = verdict;
   const sidelinedNodes = group.nodes.filter(
@@ -68,8 +65,7 @@ export function planOfRestore(group: GroupFacts, verdict: PrimaryVerdict): Plan 
   if (restore !== undefined || lostCopy(group) !== undefined) return restorePlan(group, restore);
   const open = status.restores?.open;
   if (!isServing(verdict) || open === undefined || !isLoadingAhead(open)) return undefined;
-  // A standby loads the backup while the primary serves. Plan as if it were gone, also from the primary's
-  // replica list.
+  // A standby loads the backup while the primary serves. Plan as if it were gone, also from the primary's replica list.
   const others = withoutSidelined(group);
   const { name, primary } = nodeOf(group, open.original.node);
   const hasStandby = others.nodes.some(({ inSyncWith }) => inSyncWith === name);
@@ -88,10 +84,7 @@ const withoutReplicas = (group: GroupFacts): GroupFacts => ({
   nodes: group.nodes.map((node) => ({ ...node, primary: node.primary && { ...node.primary, replicas: [] } })),
 });
 
-/**
- * Keeps the only copy's role and settings out of its config file: it must not restart writable with older
- * data.
- */
+/** Keeps the only copy's role and settings out of its config file: it must not restart writable with older data. */
 function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
   const holder = status.internal?.onlyCopy?.node;
   if (holder === undefined) return plan;
@@ -100,8 +93,7 @@ function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
     action.kind === 'applyConfig' && action.node === holder && action.isTransient !== true
       ? { ...action, mayPass: true }
       : action;
-  // `plan.lift` lifts the write fence. `reconcile` finds it among the actions by identity, so both must be
-  // one object.
+  // `plan.lift` lifts the write fence. `reconcile` finds it among the actions by identity, so both must be one object.
   const lift = plan.lift && inMemoryOnly(plan.lift);
   const actions = plan.actions
     .filter((action) => action.kind !== 'persistRole' || action.node !== holder)
@@ -109,9 +101,7 @@ function withUnsavedConfig({ status }: GroupFacts, plan: Plan): Plan {
   return { ...withFields(plan, { lift }), actions };
 }
 
-/**
- * Reports programs that a restore has stopped as UnitsStarting, not as a fault, in the pass that starts them.
- */
+/** Reports programs that a restore has stopped as UnitsStarting, not as a fault, in the pass that starts them. */
 function withExpectedStart({ status: { outage, internal } }: GroupFacts, plan: Plan): Plan {
   const isOfRestore = outage?.cause === Reason.RestoreInProgress || internal?.onlyCopy !== undefined;
   const isStopped = isOfRestore && outage !== undefined && outage.writesResumeTime === undefined;

@@ -1,7 +1,4 @@
-/**
- * Checks a restore's background job, and its "holder": the Redis process with the data to keep, old or
- * restored.
- */
+/** Checks a restore's background job, and its "holder": the Redis process with the data to keep, old or restored. */
 import type { DataHolder, Restore } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -23,8 +20,7 @@ export const membersOf = ({ nodes }: GroupFacts, { members }: Restore): NodeFact
   nodes.filter(({ name }) => members.includes(name));
 
 /**
- * The supplier, a CLI process that serves the backups itself, counts as dead after this long (ms) without a
- * heartbeat.
+ * The supplier, a CLI process that serves the backups itself, counts as dead after this long (ms) without a heartbeat.
  */
 const supplierTimeoutMs = 30_000;
 
@@ -46,10 +42,7 @@ export function jobOf(
   return { ...job, key, failure: { kind: 'Failed', message } };
 }
 
-/**
- * True if a Redis or host has only recently begun to time out, so that the state of the group is still
- * unknown.
- */
+/** True if a Redis or host has only recently begun to time out, so that the state of the group is still unknown. */
 export const hasRecentTimeout = (group: GroupFacts): boolean =>
   group.nodes.some(
     (node) =>
@@ -58,9 +51,7 @@ export const hasRecentTimeout = (group: GroupFacts): boolean =>
         observedMs(group, node.memory.hostUnreachableSince ?? group.now) <= maxBlockedMs),
   );
 
-/**
- * True if the node has left the spec, or its Redis has long given no usable answer, not even LOADING or BUSY.
- */
+/** True if the node has left the spec, or its Redis has long given no usable answer, not even LOADING or BUSY. */
 export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts): boolean {
   if (spec === undefined) return true;
   return (
@@ -69,9 +60,7 @@ export function isLongGone({ spec, data, memory }: NodeFacts, group: GroupFacts)
   );
 }
 
-/**
- * Returns the node that loaded the backup, or else the original primary, and whether it still has that data.
- */
+/** Returns the node that loaded the backup, or else the original primary, and whether it still has that data. */
 export function holderOf(
   group: GroupFacts,
   { original, loaded }: Pick<Restore, 'original' | 'loaded'>,
@@ -83,8 +72,7 @@ export function holderOf(
     const hasExited = redis.state === 'refused' || redis.state === 'loading';
     return { node, state: hasExited || isLongGone(node, group) ? 'lost' : 'unknown' };
   }
-  // A promotion keeps the old ID as the previous one. Only the standby that loaded the backup may still be a
-  // replica.
+  // A promotion keeps the old ID as the previous one. Only the standby that loaded the backup may still be a replica.
   const hasData =
     replica === undefined
       ? [data.replicationId, data.previousReplicationId].includes(replicationId)

@@ -1,6 +1,5 @@
 /**
- * Handles the failure of a primary that a restore has left without a replica, and so with the only copy of
- * the data.
+ * Handles the failure of a primary that a restore has left without a replica, and so with the only copy of the data.
  */
 
 import type { OnlyCopy } from '../../crd/requests/restore-request.ts';
@@ -17,8 +16,7 @@ import { redisToStart, startAdvice } from '../primary/remedy.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 
 /**
- * Returns a verdict that blocks the group and lists the ways to recover. Each may lose writes, so an operator
- * picks.
+ * Returns a verdict that blocks the group and lists the ways to recover. Each may lose writes, so an operator picks.
  */
 export function lostCopyVerdict(group: GroupFacts, copy: OnlyCopy): PrimaryVerdict {
   const advice = isOriginal(copy) ? originalLostAdvice(group, copy) : restoredLostAdvice(group, copy);

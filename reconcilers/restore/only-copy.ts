@@ -1,6 +1,5 @@
 /**
- * Tracks the "only copy": a primary that a restore has left without a replica
- * (docs/design/restore.md#the-only-copy).
+ * Tracks the "only copy": a primary that a restore has left without a replica (docs/design/restore.md#the-only-copy).
  */
 import { type OnlyCopy, type Restore, type UpTo, upToSchema } from '../../crd/requests/restore-request.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -11,15 +10,11 @@ import { hasReached } from '../lineage/compare.ts';
 import { branchOf, endOfHistory, entryOf, hasOnlyItsDisk } from '../lineage/history.ts';
 import { verdictOn } from '../lineage/verdict.ts';
 
-/**
- * Returns the `onlyCopy` record of the node that was primary before the restore. `upTo` is its last known
- * position.
- */
+/** Returns the `onlyCopy` record of the node that was primary before the restore. `upTo` is its last known position. */
 export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | undefined {
   const recordedCopy = group.status.internal?.onlyCopy;
   const { original, ahead, directory } = restore;
-  // A serving primary loses its standby to the restore only if `ahead`, an early backup of the current data,
-  // exists.
+  // A serving primary loses its standby to the restore only if `ahead`, an early backup of the current data, exists.
   if (ahead === undefined) return recordedCopy;
   const { node, replicationId } = original;
   const probes = [
@@ -30,8 +25,7 @@ export function onlyCopyDuring(group: GroupFacts, restore: Restore): OnlyCopy | 
   const [latest] = probes
     .flatMap((probe) => (probe?.replicationId === replicationId ? [probe] : []))
     .sort((one, other) => other.offset - one.offset);
-  // This node has the very data that the restore replaces, so its newest backup is both `backup` and
-  // `before`.
+  // This node has the very data that the restore replaces, so its newest backup is both `backup` and `before`.
   const backup = restore.before ?? ahead;
   const upTo = latest === undefined ? { replicationId, offset: endOfHistory } : positionOf(latest);
   return { ...original, backup, before: backup, upTo, ...(directory !== undefined && { directory }) };
@@ -42,30 +36,23 @@ const positionOf = (probe: UpTo): UpTo =>
     Object.entries(probe).filter(([name, value]) => name in upToSchema.shape && value !== undefined),
   ) as UpTo;
 
-/**
- * True if the node still has the data: Redis has not restarted, or has reloaded the data from before the
- * restore.
- */
+/** True if the node still has the data: Redis has not restarted, or has reloaded the data from before the restore. */
 export function isIntact(group: GroupFacts, copy: OnlyCopy): boolean {
   const { data } = nodeOf(group, copy.node);
   if (data === undefined) return false;
-  // The same process also counts as a replica that has never connected, because a pod starts as a replica of
-  // itself.
+  // The same process also counts as a replica that has never connected, because a pod starts as a replica of itself.
   if (data.runId === copy.runId && (data.role === 'primary' || hasOnlyItsDisk(data))) return true;
-  // Restored data is never trusted after a restart, because the disk may still hold the data that it
-  // replaced.
+  // Restored data is never trusted after a restart, because the disk may still hold the data that it replaced.
   if (!isOriginal(copy)) return false;
   const { upTo } = copy;
   const { kind } = verdictOn(ledgerOf(group), data, upTo);
-  // An AOF has no replication ID, so `unknown` passes if its size and keys show no loss, or if there were no
-  // keys.
+  // An AOF has no replication ID, so `unknown` passes if its size and keys show no loss, or if there were no keys.
   const hasItsAof = upTo.aofBytes !== undefined && data.aofBytes !== undefined;
   return kind === 'whole' || (kind === 'unknown' && (hasItsAof || upTo.keys === 0));
 }
 
 /**
- * True if the node has the original data up to `upTo`, apart from tolerated lag, so an ordinary failover can
- * use it.
+ * True if the node has the original data up to `upTo`, apart from tolerated lag, so an ordinary failover can use it.
  */
 function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo): boolean {
   const { name, data, replica } = node;
@@ -77,8 +64,7 @@ function canTakeOver({ status, spec }: GroupFacts, node: NodeFacts, upTo: UpTo):
 }
 
 /**
- * Returns the only copy if it is lost: its process has exited or is fenced, and no server is known to have
- * its data.
+ * Returns the only copy if it is lost: its process has exited or is fenced, and no server is known to have its data.
  */
 export function lostCopy(group: GroupFacts): OnlyCopy | undefined {
   const copy = group.status.internal?.onlyCopy;

@@ -25,8 +25,7 @@ const refusal = (message: string): RestoreFailure => ({ kind: 'Refused', message
 export function placement(group: GroupFacts, wanted: string | undefined): Placement | RestoreFailure {
   const { spec, status, nodes } = group;
   if (spec.paused) return refusal('The group is paused.');
-  // Hide `status.restores`: this check runs again after the Prepare step, and the restore must not block
-  // itself.
+  // Hide `status.restores`: this check runs again after the Prepare step, and the restore must not block itself.
   const otherWork = blocker({ ...group, status: { ...status, restores: undefined } }, 'restore');
   if (otherWork !== undefined) return refusal(otherWork.message);
   if (nodes.some(({ data }) => data?.otherAgent === true)) return refusal('A Sentinel monitors the group.');
@@ -69,8 +68,7 @@ function pickAfterLostCopy(
   wanted: string | undefined,
 ): Placement | RestoreFailure {
   const { node, runId, replicationId, before } = lost;
-  // Use nodes whose data is in a backup ("sidelined"). The crashed node may have later writes, and loads only
-  // if asked.
+  // Use nodes whose data is in a backup ("sidelined"). The crashed node may have later writes, and loads only if asked.
   const members = group.nodes
     .filter(({ name, data }) => data !== undefined && (isSidelined(group.status, name) || name === wanted))
     .map(({ name }) => name);
@@ -86,18 +84,14 @@ function pickAfterLostCopy(
 export const mayRunPrograms = (group: GroupFacts, node: NodeFacts): boolean =>
   proofOfStop(node, group) === undefined;
 
-/**
- * Handles a new `understudy restore` request: begins it in `status.restores.open`, or records why it is
- * refused.
- */
+/** Handles a new `understudy restore` request: begins it in `status.restores.open`, or records why it is refused. */
 export function withRequestedRestore(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
   if (overrides.restore === undefined) return status;
   const { time: request, backup, node, directory, supplier } = overrides.restore;
   const at = Date.parse(request);
   const known = status.restores;
-  // Record a second request in `refused`, not in `last`: the CLI of the running restore waits for its result
-  // in `last`.
+  // Record a second request in `refused`, not in `last`: the CLI of the running restore waits for its result in `last`.
   if (known?.open !== undefined) {
     const asked = { request, at };
     const restores = withAnswer(group, { kind: 'restore', asked, known, begin: () => undefined });
@@ -117,8 +111,7 @@ export function withRequestedRestore(group: GroupFacts): Status {
     request,
     ...(backup === undefined ? {} : { backup }),
     ...(directory === undefined ? {} : { directory }),
-    // A `supplier` is a CLI command that reads and writes the backups, because the controller cannot reach
-    // them.
+    // A `supplier` is a CLI command that reads and writes the backups, because the controller cannot reach them.
     ...(supplier === undefined ? {} : { supplied: true, wantsAhead: true }),
     ...choice,
     startTime: time,

@@ -1,6 +1,4 @@
-/**
- * Decides what the controller does while a restore from backup has stopped the group's writes and programs.
- */
+/** Decides what the controller does while a restore from backup has stopped the group's writes and programs. */
 
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Effect } from '../action.ts';
@@ -68,8 +66,7 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   if (spec.paused) return { actions: [] };
   const stops = nodes.flatMap((node) => endUnits(node, node.activeUnits ?? [], now));
   if (restore === undefined) {
-    // A primary that a restore left without a replica has lost its data. Stop writes and programs; save what
-    // is left.
+    // A primary that a restore left without a replica has lost its data. Stop writes and programs; save what is left.
     const snapshots = nodes.flatMap((node) => preserveSteps(group, node) ?? []);
     return {
       actions: [...nodes.flatMap(refuseWrites), ...stops, ...redisStarts(group, nodes), ...snapshots],
@@ -80,14 +77,10 @@ export function restorePlan(group: GroupFacts, restore: Restore | undefined): Pl
   return { actions: [...stops, ...stepActions(group, restore)], retryInMs };
 }
 
-/**
- * Snapshots writes that no backup has. []: wait for the snapshot. undefined: it is not needed, done or
- * impossible.
- */
+/** Snapshots writes that no backup has. []: wait for the snapshot. undefined: it is not needed, done or impossible. */
 function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined {
   const { status } = group;
-  // A restore left a "sidelined" node with the wrong data. `keeps` is the ID under which it may have taken
-  // writes.
+  // A restore left a "sidelined" node with the wrong data. `keeps` is the ID under which it may have taken writes.
   const unsavedId = sidelinedIn(status).find((entry) => entry.node === node.name)?.keeps;
   if (unsavedId === undefined || unsavedId !== node.data?.replicationId) return undefined;
   const { finding, action } = preserveStep(group, node, status.currentPrimary ?? '') ?? {};
@@ -95,10 +88,7 @@ function preserveSteps(group: GroupFacts, node: NodeFacts): Effect[] | undefined
   return action === undefined ? [] : [action];
 }
 
-/**
- * Starts a failed Redis. It may load old data, so a previous primary's host is first told to start it as a
- * standby.
- */
+/** Starts a failed Redis. It may load old data, so a previous primary's host is first told to start it as a standby. */
 const redisStarts = (group: GroupFacts, nodes: readonly NodeFacts[]): Effect[] =>
   nodes.flatMap((node) => standbyAssignments([node])[0] ?? redisToStart(group, node, []) ?? []);
 
@@ -121,18 +111,13 @@ function stepActions(group: GroupFacts, restore: Restore): Effect[] {
   }
 }
 
-/**
- * Refuses writes, also in the config file, so that a server that restarts with an old snapshot accepts none
- * either.
- */
+/** Refuses writes, also in the config file, so that a server that restarts with an old snapshot accepts none either. */
 function refuseWrites({ name: node, data }: NodeFacts): Effect[] {
   if (data === undefined || isClosedToWrites(data)) return [];
   return [{ kind: 'applyConfig', node, settings: closedToWrites, replicationLogin: false }];
 }
 
-/**
- * Makes the target replicate from `feed`, the address at which the backup's RDB is served as if by a primary.
- */
+/** Makes the target replicate from `feed`, the address at which the backup's RDB is served as if by a primary. */
 export function loadBackup(group: GroupFacts, restore: Restore): Effect[] {
   const { feed, failure } = jobOf(group, restore) ?? {};
   const { name: node, data, replica } = nodeOf(group, restore.to);

@@ -32,8 +32,7 @@ const maxStepSeconds = 120;
 const rollbackRetryMs = 30_000;
 
 /**
- * Go to the `next` step, `end` the restore, record the loaded node as primary ('commit'), or keep waiting
- * (undefined).
+ * Go to the `next` step, `end` the restore, record the loaded node as primary ('commit'), or keep waiting (undefined).
  */
 type StepResult = { readonly next: Restore } | { readonly end: Restore } | 'commit' | undefined;
 type Step = (group: GroupFacts, restore: Restore) => StepResult;
@@ -85,8 +84,7 @@ function cancelled({ overrides, spec }: GroupFacts, { request }: Restore): Resto
 }
 
 /**
- * Ends the restore if a step fails before the old data is saved. The ordinary plan then keeps or replaces the
- * primary.
+ * Ends the restore if a step fails before the old data is saved. The ordinary plan then keeps or replaces the primary.
  */
 const abortable =
   (step: Step): Step =>
@@ -133,8 +131,7 @@ const prepare: Step = (group, asked) => {
   if (job === undefined || backup === undefined) return undefined;
   const placed = placement(group, restore.to);
   if ('kind' in placed) return hasRecentTimeout(group) ? undefined : abort(restore, placed);
-  // `placement` sets `before` only while the primary is lost after an earlier restore. It may have come back
-  // by now.
+  // `placement` sets `before` only while the primary is lost after an earlier restore. It may have come back by now.
   const hasPrimary = placed.before === undefined;
   const failure = hasPrimary && before !== undefined ? primaryIsBack : supplierFault(group, asked, job);
   if (failure !== undefined) return abort(restore, failure);
@@ -146,8 +143,7 @@ const prepare: Step = (group, asked) => {
       ...(hasPrimary && ahead !== undefined && { ahead }),
       bytes,
       backup: backup.id,
-      // An older CLI that serves the backups saves the current data only in SaveCurrent, so Load must come
-      // after that.
+      // An older CLI that serves the backups saves the current data only in SaveCurrent, so Load must come after that.
       step: hasPrimary && ahead === undefined ? 'StopPrograms' : 'Load',
     },
   };
@@ -195,10 +191,7 @@ const saveCurrent: Step = (group, restore) => {
   return { next: { ...restore, before, step: restore.loaded === undefined ? 'Load' : 'Replicate' } };
 };
 
-/**
- * Goes back to the original primary. If that has lost its data, `reloadOldData` falls back on the backup
- * `before`.
- */
+/** Goes back to the original primary. If that has lost its data, `reloadOldData` falls back on the backup `before`. */
 const rollBack = ({ loaded: _, ...restore }: Restore, failure: RestoreFailure): StepResult => ({
   next: { ...restore, failure: restore.failure ?? failure, step: 'Replicate' },
 });
@@ -220,10 +213,7 @@ const loadWhileStopped: Step = (group, restore) => {
   );
 };
 
-/**
- * Continues with the node named by `accept-data-of`: the operator's way out when neither backup can be
- * loaded.
- */
+/** Continues with the node named by `accept-data-of`: the operator's way out when neither backup can be loaded. */
 function operatorChoice(group: GroupFacts, restore: Restore): StepResult {
   const acceptance = group.overrides.acceptDataOf;
   if (acceptance === undefined || acceptance.epoch <= restore.fromEpoch) return undefined;
@@ -233,16 +223,12 @@ function operatorChoice(group: GroupFacts, restore: Restore): StepResult {
   return { next: { ...restore, failure, loaded: holderAt(name, data), step: 'Replicate' } };
 }
 
-/**
- * The Replicate step before the commit: waits until the loaded node is promoted and its role saved, or rolls
- * back.
- */
+/** The Replicate step before the commit: waits until the loaded node is promoted and its role saved, or rolls back. */
 const awaitPromotion: Step = (group, restore) => {
   if (group.spec.paused) return undefined;
   const { node, state } = holderOf(group, restore);
   if (restore.loaded === undefined) {
-    // A rollback ends if the original is intact, or if an earlier restore lost it: the replaced data must not
-    // return.
+    // A rollback ends if the original is intact, or if an earlier restore lost it: the replaced data must not return.
     if (state === 'intact' || isSecondAttempt(group.status, restore)) return { end: restore };
     return state === 'lost' ? reloadOldData(group, restore) : undefined;
   }
@@ -256,8 +242,7 @@ const awaitPromotion: Step = (group, restore) => {
 };
 
 /**
- * Waits for the replicas to resync while the programs already run, so that a finished restore means a
- * protected group.
+ * Waits for the replicas to resync while the programs already run, so that a finished restore means a protected group.
  */
 const awaitReplicas: Step = (group, restore) => {
   const { node, state } = holderOf(group, restore);
@@ -286,20 +271,16 @@ const steps: Readonly<Record<Restore['step'], Step>> = {
     (isCommitted(group.status, restore) ? awaitReplicas : awaitPromotion)(group, restore),
 };
 
-/**
- * Refuses what an older CLI would get wrong if it, not the controller, reads and writes the backups
- * (`supplied`).
- */
+/** Refuses what an older CLI would get wrong if it, not the controller, reads and writes the backups (`supplied`). */
 function supplierFault(
   { spec, status }: GroupFacts,
   { supplied, backup: wanted, before }: Restore,
   { backup, ahead }: RestoreJob,
 ): RestoreFailure | undefined {
   if (supplied !== true) return undefined;
-  // With `--undo` no backup is `wanted`, and the CLI picks `backup`. An older CLI picks the one that undoes
-  // the last successful restore, even if a later one failed. At this step (Prepare), `before` is set only if
-  // an earlier restore has lost the primary's data. It then names the backup that undoes that restore, so any
-  // other pick is wrong.
+  // With `--undo` no backup is `wanted`, and the CLI picks `backup`. An older CLI picks the one that undoes the last
+  // successful restore, even if a later one failed. At this step (Prepare), `before` is set only if an earlier restore
+  // has lost the primary's data. It then names the backup that undoes that restore, so any other pick is wrong.
   const undoesEarlierRestore =
     before === undefined ? failedRestore(status.restores) !== undefined : backup?.id !== before;
   if (wanted === undefined && undoesEarlierRestore) {

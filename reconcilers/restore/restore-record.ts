@@ -1,7 +1,4 @@
-/**
- * Writes a restore's outcome to status. Nodes left with the wrong data are "sidelined": unused until they
- * resync.
- */
+/** Writes a restore's outcome to status. Nodes left with the wrong data are "sidelined": unused until they resync. */
 
 import type { Restore } from '../../crd/requests/restore-request.ts';
 import type { Status, TransitionRecord } from '../../crd/status.ts';
@@ -17,10 +14,7 @@ import { onlyCopyDuring } from './only-copy.ts';
 import { sidelinedIn, withSidelined } from './sidelined.ts';
 import { withResult } from './undo.ts';
 
-/**
- * Records the node with the backup as primary. The ordinary plan then allows writes, starts programs and
- * resyncs.
- */
+/** Records the node with the backup as primary. The ordinary plan then allows writes, starts programs and resyncs. */
 export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const { status, now, wall } = group;
   const { original, startTime, members, backup = '', before = '', directory, failure } = restore;
@@ -52,15 +46,13 @@ export function commitRestore(group: GroupFacts, restore: Restore): Status {
   const staleMembers = [...sidelinedIn(status), ...members.map((node) => ({ node }))].filter(
     ({ node }) => node !== to,
   );
-  // Until a replica has resynced, the data is only on the new primary. Record that, and the backups to fall
-  // back on.
+  // Until a replica has resynced, the data is only on the new primary. Record that, and the backups to fall back on.
   const backups = { backup: failure === undefined ? backup : before, before, ...location };
   return withSidelined(committed, staleMembers, { ...holderAt(to, primary), ...backups });
 }
 
 /**
- * Ends the restore and records its result. If it ends before `commitRestore`, sidelines the nodes it may have
- * changed.
+ * Ends the restore and records its result. If it ends before `commitRestore`, sidelines the nodes it may have changed.
  */
 export function closeRestore(group: GroupFacts, restore: Restore): Status {
   const { status, wall } = group;
@@ -73,8 +65,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
     primary: (loaded ?? original).node,
     ...(backup === undefined ? {} : { backup }),
     ...(before === undefined ? {} : { before }),
-    // Both back up the replaced data: `ahead` while writes went on, `before` once they stopped. The latter
-    // wins.
+    // Both back up the replaced data: `ahead` while writes went on, `before` once they stopped. The latter wins.
     ...(ahead !== undefined && before === undefined && { ahead }),
     ...(isOriginal(onlyCopy) && { upTo: onlyCopy.upTo }),
     ...(directory === undefined ? {} : { directory }),
@@ -82,8 +73,7 @@ export function closeRestore(group: GroupFacts, restore: Restore): Status {
   };
   const ended = { ...status, restores: withResult(status.restores, last) };
   if (sidelinesNone) return ended;
-  // Until `before` exists, only the standby that loaded the backup can have other data, and it is sidelined
-  // already.
+  // Until `before` exists, only the standby that loaded the backup can have other data, and it is sidelined already.
   const members = before === undefined ? [] : restore.members.map((node) => ({ node }));
   const staleNodes = [...members, ...sidelinedIn(status)].filter(
     ({ node }) => node !== original.node && !isSameReplicaAsBefore(nodeOf(group, node), restore),

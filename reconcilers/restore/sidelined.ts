@@ -1,7 +1,4 @@
-/**
- * Tracks "sidelined" nodes, on which a restore has left the wrong data
- * (docs/design/restore.md#sidelined-nodes).
- */
+/** Tracks "sidelined" nodes, on which a restore has left the wrong data (docs/design/restore.md#sidelined-nodes). */
 import type { OnlyCopy, Sidelined } from '../../crd/requests/restore-request.ts';
 import type { Status } from '../../crd/status.ts';
 import { refusesAlone } from '../facts/closed-to-writes.ts';
@@ -15,10 +12,7 @@ import { isIntact, lostCopy } from './only-copy.ts';
 
 export const sidelinedIn = ({ internal }: Status): readonly Sidelined[] => internal?.sidelined ?? [];
 
-/**
- * Stores the sidelined nodes (the last entry for each) and `onlyCopy`, a primary that is left without a
- * replica.
- */
+/** Stores the sidelined nodes (the last entry for each) and `onlyCopy`, a primary that is left without a replica. */
 export function withSidelined(
   status: Status,
   entries: readonly Sidelined[],
@@ -51,23 +45,20 @@ export function withReleasedNodes(group: GroupFacts): Status {
   const remaining = sidelinedIn(status).flatMap((entry) => {
     const node = nodes.find(({ name }) => name === entry.node);
     if (node === undefined || node === primary || isReleased(node)) return [];
-    // An unfenced primary may get writes that no backup has. `keeps` asks for a snapshot, even if it is
-    // fenced later.
+    // An unfenced primary may get writes that no backup has. `keeps` asks for a snapshot, even if it is fenced later.
     return node.primary === undefined || refusesAlone(node.primary)
       ? entry
       : { ...entry, keeps: node.primary.replicationId };
   });
   const isAccepted = primary.data !== undefined && isDataAccepted(group, primary.name);
   const isLossAccepted = isOriginal(onlyCopy) && isLost && isAccepted;
-  // `onlyCopy` ends if the primary has moved, its lost data is given up, or another node has resynced or been
-  // chosen.
+  // `onlyCopy` ends if the primary has moved, its lost data is given up, or another node has resynced or been chosen.
   const hasOnlyCopyEnded =
     onlyCopy?.node !== primary.name ||
     isLossAccepted ||
     nodes.some((node) => node !== primary && isReleased(node));
   if (hasOnlyCopyEnded || onlyCopy === undefined) return withSidelined(status, remaining, undefined);
-  // Update `onlyCopy` while its data is trusted: a restarted Redis may take a new ID when its first replica
-  // connects.
+  // Update `onlyCopy` while its data is trusted: a restarted Redis may take a new ID when its first replica connects.
   const trusted = isAccepted || isIntact(group, onlyCopy) ? primary.data : undefined;
   return withSidelined(status, remaining, { ...onlyCopy, ...(trusted && holderAt(primary.name, trusted)) });
 }

@@ -1,7 +1,4 @@
-/**
- * Plans a rollout, which deploys new program code by switching over and back, and checks whether one may
- * begin.
- */
+/** Plans a rollout, which deploys new program code by switching over and back, and checks whether one may begin. */
 
 import type { RolloutStep } from '../../crd/requests/rollout-request.ts';
 import { type Check, firstAmong, firstFinding } from '../checklist.ts';
@@ -18,16 +15,12 @@ import { whyNotReady } from '../primary/standby-readiness.ts';
 import { type Finding, Reason } from '../reasons.ts';
 import { whyNoGate } from '../report/warm-findings.ts';
 
-/**
- * Returns the undrained standbys. A drained node runs no programs, and loads the new code when it is
- * undrained.
- */
+/** Returns the undrained standbys. A drained node runs no programs, and loads the new code when it is undrained. */
 const standbysOf = (group: GroupFacts): NodeFacts[] =>
   successorsOf(group, recordedPrimary(group)).filter((node) => !node.isDrained);
 
 /**
- * The steps of a rollout. Standbys restart first, so that no failover returns to the old code once the new
- * one runs.
+ * The steps of a rollout. Standbys restart first, so that no failover returns to the old code once the new one runs.
  */
 export function plannedSteps(group: GroupFacts): RolloutStep[] {
   const { spec } = group;
@@ -85,8 +78,7 @@ export const ongoingChecks: readonly Check<GroupFacts>[] = [
 ];
 
 /**
- * Ready may be False for these: a drained third node may be off, and the new code may be the fix for a
- * failing program.
+ * Ready may be False for these: a drained third node may be off, and the new code may be the fix for a failing program.
  */
 const toleratedReasons: readonly string[] = [
   Reason.NodeDrained,
@@ -96,9 +88,7 @@ const toleratedReasons: readonly string[] = [
   Reason.SettingPending,
 ];
 
-/**
- * FailoverReady is not required: after a failed rollout it is False until the next one has loaded the fix.
- */
+/** FailoverReady is not required: after a failed rollout it is False until the next one has loaded the fix. */
 const groupIsReady: Check<GroupFacts> = ({ status }) => {
   const ready = conditionOf(status, 'Ready');
   if (ready === undefined)

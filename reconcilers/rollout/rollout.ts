@@ -21,12 +21,11 @@ import { withAnswer } from '../requests/accept.ts';
 import { ongoingChecks, plannedSteps, whyNoRollout } from './open-rollout.ts';
 
 /**
- * Updates `status.rollouts`: advances the running rollout (`open`), and accepts or refuses a new request. A
- * rollout deploys new code: it restarts the warm programs that wait on the standbys, then switches over and
- * back. Its steps are recorded when it begins (open-rollout.ts), and this file only checks whether the
- * current one is done. plan/programs stops the programs and runs the checks, and primary/request.ts requests
- * the switchover. Only that switchover lets a waiting program work, after the usual fencing proofs. If a
- * rollout ends early, the primary stays put.
+ * Updates `status.rollouts`: advances the running rollout (`open`), and accepts or refuses a new request. A rollout
+ * deploys new code: it restarts the warm programs that wait on the standbys, then switches over and back. Its steps are
+ * recorded when it begins (open-rollout.ts), and this file only checks whether the current one is done. plan/programs
+ * stops the programs and runs the checks, and primary/request.ts requests the switchover. Only that switchover lets a
+ * waiting program work, after the usual fencing proofs. If a rollout ends early, the primary stays put.
  */
 export function withRollout(group: GroupFacts): Status {
   const { status } = group;
@@ -87,8 +86,7 @@ const waitForAll = (programs: readonly string[], goal: string): Progress =>
   programs.length === 0 ? 'done' : { waitsFor: `${programs.join(', ')} ${goal}.` };
 
 /**
- * True if the program exited while loading. Probes can miss a crash, so a unit that fails after two starts
- * counts too.
+ * True if the program exited while loading. Probes can miss a crash, so a unit that fails after two starts counts too.
  */
 function hasExited({ memory }: NodeFacts, { name, state }: UnitView): boolean {
   return (
@@ -156,10 +154,7 @@ type Ending = Pick<RolloutRecord, 'outcome' | 'message'>;
 const failed = (message: string): Ending => ({ outcome: 'Failed', message });
 const stopped = (message: string): Ending => ({ outcome: 'Stopped', message });
 
-/**
- * What ends a rollout at any step: a rollback, a change of primary that it did not ask for, or another
- * request.
- */
+/** What ends a rollout at any step: a rollback, a change of primary that it did not ask for, or another request. */
 function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   const { status, problem, wall } = group;
   const isDuring = (time: string): boolean => pastInstantOf(group, time) >= instantOf(wall, open.startTime);
@@ -172,8 +167,7 @@ function interruption(group: GroupFacts, open: Rollout): Ending | undefined {
   );
   if (other?.kind === 'Failover') return failed(`${other.from ?? 'The primary'} failed (${other.cause}).`);
   if (other !== undefined) return stopped(`Another change of primary intervened (${other.cause}).`);
-  // With an outdated CRD the API server drops the rollout's record, which then would not survive a controller
-  // restart.
+  // With an outdated CRD the API server drops the rollout's record, which then would not survive a controller restart.
   const finding = problem?.reason === Reason.CrdTooOld ? problem : firstFinding(ongoingChecks, group);
   if (finding !== undefined) return stopped(finding.message);
   const neededNodes = [open, ...open.next].map(({ node }) => node);

@@ -30,16 +30,11 @@ export interface NodeRole {
   readonly isFenced: boolean;
   /** The node's reply to the probe, if any. */
   readonly view: ServerView | undefined;
-  /**
-   * Its entry in `status.nodes`. Given a probe, it is left out if status is stale or names a rival
-   * controller.
-   */
+  /** Its entry in `status.nodes`. Given a probe, it is left out if status is stale or names a rival controller. */
   readonly recorded: NodeStatus | undefined;
 }
 
-/**
- * Returns each node's Redis role for client routing: from this controller's own probe, or else from status.
- */
+/** Returns each node's Redis role for client routing: from this controller's own probe, or else from status. */
 export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly NodeRole[] {
   const isOutdated = probe !== undefined && (isStale === true || recordedRival(status) !== undefined);
   const nodes = spec.nodes.map(({ name }): NodeRole => {
@@ -49,8 +44,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
     return {
       name,
       role: view?.role ?? recorded?.role ?? 'unknown',
-      // A tunnel accepts and drops connections even if Redis is down. Then use status, which has the host's
-      // report.
+      // A tunnel accepts and drops connections even if Redis is down. Then use status, which has the host's report.
       isPortClosed:
         (dropsConnections(redis) ? recorded?.reason : (redis?.state ?? recorded?.reason)) === 'refused',
       isForeign: hasForeignAddress({ spec, status, probe }, name),
@@ -59,8 +53,7 @@ export function rolesOf({ spec, status, isStale, probe }: Knowledge): readonly N
       recorded,
     };
   });
-  // A node of unknown role counts as a primary while a replica is linked to it: only this controller has lost
-  // contact.
+  // A node of unknown role counts as a primary while a replica is linked to it: only this controller has lost contact.
   const linkedTo = nodes.flatMap(({ name, view, recorded }) => {
     if (view === undefined) return recorded?.linkStatus === 'up' ? [status.currentPrimary] : [];
     return view.role === 'replica' && view.link === 'up'

@@ -25,9 +25,7 @@ interface Context {
   readonly hadData: boolean;
 }
 
-/**
- * Describes every node but the primary as a target for read-only clients. `before` is the previous result.
- */
+/** Describes every node but the primary as a target for read-only clients. `before` is the previous result. */
 export function readersOf(
   { spec, status }: Knowledge,
   roles: readonly NodeRole[],
@@ -72,13 +70,9 @@ function isFreshByProbe(replica: ReplicaView, { spec, primary, hadData }: Contex
   return primary === undefined || linkDownSeconds <= unheardAfterSeconds(spec.failover);
 }
 
-/**
- * Like `isFreshByProbe`, for a replica that this controller cannot reach: status or the primary's INFO
- * decides.
- */
+/** Like `isFreshByProbe`, for a replica that this controller cannot reach: status or the primary's INFO decides. */
 function isFreshByReports({ name, recorded }: NodeRole, { spec, primary, hadData }: Context): boolean {
-  // A lagging replica still serves reads. Status records a lag only if the replica has the primary's
-  // replication ID.
+  // A lagging replica still serves reads. Status records a lag only if the replica has the primary's replication ID.
   if (recorded?.linkStatus === 'up') return recorded.inSync !== false || recorded.lagBytes !== undefined;
   const isAttached = primary?.replicas.some(
     ({ state, lagSeconds, ...of }) =>

@@ -12,8 +12,7 @@ import { type Knowledge, type NodeRole, rolesOf } from './node-roles.ts';
 import { type Reader, readersOf } from './readers.ts';
 
 /**
- * Why writes may fail. `unconfirmed`: the primary was just promoted. `unavailable`: it is unreachable, or has
- * a fault.
+ * Why writes may fail. `unconfirmed`: the primary was just promoted. `unavailable`: it is unreachable, or has a fault.
  */
 export type WriteObstacle = WriteBlock | 'noPrimary' | 'unconfirmed' | 'unavailable';
 
@@ -23,26 +22,18 @@ export interface Routes {
   /** undefined: no node is the primary, or it is being replaced. */
   readonly primary: string | undefined;
   /**
-   * The unreachable primary that is being replaced, for clients that must be given some node. Fencing keeps
-   * that safe.
+   * The unreachable primary that is being replaced, for clients that must be given some node. Fencing keeps that safe.
    */
   readonly outgoing: string | undefined;
   /**
-   * False if this controller cannot tell the primary. Clients then ask another one, and proxies keep their
-   * last result.
+   * False if this controller cannot tell the primary. Clients then ask another one, and proxies keep their last result.
    */
   readonly isKnown: boolean;
   /** True if the primary may change in a moment, so that a client that asks now should wait. */
   readonly isInDoubt: boolean;
-  /**
-   * undefined: the primary accepts writes, as far as this controller knows. Informational: no route depends
-   * on it.
-   */
+  /** undefined: the primary accepts writes, as far as this controller knows. Informational: no route depends on it. */
   readonly writeObstacle: WriteObstacle | undefined;
-  /**
-   * Nodes seen as primaries at the same time as `primary` (split brain). They must not be taken for its
-   * successor.
-   */
+  /** Nodes seen as primaries at the same time as `primary` (split brain). They must not be taken for its successor. */
   readonly extraPrimaries: readonly string[];
   /** Every node but the primary. */
   readonly readers: readonly Reader[];
@@ -58,8 +49,7 @@ export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   const roles = rolesOf(knowledge);
   const hasRival = recordedRival(status) !== undefined;
   const knowsNothing = probe === undefined && (hasRival || status.currentPrimary === undefined);
-  // Normally status names the primary. In these cases roles may change without status showing it, so the
-  // probes decide.
+  // Normally status names the primary. In these cases roles may change without status showing it, so the probes decide.
   const goesByRoles =
     knowledge.isStale === true ||
     hasRival ||
@@ -92,10 +82,7 @@ export function routesOf(knowledge: Knowledge, before?: Routes): Routes {
   };
 }
 
-/**
- * Returns `outgoing`. An old primary that answers is withheld: it would serve stale data and unreplicated
- * Pub/Sub.
- */
+/** Returns `outgoing`. An old primary that answers is withheld: it would serve stale data and unreplicated Pub/Sub. */
 function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRole[]): string | undefined {
   const node = roles.find(({ name }) => name === status.currentPrimary);
   const role = (probe === undefined ? node?.recorded : node?.view)?.role ?? 'unknown';
@@ -103,8 +90,7 @@ function unreachablePrimary({ status, probe }: Knowledge, roles: readonly NodeRo
 }
 
 /**
- * True if the only node with data after a restore has restarted, and may have older data. Clients then get no
- * primary.
+ * True if the only node with data after a restore has restarted, and may have older data. Clients then get no primary.
  */
 function hasLostOnlyCopy(
   { internal }: Status,
@@ -112,17 +98,14 @@ function hasLostOnlyCopy(
   primary: string | undefined,
 ): boolean {
   const copy = internal?.onlyCopy;
-  // The copy is the data from before the restore, and another node is the primary now, so clients do not
-  // depend on it.
+  // The copy is the data from before the restore, and another node is the primary now, so clients do not depend on it.
   if (isOriginal(copy) && primary !== copy.node) return false;
   return roles.some(
     ({ name, view }) => name === copy?.node && view !== undefined && view.runId !== copy.runId,
   );
 }
 
-/**
- * Returns the target of the running change once it is promoted. Status shows that only after the next probe.
- */
+/** Returns the target of the running change once it is promoted. Status shows that only after the next probe. */
 function promotedTarget(
   { transition, currentPrimary }: Status,
   roles: readonly NodeRole[],
@@ -155,8 +138,7 @@ function incumbentPrimary(
   const mayBePrimary = lastNode !== undefined && lastNode.role !== 'replica';
   if (!goesByRoles && (mayBePrimary || inFailover)) return last;
   if (lastNode?.role === 'primary') return last;
-  // While `last` may still be a primary, neither a fenced node nor a known extra primary counts as its
-  // successor.
+  // While `last` may still be a primary, neither a fenced node nor a known extra primary counts as its successor.
   const [other, second] = roles.filter(
     ({ name, role, isFenced }) =>
       role === 'primary' && !(mayBePrimary && (isFenced || before?.extraPrimaries.includes(name))),
@@ -178,10 +160,7 @@ function extraPrimaries(roles: readonly NodeRole[], primary: string | undefined,
   return roles.filter((node) => node.name !== primary && isExtra(node)).map(({ name }) => name);
 }
 
-/**
- * True if the primary may be on the losing side of a partition: it refuses writes, and another may have taken
- * over.
- */
+/** True if the primary may be on the losing side of a partition: it refuses writes, and another may have taken over. */
 const isFencedAlone = (roles: readonly NodeRole[], primary: string | undefined): boolean =>
   roles.some(({ name, isFenced }) => name === primary && isFenced) &&
   roles.some(({ name, role, isPortClosed }) => name !== primary && role !== 'replica' && !isPortClosed);
@@ -194,8 +173,7 @@ const hasExited = (roles: readonly NodeRole[], primary: string | undefined): boo
   roles.some(({ name, role, isPortClosed }) => name === primary && role === 'unknown' && isPortClosed);
 
 /**
- * Why writes would fail. An unreachable node counts as writable if it is known as primary and status shows no
- * fault.
+ * Why writes would fail. An unreachable node counts as writable if it is known as primary and status shows no fault.
  */
 function writeObstacle(primary: NodeRole | undefined, status: Status): WriteObstacle | undefined {
   if (primary === undefined || primary.view?.role === 'replica') return 'noPrimary';

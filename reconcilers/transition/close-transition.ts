@@ -17,9 +17,7 @@ import { countedLosses } from './lost-writes.ts';
 import { hasNoWayBack, isOnTrial } from './roll-back.ts';
 
 interface UnfinishedSteps {
-  /**
-   * Resumes the old primary's writes and disconnects its clients, if this process did not see that happen.
-   */
+  /** Resumes the old primary's writes and disconnects its clients, if this process did not see that happen. */
   readonly release: readonly Effect[];
   /** Saves the roles that are not known to be in the config files yet. */
   readonly persist: readonly Effect[];
@@ -47,16 +45,14 @@ export function unfinishedSteps(group: GroupFacts, { name: primary }: NodeFacts)
 }
 
 /**
- * Whether the change is finished: the new node is primary, no step is left, and every unit that can start has
- * started.
+ * Whether the change is finished: the new node is primary, no step is left, and every unit that can start has started.
  */
 export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boolean {
   const open = group.status.transition;
   if (open === undefined) return false;
   const primary = nodeOf(group, open.to);
   if (primary.primary === undefined) return false;
-  // A switchover is reverted if a program crashes within `trialSeconds`. The revert itself has the cause
-  // PutBack.
+  // A switchover is reverted if a program crashes within `trialSeconds`. The revert itself has the cause PutBack.
   const isRevert = isPlanned(open) && open.cause === Reason.PutBack;
   const awaitsTrial = isPlanned(open) && !isRevert && !hasNoWayBack(group, open) && isOnTrial(primary, group);
   const awaitsPrograms = isRevert && areUnitsStarting(primary);
@@ -64,25 +60,19 @@ export function isFinished(group: GroupFacts, remaining: readonly Effect[]): boo
   return !remaining.some((action) => belongsToChange(action) || awaitsFence(group, action));
 }
 
-/**
- * Whether a power fence has yet to answer. The programs usually start then, which belongs in the change's
- * record.
- */
+/** Whether a power fence has yet to answer. The programs usually start then, which belongs in the change's record. */
 const awaitsFence = (group: GroupFacts, action: Effect): boolean =>
   action.kind === 'askWhetherOff' ||
   (isPowerOff(action) && nodeOf(group, action.node).powerFence?.failure === undefined);
 
-/**
- * A revert waits only for the programs to start: they ran well on that node before, so they need no trial.
- */
+/** A revert waits only for the programs to start: they ran well on that node before, so they need no trial. */
 const areUnitsStarting = (node: NodeFacts): boolean =>
   unitsOn(node.host).some(
     ({ name, state }) => state === 'starting' && !isCrashLooping(node, name) && !isResting(node.memory, name),
   );
 
 /**
- * True if the change must wait for the action. Other replicas, snapshots and settings may wait for
- * unreachable nodes.
+ * True if the change must wait for the action. Other replicas, snapshots and settings may wait for unreachable nodes.
  */
 function belongsToChange(action: Effect): boolean {
   if (action.kind === 'repoint') return action.wasPrimary;
@@ -112,16 +102,14 @@ export function closeTransition(group: GroupFacts): Status {
     ...(disconnectedSubscribers === undefined ? {} : { disconnectedSubscribers }),
     ...(open.userDifferences && { userDifferences: open.userDifferences }),
   };
-  // Keep the record of a failed switchover to another node, but drop `back`, the primary that it had to
-  // return to.
+  // Keep the record of a failed switchover to another node, but drop `back`, the primary that it had to return to.
   const keepsAttempt = failedAttempt !== undefined && failedAttempt.to !== open.to;
   const attemptField = keepsAttempt ? { failedAttempt: withoutReturn(failedAttempt) } : {};
   return { ...rest, ...attemptField, ...withRecord(rest, record) };
 }
 
 /**
- * Whether writes were still stopped when the change began. A standby promoted by hand may have accepted some
- * before.
+ * Whether writes were still stopped when the change began. A standby promoted by hand may have accepted some before.
  */
 function wereWritesStopped({ status: { outage }, wall }: GroupFacts, { startTime }: Transition): boolean {
   if (outage?.writesStopTime === undefined) return false;

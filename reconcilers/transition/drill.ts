@@ -3,11 +3,10 @@ import type { Status, TransitionRecord } from '../../crd/status.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
 
 /**
- * The steps of each kind of drill. A test client writes (Watch), a fault is injected (Strike), a standby
- * becomes primary (TakeOver), what was killed recovers (Restore), and the original node becomes primary again
- * (Return). A drill is recorded before its first step (drill/due-drill.ts), and advanced by
- * drill/drill-progress.ts. It only requests a primary (primary/request.ts) or a fault (plan/plan-for.ts); the
- * controller reacts as it always does.
+ * The steps of each kind of drill. A test client writes (Watch), a fault is injected (Strike), a standby becomes
+ * primary (TakeOver), what was killed recovers (Restore), and the original node becomes primary again (Return). A drill
+ * is recorded before its first step (drill/due-drill.ts), and advanced by drill/drill-progress.ts. It only requests a
+ * primary (primary/request.ts) or a fault (plan/plan-for.ts); the controller reacts as it always does.
  */
 export const stepsOf: Readonly<Record<DrillKind, readonly DrillStep[]>> = {
   switchover: ['Watch', 'TakeOver', 'Return'],

@@ -9,16 +9,14 @@ const firstRetryMs = 5_000;
 export const maxRetryMs = 300_000;
 
 /**
- * Refusals by a Redis server (controller/adapters/redis/refusals.ts) or by the handover that last until a
- * person acts.
+ * Refusals by a Redis server (controller/adapters/redis/refusals.ts) or by the handover that last until a person acts.
  */
 const permanentRefusals: readonly string[] = ['CommandRefused', 'NotAuthorised', 'CandidateDataIncomplete'];
 
 export const isPermanent = (reason: string): boolean => permanentRefusals.includes(reason);
 
 /**
- * True if there is no automatic retry: only an operator can fix the failure, and every attempt stops healthy
- * programs.
+ * True if there is no automatic retry: only an operator can fix the failure, and every attempt stops healthy programs.
  */
 export const waitsForPerson = ({ time, retryTime }: FailedAttempt): boolean => time === retryTime;
 
@@ -28,8 +26,7 @@ export interface Cause extends Advice {
 }
 
 /**
- * Replaces `status.transition` with a failed attempt, to be retried after a backoff ('later') or on request
- * ('asked').
+ * Replaces `status.transition` with a failed attempt, to be retried after a backoff ('later') or on request ('asked').
  */
 export function withFailedAttempt(
   { status, now, wall }: GroupFacts,

@@ -1,6 +1,5 @@
 /**
- * Maintains `status.history`, newest first: completed changes of primary, and stops of programs by a node's
- * watchdog.
+ * Maintains `status.history`, newest first: completed changes of primary, and stops of programs by a node's watchdog.
  */
 import type { Status, TransitionRecord } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
@@ -23,8 +22,7 @@ export function secondsSinceReplaced({ history }: Status, node: string, clocks: 
 }
 
 /**
- * A host reports a stop's age, so its computed time drifts. Times match within this (ms), plus 1 ms per
- * second of age.
+ * A host reports a stop's age, so its computed time drifts. Times match within this (ms), plus 1 ms per second of age.
  */
 const maxDriftMs = 10_000;
 

@@ -12,9 +12,7 @@ import { heardToTheEnd, unreplicatedMs, wroteUntil } from '../fencing/unreplicat
 import { Reason } from '../reasons.ts';
 import type { Change } from './change.ts';
 
-/**
- * With these causes, the old primary had stopped extending its replication stream before the change began.
- */
+/** With these causes, the old primary had stopped extending its replication stream before the change began. */
 const streamEndedCauses: readonly string[] = [
   Reason.PrimaryStopped,
   Reason.PrimaryDemoted,
@@ -24,19 +22,15 @@ const streamEndedCauses: readonly string[] = [
 
 /** A connected replica is taken to lag by at most this (ms). */
 const maxLagMs = 1_000;
-/**
- * A working link can seem idle for this long (ms): the primary pings once a second, and INFO shows whole
- * seconds.
- */
+/** A working link can seem idle for this long (ms): the primary pings once a second, and INFO shows whole seconds. */
 const maxIdleLinkMs = 2_000;
 
 const toSecondsCeil = (milliseconds: number): number => Math.ceil(Math.max(0, milliseconds) / 100) / 10;
 
 /**
- * Returns for how long the old primary may have accepted writes that no probe saw and the successor did not
- * receive. Such a write came after the last probe, and also after the successor's last contact (less its
- * lag), so the shorter span is the bound. 0: there is no such write. undefined: neither time is known, or the
- * change is no failover.
+ * Returns for how long the old primary may have accepted writes that no probe saw and the successor did not receive.
+ * Such a write came after the last probe, and also after the successor's last contact (less its lag), so the shorter
+ * span is the bound. 0: there is no such write. undefined: neither time is known, or the change is no failover.
  */
 export function unreplicatedSeconds(
   group: GroupFacts,
@@ -52,8 +46,7 @@ export function unreplicatedSeconds(
   const afterProbeMs =
     wroteUntil(old, group) -
     (probe === undefined ? Number.NEGATIVE_INFINITY : pastInstantOf(group, probe.time));
-  // If the old primary answers, the successor's last contact may be with a restarted process, so only the
-  // probe counts.
+  // If the old primary answers, the successor's last contact may be with a restarted process, so only the probe counts.
   const afterContactMs = old.data === undefined ? unreplicatedMs(successor, old, group) : afterProbeMs;
   const boundMs = Math.min(afterProbeMs, afterContactMs + maxLagMs);
   const wasHeardAtItsEnd = streamEndedCauses.includes(cause) && afterContactMs <= maxIdleLinkMs;
@@ -67,14 +60,12 @@ function probeOfStream(group: GroupFacts, from: string, { data }: NodeFacts, new
   const recorded = lastSeenOnRecord(group.status, from);
   if (recorded === undefined || [recorded.replicationId, data?.replicationId].includes(newest.replicationId))
     return newest;
-  // `newest` has another ID, so it shows a restarted process, and would hide the last writes of the one
-  // before.
+  // `newest` has another ID, so it shows a restarted process, and would hide the last writes of the one before.
   return endedHistories(group, from).find((one) => one.replicationId === recorded.replicationId) ?? recorded;
 }
 
 /**
- * True if the probed primary was idle, and the replica got no later write. A dying Redis sends what it
- * acknowledged.
+ * True if the probed primary was idle, and the replica got no later write. A dying Redis sends what it acknowledged.
  */
 const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, clocks: Clocks): boolean =>
   probe?.idleFrom !== undefined &&
@@ -82,8 +73,7 @@ const wasIdle = (probe: LastSeen | undefined, { memory: { run } }: NodeFacts, cl
   run.written.at <= pastInstantOf(clocks, probe.time);
 
 /**
- * Extends the bound by the time after the failover began: the old primary may have accepted writes until it
- * was fenced.
+ * Extends the bound by the time after the failover began: the old primary may have accepted writes until it was fenced.
  */
 export function totalUnreplicated(
   group: GroupFacts,

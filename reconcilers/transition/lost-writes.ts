@@ -1,6 +1,5 @@
 /**
- * Counts the bytes of replication stream that a change of primary lost. `lastSeen` is the old primary's last
- * position.
+ * Counts the bytes of replication stream that a change of primary lost. `lastSeen` is the old primary's last position.
  */
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -16,10 +15,7 @@ import { totalUnreplicated } from './loss-bound.ts';
 type Loss = Pick<Transition, 'lostBytes' | 'lostBytesExact'>;
 type Failover = Loss & Pick<Transition, 'from' | 'to' | 'lastSeen'>;
 
-/**
- * Recounts what a failover lost. The recorded figure is replaced only by a higher one, or by the first exact
- * one.
- */
+/** Recounts what a failover lost. The recorded figure is replaced only by a higher one, or by the first exact one. */
 function knownLoss(group: GroupFacts, change: Failover): Loss {
   const { from = '', to, lastSeen, lostBytes, lostBytesExact = false } = change;
   const recordedLoss = lostBytes === undefined ? {} : { lostBytes, lostBytesExact };
@@ -30,8 +26,7 @@ function knownLoss(group: GroupFacts, change: Failover): Loss {
   const returned = hasReturned(group, change) ? data : undefined;
   // safeguard: loss-by-ledger
   const { bytes, isExact } = lossOf(ledgerOf(group), successor, { lastSeen, returned, run: memory.run });
-  // Neither replication IDs nor files relate the two. Key counts cannot rule a loss out, so do not record a
-  // zero.
+  // Neither replication IDs nor files relate the two. Key counts cannot rule a loss out, so do not record a zero.
   if (bytes === 0 && verdictOn(ledgerOf(group), successor, lastSeen).by === 'keys') return recordedLoss;
   const isBetter = lostBytes === undefined || bytes > lostBytes || (isExact && !lostBytesExact);
   // safeguard: counted-loss
@@ -39,8 +34,7 @@ function knownLoss(group: GroupFacts, change: Failover): Loss {
 }
 
 /**
- * True if the old primary is back with its own data. Once it has rejoined, its data says nothing about this
- * failover.
+ * True if the old primary is back with its own data. Once it has rejoined, its data says nothing about this failover.
  */
 function hasReturned(group: GroupFacts, { from = '', to }: Failover): boolean {
   const { data, recorded } = nodeOf(group, from);
@@ -48,9 +42,7 @@ function hasReturned(group: GroupFacts, { from = '', to }: Failover): boolean {
   return data !== undefined && !hasRejoined && data.replicationId !== nodeOf(group, to).data?.replicationId;
 }
 
-/**
- * Returns a lower bound of the loss when a failover begins, because the evidence may be gone when it ends.
- */
+/** Returns a lower bound of the loss when a failover begins, because the evidence may be gone when it ends. */
 export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastSeen | undefined): Loss {
   const { kind, from, to } = change;
   const { data } = nodeOf(group, to);
@@ -60,11 +52,9 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   const lostBytesSince = (probe: LastSeen | undefined): number =>
     knownLoss(group, { from, to, lastSeen: probe }).lostBytes ?? 0;
   const lostBytes = Math.max(
-    // If the old primary still answers as one, the count includes the writes that it has accepted since its
-    // restart.
+    // If the old primary still answers as one, the count includes the writes that it has accepted since its restart.
     nodeOf(group, from).primary === undefined ? 0 : lostBytesSince(seen),
-    // Also count from the position in status: `lastSeen` may be of another ID, or of a replica that lost
-    // writes itself.
+    // Also count from the position in status: `lastSeen` may be of another ID, or of a replica that lost writes itself.
     lostBytesSince(
       recorded?.replicationId === lastSeen?.replicationId
         ? lastSeenAheadOf(group.status, from, seen)
@@ -75,10 +65,7 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/**
- * The loss if `accept-data-of` chose data of an unrelated replication ID: all bytes, or with an AOF an
- * estimate.
- */
+/** The loss if `accept-data-of` chose data of an unrelated replication ID: all bytes, or with an AOF an estimate. */
 function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
@@ -91,9 +78,8 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   const lastSeen = open.lastSeen ?? (open.kind === 'Failover' ? branchPoint(open, data) : undefined);
   const seen = lastSeen === undefined ? {} : { lastSeen };
   if (!isPlanned(open)) {
-    // For an old primary that was never probed, `lastSeen` is the `branchPoint`, from which the loss is
-    // always 0. Report that 0 only if `unreplicatedSeconds` says how many seconds of writes may be missing
-    // besides.
+    // For an old primary that was never probed, `lastSeen` is the `branchPoint`, from which the loss is always 0.
+    // Report that 0 only if `unreplicatedSeconds` says how many seconds of writes may be missing besides.
     const probe = open.unreplicatedSeconds === undefined ? open.lastSeen : lastSeen;
     const loss = knownLoss(group, { ...open, lastSeen: probe });
     return { ...seen, ...totalUnreplicated(group, open), ...loss, lostBytesKnown: true };
@@ -104,18 +90,13 @@ export function countedLosses(group: GroupFacts, open: Transition): Partial<Tran
   return { ...seen, lostBytes, lostBytesExact: lostBytes === 0 };
 }
 
-/**
- * Estimates the position of an old primary that was never probed: it had at least what its successor got from
- * it.
- */
+/** Estimates the position of an old primary that was never probed: it had at least what its successor got from it. */
 function branchPoint({ startTime: time }: Transition, successor: History | undefined): LastSeen | undefined {
   const { replicationId, offset = 0 } = successor === undefined ? {} : branchOf(successor);
   return replicationId === undefined ? undefined : { replicationId, offset, time };
 }
 
-/**
- * Counts the loss of a failover again when the old primary is back. Call this before that node is demoted.
- */
+/** Counts the loss of a failover again when the old primary is back. Call this before that node is demoted. */
 export function recountLosses(group: GroupFacts): Status {
   const { status } = group;
   const { transition: open, lastTransition: last, history = [] } = status;
@@ -134,10 +115,7 @@ export function recountLosses(group: GroupFacts): Status {
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/**
- * Returns the preserved snapshot of the old primary's current data. Snapshots of its earlier data do not
- * count.
- */
+/** Returns the preserved snapshot of the old primary's current data. Snapshots of its earlier data do not count. */
 function snapshotOf(
   group: GroupFacts,
   { from = '' }: Failover,

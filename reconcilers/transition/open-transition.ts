@@ -13,8 +13,7 @@ import { lossAtOpening } from './lost-writes.ts';
 import { latestObservation, withoutNodeFields } from './progress.ts';
 
 /**
- * True if this controller process has already stored this change in `status.transition`, and need not store
- * it again.
+ * True if this controller process has already stored this change in `status.transition`, and need not store it again.
  */
 export function isUnderWay(group: GroupFacts, change: Change): boolean {
   const { status } = group;
@@ -22,11 +21,9 @@ export function isUnderWay(group: GroupFacts, change: Change): boolean {
   // A change from another node is another change, even if it has the same target.
   const isSame =
     open?.to === change.to && open.kind === change.kind && (open.from ?? open.to) === change.from;
-  // The nodes refuse commands under an epoch older than theirs. The change then needs a new one, or it stays
-  // stuck.
+  // The nodes refuse commands under an epoch older than theirs. The change then needs a new one, or it stays stuck.
   const isRefused = highestEpoch(group) > epochOf(status);
-  // A new `accept-data-of` also needs a new epoch, so that it expires with this change and cannot allow a
-  // later one.
+  // A new `accept-data-of` also needs a new epoch, so that it expires with this change and cannot allow a later one.
   return isSame && group.progress !== undefined && !isRefused && !isJustAccepted(group, change);
 }
 
@@ -46,8 +43,7 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
   // `open` is set if the same move is only being stored again. It then keeps what was recorded when it began.
   const open = earlier?.to === change.to && earlier.from === change.from ? earlier : undefined;
   const old = nodeOf(group, change.from);
-  // Lost writes are counted from the old primary's last position. If it has restarted, take the one from
-  // before that.
+  // Lost writes are counted from the old primary's last position. If it has restarted, take the one from before that.
   const restarted = change.how === 'promote' && old.primary !== undefined;
   const last =
     change.kind === 'Failover' && change.from !== change.to ? lastSeenAtDemotion(old) : old.memory.lastSeen;
@@ -77,10 +73,7 @@ export function openTransition(group: GroupFacts, change: Change, firstStep: Tra
   };
 }
 
-/**
- * Sets `isRestart` if the recorded primary only restarted as a replica of `from`, which was never seen as
- * primary.
- */
+/** Sets `isRestart` if the recorded primary only restarted as a replica of `from`, which was never seen as primary. */
 function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'isRestart'> {
   const { transition: open, currentPrimary, primaryReplicationId } = group.status;
   if (open?.to === to) return open.isRestart === true && open.from === from ? { isRestart: true } : {};
@@ -90,10 +83,7 @@ function asRestart(group: GroupFacts, { from, to }: Change): Pick<Transition, 'i
   return hasOwnData && nodeOf(group, from).lastSeen === undefined ? { isRestart: true } : {};
 }
 
-/**
- * The ACL users that the target could lock out. The clients of a failed primary are unknown, so every user
- * counts.
- */
+/** The ACL users that the target could lock out. The clients of a failed primary are unknown, so every user counts. */
 function userDifferences({ data, memory }: NodeFacts, to: NodeFacts): string[] {
   return gapTexts(userGaps(data ?? memory.lastUsers ?? {}, to.data ?? {}), to.name);
 }
@@ -112,10 +102,7 @@ export function stepOf(actions: readonly Effect[]): TransitionStep {
   return first;
 }
 
-/**
- * Returns status with a new epoch if another process began the transition (no `progress` here), or else
- * undefined.
- */
+/** Returns status with a new epoch if another process began the transition (no `progress` here), or else undefined. */
 export function withTakeoverEpoch(group: GroupFacts): Status | undefined {
   const { status, spec } = group;
   const { transition } = status;

@@ -27,8 +27,7 @@ export function noteProgress(
   // The group's epoch may have risen since the change was recorded; it goes on under the newer one.
   // safeguard: overtaken-epoch
   if (progress === undefined || epoch < progress.epoch) return memory;
-  // A failed power check, power-on or power-off does not count as a failure of the change, since no step
-  // depends on it.
+  // A failed power check, power-on or power-off does not count as a failure of the change, since no step depends on it.
   if (action.kind === 'askWhetherOff' || action.kind === 'switchOn') return memory;
   if (isPowerOff(action) && outcome.kind !== 'done') return memory;
   return { ...memory, progress: advance(progress, action, outcome, endedAt) };
@@ -72,8 +71,7 @@ function advance(before: Progress, action: Effect, outcome: Outcome, now: number
     case 'startUnits':
       return havePrograms(action) ? { ...progress, unitsStartedAt: now } : progress;
     case 'repoint':
-      // Repointing the old primary also releases its clients and saves its role, as `handOver` and
-      // `persistRole` do.
+      // Repointing the old primary also releases its clients and saves its role, as `handOver` and `persistRole` do.
       return action.wasPrimary
         ? {
             ...handoverFigures(outcome.detail),
@@ -128,8 +126,7 @@ export function promotionOf(group: GroupFacts, name: string): History | undefine
 }
 
 /**
- * Whether the node's script reports that Redis answers on its own machine. Switching that machine off would
- * be wrong.
+ * Whether the node's script reports that Redis answers on its own machine. Switching that machine off would be wrong.
  */
 export function isAliveThere(outcome: Outcome): boolean {
   return outcome.kind === 'refused' && outcome.reason === 'RedisAnswers';
@@ -146,24 +143,19 @@ function handoverFigures({
 }
 
 /**
- * Lets one node's replication position stand in for another's: drops the AOF size and write fence, which are
- * per node.
+ * Lets one node's replication position stand in for another's: drops the AOF size and write fence, which are per node.
  */
 export const withoutNodeFields = (probe: LastSeen | undefined): LastSeen | undefined =>
   probe && withFields(probe, { aofBytes: undefined, refusesAlone: undefined });
 
-/**
- * Returns the old primary's position, once handed over to the node, which may die before a probe sees it
- * there.
- */
+/** Returns the old primary's position, once handed over to the node, which may die before a probe sees it there. */
 export function positionHandedTo({ status, progress }: GroupFacts, name: string): LastSeen | undefined {
   const { transition: open } = status;
   return open?.to === name && progress?.handedOver === true ? withoutNodeFields(open.lastSeen) : undefined;
 }
 
 /**
- * Returns the newer of `seen` and the position just handed to the node. `seen` may be from an earlier time as
- * primary.
+ * Returns the newer of `seen` and the position just handed to the node. `seen` may be from an earlier time as primary.
  */
 export function latestObservation(
   group: GroupFacts,

@@ -1,6 +1,5 @@
 /**
- * Counts lost writes that no failover accounts for, mainly when the primary restarts with older data and
- * stays primary.
+ * Counts lost writes that no failover accounts for, mainly when the primary restarts with older data and stays primary.
  */
 import type { LastSeen, Status, Transition, TransitionRecord } from '../../crd/status.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -21,10 +20,7 @@ interface Loss {
   readonly lostBytes: number;
 }
 
-/**
- * Returns what `current`, the primary from now on, lacks of any position (replication ID and offset) seen
- * earlier.
- */
+/** Returns what `current`, the primary from now on, lacks of any position (replication ID and offset) seen earlier. */
 export function lossFound(
   group: GroupFacts,
   current: NodeFacts,
@@ -33,8 +29,7 @@ export function lossFound(
 ): Pick<TransitionRecord, 'lastSeen' | 'lostBytes' | 'lostBytesExact' | 'lostKeys'> {
   const { name, primary: view } = current;
   if (view === undefined) return {};
-  // Positions of the primary that status names: `current` itself before a restart, or the node that it
-  // replaces.
+  // Positions of the primary that status names: `current` itself before a restart, or the node that it replaces.
   const recorded = positionsOfRecordedPrimary(group);
   const isSameNode = group.status.currentPrimary === name;
   // Positions seen on the replicas of `current`, and its own when a cancelled failover away from it began.
@@ -49,8 +44,7 @@ export function lossFound(
     ...positions.map((seen) => lossSince(group, seen, view, seen.offset)),
     ...(cancelled === undefined ? [] : writesOfFailedTarget(group, view, cancelled)),
   ];
-  // The losses may overlap, so only the greatest is reported. It is a lower bound, since later writes were
-  // not seen.
+  // The losses may overlap, so only the greatest is reported. It is a lower bound, since later writes were not seen.
   const [greatest] = losses.sort((one, other) => other.lostBytes - one.lostBytes);
   if (greatest === undefined || greatest.lostBytes === 0) return {};
   // Bytes can mislead: the offset grows only from the first replica on, so 5 GB may be at offset 28.
@@ -58,20 +52,15 @@ export function lossFound(
   return { ...greatest, lostBytesExact: false, ...(lostKeys === undefined ? {} : { lostKeys }) };
 }
 
-/**
- * Returns the positions seen on the node's replicas, without writes that the last failover counts as its own
- * loss.
- */
+/** Returns the positions seen on the node's replicas, without writes that the last failover counts as its own loss. */
 function uncountedStreams(group: GroupFacts, name: string): LastSeen[] {
   const { kind, from = name, to, lastSeen } = group.status.transition ?? group.status.lastTransition ?? {};
   const onReplicas = lastSeenOnReplicas(group, name);
   if (kind !== 'Failover' || to !== name || from === name || lastSeen === undefined) return onReplicas;
-  // A failover promoted this node, and `lastSeen` is the old primary's last probe. If this node's previous ID
-  // is not that of `lastSeen`, it may have restarted. Omit nothing then, since its own lost ID also continues
-  // `lastSeen`.
+  // A failover promoted this node, and `lastSeen` is the old primary's last probe. If this node's previous ID is not
+  // that of `lastSeen`, it may have restarted. Omit nothing then, since its own lost ID also continues `lastSeen`.
   if (nodeOf(group, name).data?.previousReplicationId !== lastSeen.replicationId) return onReplicas;
-  // If the old primary is back with an ID that continues `lastSeen`, the failover counts it, unless it has
-  // resynced.
+  // If the old primary is back with an ID that continues `lastSeen`, the failover counts it, unless it has resynced.
   const { data, recorded } = nodeOf(group, from);
   return onReplicas.filter(
     ({ replicationId: id }) =>
@@ -91,14 +80,10 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
   );
 }
 
-/**
- * Returns what the primary (`view`) lacks of `lastSeen`. `assumedOffset`: how much it has if nothing shows
- * that.
- */
+/** Returns what the primary (`view`) lacks of `lastSeen`. `assumedOffset`: how much it has if nothing shows that. */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
   const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
-  // The estimate from file sizes can count a whole restored backup as lost. Count at most the bytes since the
-  // restore.
+  // The estimate from file sizes can count a whole restored backup as lost. Count at most the bytes since the restore.
   if (
     by === 'files' &&
     group.status.lastTransition?.cause === Reason.Restored &&
@@ -108,15 +93,12 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, ass
       lastSeen,
       lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
     };
-  // The IDs are unrelated, and the key counts show no loss. So only the bytes beyond `assumedOffset` count as
-  // lost.
+  // The IDs are unrelated, and the key counts show no loss. So only the bytes beyond `assumedOffset` count as lost.
   const isUnrelated = kind === 'unknown' && by === 'keys';
   return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - assumedOffset) : bytes };
 }
 
-/**
- * True if the failover away from the node was cancelled, and the node is back with another replication ID.
- */
+/** True if the failover away from the node was cancelled, and the node is back with another replication ID. */
 function isBackWithNewId(
   { name, primary }: NodeFacts,
   cancelled: Transition | undefined,
@@ -135,14 +117,12 @@ function writesOfFailedTarget(group: GroupFacts, view: PrimaryView, { to }: Tran
 }
 
 /**
- * Returns a `status.history` entry if the recorded primary restarted with older data and no other node has
- * the rest.
+ * Returns a `status.history` entry if the recorded primary restarted with older data and no other node has the rest.
  */
 export function lossByRestart(
   group: GroupFacts,
   current: NodeFacts,
-  // An abandoned change, such as a failover to a node that had the rest, but resynced from the older data
-  // first.
+  // An abandoned change, such as a failover to a node that had the rest, but resynced from the older data first.
   cancelled?: Transition,
 ): TransitionRecord | undefined {
   const { status } = group;
@@ -157,10 +137,7 @@ export function lossByRestart(
   return restarted || isFoundLater(group, current) ? restartRecord(group, current, cancelled) : undefined;
 }
 
-/**
- * Whether a loss shows only now: the primary restarted while its replica was down, and that is back with more
- * data.
- */
+/** Whether a loss shows only now: the primary restarted while its replica was down, and that is back with more data. */
 function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean {
   const { status } = group;
   if (status.transition !== undefined || primary === undefined) return false;
@@ -171,8 +148,7 @@ function isFoundLater(group: GroupFacts, { name, primary }: NodeFacts): boolean 
 }
 
 /**
- * True if `status.lastTransition` covers this loss. A failover also covers what the old primary wrote after a
- * restart.
+ * True if `status.lastTransition` covers this loss. A failover also covers what the old primary wrote after a restart.
  */
 function isReported({ lastTransition }: Status, onReplicas: LastSeen, primary: PrimaryView): boolean {
   const reported = lastTransition?.lastSeen?.replicationId;

@@ -20,10 +20,9 @@ import { switchoverCause } from './switchover-causes.ts';
 const maxUnknownOutcomes = 3;
 
 /**
- * Replaces a switchover or failback that cannot finish with `status.failedAttempt`. Before the roles are
- * swapped it is rolled back, that is, abandoned. Afterwards it is reverted: `back` requests a switchover
- * (PutBack) to the old primary. An `'asked'` attempt is retried only when an operator asks again, and a
- * `'later'` one after a backoff.
+ * Replaces a switchover or failback that cannot finish with `status.failedAttempt`. Before the roles are swapped it is
+ * rolled back, that is, abandoned. Afterwards it is reverted: `back` requests a switchover (PutBack) to the old
+ * primary. An `'asked'` attempt is retried only when an operator asks again, and a `'later'` one after a backoff.
  */
 export function withoutFailedChange(group: GroupFacts): Status {
   const { status } = group;
@@ -43,10 +42,7 @@ export function withoutFailedChange(group: GroupFacts): Status {
   };
 }
 
-/**
- * Returns why to roll back while the old primary is still primary: an action was refused, or outcomes stay
- * unknown.
- */
+/** Returns why to roll back while the old primary is still primary: an action was refused, or outcomes stay unknown. */
 function whyRollBack(group: GroupFacts, open: Transition): Cause | undefined {
   const { progress } = group;
   if (open.from === undefined || !isPlanned(open)) return undefined;
@@ -91,9 +87,7 @@ function whyRevert(group: GroupFacts, open: Transition): Cause | undefined {
 /** A refusal of writes fails the trial once it has lasted this long (ms), and so counts as downtime. */
 const maxRefusalMs = 2_000;
 
-/**
- * For how long (ms) a primary has refused writes because of its disk or maxmemory. undefined: it does not.
- */
+/** For how long (ms) a primary has refused writes because of its disk or maxmemory. undefined: it does not. */
 const refusingMs = ({ writeBlock: block }: NodeFacts['memory'], now: number): number | undefined =>
   block?.cause === 'disk' || block?.cause === 'memory' ? now - block.since : undefined;
 
@@ -112,16 +106,12 @@ function refusedWrites({ spec, now }: GroupFacts, primary: NodeFacts, old: NodeF
 
 type TrialFacts = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
 
-/**
- * Lists the programs that were failing on the old primary too. A revert for them would only stop the others
- * again.
- */
+/** Lists the programs that were failing on the old primary too. A revert for them would only stop the others again. */
 function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: TrialFacts): string[] {
   if (transition === undefined || switchoverCause(transition.cause).triesAllPrograms) return [];
   const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;
-  // A program whose failure caused this switchover has an entry in `status.hungUnits`, dated at or after its
-  // start.
+  // A program whose failure caused this switchover has an entry in `status.hungUnits`, dated at or after its start.
   const isReasonToMove = (unit: string): boolean =>
     transition.cause === Reason.ProgramFailed &&
     hungUnits.some(
@@ -134,8 +124,7 @@ function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, w
 }
 
 /**
- * Returns the units that must stay up: not those that are missing, run once, are under `hold` or were failing
- * already.
+ * Returns the units that must stay up: not those that are missing, run once, are under `hold` or were failing already.
  */
 function unitsOnTrial(group: TrialFacts, units: readonly UnitView[]): UnitView[] {
   const wanted = new Set(unitsToRun(group));
@@ -145,10 +134,7 @@ function unitsOnTrial(group: TrialFacts, units: readonly UnitView[]): UnitView[]
   );
 }
 
-/**
- * True while a switchover waits to see whether the programs stay up on the new primary
- * (`switchover.trialSeconds`).
- */
+/** True while a switchover waits to see whether the programs stay up on the new primary (`switchover.trialSeconds`). */
 export function isOnTrial({ host, memory, isLeaving }: NodeFacts, group: TrialFacts): boolean {
   // A shutdown stops the programs and refuses their start, which says nothing about them.
   if (isLeaving) return false;
@@ -182,8 +168,7 @@ function isRefusalExpected({ host }: NodeFacts, group: TrialFacts): boolean {
 }
 
 /**
- * Returns the cause for a revert if a unit crashed, or kept exiting at once, after the switchover started it
- * on `node`.
+ * Returns the cause for a revert if a unit crashed, or kept exiting at once, after the switchover started it on `node`.
  */
 function failedTrial(node: NodeFacts, group: TrialFacts): Cause | undefined {
   const { host, memory } = node;

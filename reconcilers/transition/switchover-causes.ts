@@ -1,9 +1,6 @@
 import type { Reason } from '../reasons.ts';
 
-/**
- * How the planner treats a switchover or failback, depending on its cause. The table below has a row per
- * cause.
- */
+/** How the planner treats a switchover or failback, depending on its cause. The table below has a row per cause. */
 interface CauseTraits {
   /** Who requests the switchover. Each origin resumes its own unfinished one (`begunRequest`). */
   readonly origin:
@@ -24,10 +21,7 @@ interface CauseTraits {
   readonly canWait: boolean;
   /** True if notifications report the switchover as an incident. */
   readonly isIncident: boolean;
-  /**
-   * True if the purpose is to test the programs, so a crash reverts it even if that program was failing
-   * before.
-   */
+  /** True if the purpose is to test the programs, so a crash reverts it even if that program was failing before. */
   readonly triesAllPrograms: boolean;
   /** True if the fault may still be on the old primary, so that only an operator moves the primary back. */
   readonly blocksFailback: boolean;
@@ -59,9 +53,6 @@ export type Origin = CauseTraits['origin'];
 export const isSwitchoverCause = (cause: string | undefined): cause is SwitchoverCause =>
   cause !== undefined && Object.hasOwn(switchoverCauses, cause);
 
-/**
- * The traits of a cause. Empty for a failover, an adoption, or an unknown cause that another version has
- * recorded.
- */
+/** The traits of a cause. Empty for a failover, an adoption, or an unknown cause that another version has recorded. */
 export const switchoverCause = (cause: string | undefined): Partial<CauseTraits> =>
   isSwitchoverCause(cause) ? switchoverCauses[cause] : {};

@@ -7,16 +7,13 @@ import type { BackupStore } from './backup-store.ts';
 import { failureAt } from './failures.ts';
 
 /**
- * Stores backups in a folder on this machine, such as a mounted share. A file gets its name only once it is
- * complete.
+ * Stores backups in a folder on this machine, such as a mounted share. A file gets its name only once it is complete.
  */
 export class DirectoryStore implements BackupStore {
   readonly place: string;
   readonly #isShared: boolean;
 
-  /**
-   * `isShared`: the controller's service also uses the folder, and may run as another user than this process.
-   */
+  /** `isShared`: the controller's service also uses the folder, and may run as another user than this process. */
   constructor(directory: string, { isShared = false } = {}) {
     this.#isShared = isShared;
     this.place = directory;
@@ -70,10 +67,7 @@ export class DirectoryStore implements BackupStore {
     await this.#setAccess(folder, dirname(path), 0o770).finally(() => folder.close());
   }
 
-  /**
-   * Sets a new file's or folder's mode. As root, also copies the parent's owner, so that the service keeps
-   * access.
-   */
+  /** Sets a new file's or folder's mode. As root, also copies the parent's owner, so that the service keeps access. */
   async #setAccess(created: FileHandle, parent: string, sharedMode: number): Promise<void> {
     const { uid, gid, mode } = await stat(parent);
     // A network share may refuse chown; it then decides ownership itself.
@@ -83,8 +77,7 @@ export class DirectoryStore implements BackupStore {
 }
 
 /**
- * Gives `part` its final name by a hard link, which never overwrites a file. Renames it on a share without
- * hard links.
+ * Gives `part` its final name by a hard link, which never overwrites a file. Renames it on a share without hard links.
  */
 async function linkOrRename(part: string, target: string): Promise<void> {
   try {

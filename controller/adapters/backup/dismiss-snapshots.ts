@@ -19,8 +19,7 @@ interface Context extends Pick<TaskContext, 'status' | 'commandOptions'> {
 }
 
 /**
- * Deletes preserved snapshots (RDBs of diverged data) by ID. Paths come from status, so no other file can be
- * deleted.
+ * Deletes preserved snapshots (RDBs of diverged data) by ID. Paths come from status, so no other file can be deleted.
  */
 export async function dismissSnapshots(context: Context, ids: readonly string[]): Promise<Dismissal> {
   const nodes = await context.connect();

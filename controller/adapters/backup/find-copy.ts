@@ -13,10 +13,7 @@ import { type Backup, hasTwoParts, isGood, isRestorable } from './manifest.ts';
 import type { Dataset } from './temporary-server.ts';
 import { undoBackupOf } from './undo.ts';
 
-/**
- * The data that `diff` or `restore` reads: a backup, or a preserved snapshot (an RDB saved before a full
- * resync).
- */
+/** The data that `diff` or `restore` reads: a backup, or a preserved snapshot (an RDB saved before a full resync). */
 export interface Copy extends Dataset {
   readonly id: string;
   /** Its age and size, for messages. */

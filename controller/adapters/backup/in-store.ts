@@ -10,10 +10,7 @@ import { DirectoryStore } from './directory-store.ts';
 export interface StoreOptions {
   readonly group: FailoverGroup;
   readonly secrets: Pick<SecretsPort, 'read'>;
-  /**
-   * A folder on this machine. Default: spec.backup.to. The controller's service also uses that one
-   * (`isShared`).
-   */
+  /** A folder on this machine. Default: spec.backup.to. The controller's service also uses that one (`isShared`). */
   readonly to?: string | undefined;
   /** A folder to open within the group's folder. */
   readonly subfolder?: string;
@@ -22,10 +19,7 @@ export interface StoreOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a hung
- * request.
- */
+/** Aborted work has this long (ms) to delete its partial file. Then the store is closed, which fails a hung request. */
 const cleanupMs = 1_000;
 
 /** Opens the group's backup store for as long as `work` needs it. Throws UnderstudyError. */

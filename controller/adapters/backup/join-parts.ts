@@ -1,6 +1,5 @@
 /**
- * Merges a two-part backup (an RDB and the later writes) into an ordinary one
- * (docs/design/restore.md#saving-ahead).
+ * Merges a two-part backup (an RDB and the later writes) into an ordinary one (docs/design/restore.md#saving-ahead).
  */
 
 import { createReadStream } from 'node:fs';

@@ -1,6 +1,5 @@
 /**
- * Backups are verified by loading them into a temporary Redis, one at a time: each takes as much memory as
- * its data.
+ * Backups are verified by loading them into a temporary Redis, one at a time: each takes as much memory as its data.
  */
 import { addAbortListener } from 'node:events';
 import type { SerialQueue } from '../../ports/task.ts';
@@ -8,10 +7,7 @@ import type { SerialQueue } from '../../ports/task.ts';
 /** A load is aborted after this long (ms) without data, so that a hung store does not block the queue. */
 const stallMs = 10_000;
 
-/**
- * Runs work one at a time. Unlike p-queue, it waits for aborted work to end: a load must first stop its
- * server.
- */
+/** Runs work one at a time. Unlike p-queue, it waits for aborted work to end: a load must first stop its server. */
 export function serialQueue(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();
   return (work, signal) => {

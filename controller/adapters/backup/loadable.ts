@@ -16,10 +16,7 @@ const minReleases: Readonly<Record<number, string>> = {
 };
 const lastSharedVersion = 11;
 
-/**
- * The modules that provide well-known data types. For any other type, any module that is not built in will
- * do.
- */
+/** The modules that provide well-known data types. For any other type, any module that is not built in will do. */
 const knownModules: Readonly<Record<string, readonly string[]>> = {
   vectorset: ['vectorset'],
   'ReJSON-RL': ['ReJSON', 'json'],
@@ -37,10 +34,7 @@ function whyTooOld({ flavor, version, writer }: RdbSummary, server: string): str
   return `runs ${server}, but RDB version ${version} needs ${flavor} ${minRelease} or later`;
 }
 
-/**
- * Returns why the node cannot load this RDB (version, `databases`, modules), or undefined. Throws
- * UnderstudyError.
- */
+/** Returns why the node cannot load this RDB (version, `databases`, modules), or undefined. Throws UnderstudyError. */
 export async function whyNotLoadable(summary: RdbSummary, node: GroupNode): Promise<string | undefined> {
   const view = await node.redis.observe();
   if (view.state !== 'answers') return `Redis on ${node.name} is unavailable.`;

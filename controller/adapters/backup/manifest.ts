@@ -5,9 +5,7 @@ const count = z.int().min(0);
 
 /** A backup's metadata. It is written last, so a backup without a manifest is incomplete. */
 const manifestSchema = z.object({
-  /**
-   * 1: a single RDB. 2: two parts that are not merged yet, an RDB and an AOF of the writes after `offset`.
-   */
+  /** 1: a single RDB. 2: two parts that are not merged yet, an RDB and an AOF of the writes after `offset`. */
   format: z.literal([1, 2]),
   group: z.string(),
   node: z.string(),
@@ -27,16 +25,11 @@ const manifestSchema = z.object({
   keys: count.optional(),
   /** Why verification did not succeed. */
   problem: z.string().optional(),
-  /**
-   * Set together with `problem`. False: verification could not finish, but the backup can still be restored.
-   */
+  /** Set together with `problem`. False: verification could not finish, but the backup can still be restored. */
   damaged: z.boolean().optional(),
   /** Why verification did not include a test load into a temporary Redis. */
   notLoaded: z.string().optional(),
-  /**
-   * Set if this backup was made just before a restore, for `restore --undo`: the ID of the backup being
-   * restored.
-   */
+  /** Set if this backup was made just before a restore, for `restore --undo`: the ID of the backup being restored. */
   before: z.string().optional(),
 });
 
@@ -59,8 +52,7 @@ export const manifestName = (id: string): string => `${id}.json`;
 type Files = Readonly<Record<'manifest' | 'data', string>>;
 
 /**
- * The file names of a two-part backup: distinct, so that no script or earlier release takes a part for a
- * whole backup.
+ * The file names of a two-part backup: distinct, so that no script or earlier release takes a part for a whole backup.
  */
 export const partNames = (id: string): Files & { readonly writes: string } => ({
   manifest: `${id}.parts`,
@@ -75,10 +67,7 @@ export const filesOf = (backup: Pick<Backup, 'id' | 'format'>): Files =>
 
 export const isGood = ({ keys, problem }: Manifest): boolean => keys !== undefined && problem === undefined;
 
-/**
- * Whether no damage is recorded. Manifests of version 0.2 have no `damaged`, and record damage only in
- * `problem`.
- */
+/** Whether no damage is recorded. Manifests of version 0.2 have no `damaged`, and record damage only in `problem`. */
 export const isRestorable = ({ damaged, problem = '' }: Manifest): boolean =>
   !(damaged ?? /is damaged|cannot be read/.test(problem));
 

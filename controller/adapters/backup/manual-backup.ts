@@ -22,8 +22,7 @@ export interface BackupResult {
 }
 
 /**
- * Runs `understudy backup`: takes a backup, and then merges any two-part backups in the store. Throws
- * UnderstudyError.
+ * Runs `understudy backup`: takes a backup, and then merges any two-part backups in the store. Throws UnderstudyError.
  */
 export async function manualBackup(
   context: Pick<TaskContext, 'group' | 'status' | 'secrets' | 'connect' | 'say' | 'signal' | 'loads'>,
@@ -60,8 +59,7 @@ export async function joinBackups(
 }
 
 /**
- * Merges each two-part backup (RDB plus later writes) into one file. Failures are warnings: the parts stay
- * restorable.
+ * Merges each two-part backup (RDB plus later writes) into one file. Failures are warnings: the parts stay restorable.
  */
 async function joinAll(context: JoinContext, store: BackupStore): Promise<string[]> {
   const warnings: string[] = [];

@@ -8,12 +8,9 @@ export const hasShrunk = (older: Backup, newer: Backup): boolean =>
   (older.keys ?? 0) > 2 * (newer.keys ?? Number.POSITIVE_INFINITY) ||
   older.rdbBytes > 2 * newer.rdbBytes + smallBytes;
 
-/**
- * Classifies a backup for retention. One with `before` was taken just before a restore, for `restore --undo`.
- */
+/** Classifies a backup for retention. One with `before` was taken just before a restore, for `restore --undo`. */
 function kindOf(backup: Backup): string {
-  // `canUndo` says that the restore has finished. A first part is the RDB of such a backup, without the later
-  // writes.
+  // `canUndo` says that the restore has finished. A first part is the RDB of such a backup, without the later writes.
   if (backup.canUndo === true) return 'undo';
   if (!isRestorable(backup)) return 'damaged';
   if (backup.isFirstPart === true) return 'first part';

@@ -9,9 +9,7 @@ import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
 import { failureAt } from './failures.ts';
 
-/**
- * The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts.
- */
+/** The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts. */
 const partBytes = 16 * 1_048_576;
 const maxRetries = 3;
 const fileType = 'application/octet-stream';
@@ -55,8 +53,7 @@ export class S3Store implements BackupStore {
     // Some stores, such as R2, require parts of equal size.
     const parts = inBlocks(content, partBytes);
     try {
-      // List first, which fails if the endpoint names no bucket. A PUT would mistake the group's name for the
-      // bucket.
+      // List first, which fails if the endpoint names no bucket. A PUT would mistake the group's name for the bucket.
       if (this.#bucket.endpoint.pathname === '/') await this.names();
       await this.#upload(this.#prefix + name, parts);
     } catch (cause) {
@@ -193,10 +190,7 @@ const noBucket =
 
 const uploadBlockBytes = 65_536;
 
-/**
- * A fetch for the S3 library that throws on every error reply, and times out only when no data is
- * transferred.
- */
+/** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
 const s3Fetch =
   (idleMs: number, secrets: readonly string[], closed: AbortSignal): typeof fetch =>
   async (url, init = {}) => {

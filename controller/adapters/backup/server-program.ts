@@ -18,9 +18,7 @@ function isExecutable(file: string): boolean {
   }
 }
 
-/**
- * Returns the path of this machine's redis-server or valkey-server. Throws UnderstudyError if there is none.
- */
+/** Returns the path of this machine's redis-server or valkey-server. Throws UnderstudyError if there is none. */
 export function serverProgram(): string {
   // Services often have a short PATH.
   const folders = [...foldersOnPath(), '/usr/local/bin', '/usr/bin'];

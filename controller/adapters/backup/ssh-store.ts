@@ -100,21 +100,13 @@ export class SshStore implements BackupStore {
   }
 }
 
-/**
- * The size of one SFTP read or write. Unless the server is OpenSSH, ssh2 splits a larger one into serial
- * requests.
- */
+/** The size of one SFTP read or write. Unless the server is OpenSSH, ssh2 splits a larger one into serial requests. */
 const blockBytes = 31_744;
 const maxRequests = 128;
-/**
- * A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives.
- */
+/** A request that takes longer, in ms, is queueing on the link, where it would delay the session's keepalives. */
 const congestedMs = 500;
 
-/**
- * Keeps many requests in flight, since ssh2's own streams wait a round trip for each block. Results come in
- * order.
- */
+/** Keeps many requests in flight, since ssh2's own streams wait a round trip for each block. Results come in order. */
 async function* pipelined<T, R>(
   items: AsyncIterable<T> | Iterable<T>,
   request: (item: T) => Promise<R>,

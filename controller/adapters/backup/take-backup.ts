@@ -153,9 +153,7 @@ async function applyRetention(
   }
 }
 
-/**
- * Chooses the node to back up: `from` if given, otherwise a replica whose link is up, or else the primary.
- */
+/** Chooses the node to back up: `from` if given, otherwise a replica whose link is up, or else the primary. */
 async function chooseSource({ nodes, from }: BackupOptions): Promise<{ node: GroupNode; view: ServerView }> {
   const probes = await Promise.all(
     [...nodes].map(async (node) => ({ node, view: await node.redis.observe() })),

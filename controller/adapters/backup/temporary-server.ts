@@ -30,10 +30,9 @@ const maxLogLength = 8_000;
 const minDatabases = 256;
 
 /**
- * A shell script that runs the server until stdin closes, as it does when this process dies. The data is on
- * descriptor 3, so a kill leaves none on disk: an RDB is a stream, loaded while it is unpacked, and an AOF is
- * an unlinked file. $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases,
- * $4: whether it is an AOF.
+ * A shell script that runs the server until stdin closes, as it does when this process dies. The data is on descriptor
+ * 3, so a kill leaves none on disk: an RDB is a stream, loaded while it is unpacked, and an AOF is an unlinked file.
+ * $0: the program, $1: a folder for the socket, $2: the memory limit in KB, $3: databases, $4: whether it is an AOF.
  */
 const supervisor = `
 trap '' PIPE TERM HUP
@@ -51,10 +50,7 @@ wait "$server"
 kill -9 "$watch"
 rm -rf -- "$1"`;
 
-/**
- * Starts a temporary local redis-server, loads the data, runs `work` and stops the server. Throws
- * UnderstudyError.
- */
+/** Starts a temporary local redis-server, loads the data, runs `work` and stops the server. Throws UnderstudyError. */
 export async function usingTemporaryServer<T>(
   data: Dataset,
   work: (redis: Redis, folder: string) => Promise<T>,
@@ -108,8 +104,7 @@ export async function usingTemporaryServer<T>(
 export const canLoad = (memoryBytes: number): boolean => attempt(() => programFor(memoryBytes)) !== undefined;
 
 /**
- * Returns the server binary. Throws if the data may not fit in free memory, since an OOM kill could hit the
- * controller.
+ * Returns the server binary. Throws if the data may not fit in free memory, since an OOM kill could hit the controller.
  */
 function programFor(bytes: number): string {
   const program = serverProgram();
@@ -164,8 +159,7 @@ async function hasLoaded(redis: Redis): Promise<boolean> {
 }
 
 /**
- * Builds an error from the server's log. Only corruption gives Damaged; a version mismatch or missing module
- * does not.
+ * Builds an error from the server's log. Only corruption gives Damaged; a version mismatch or missing module does not.
  */
 function loadFailure(program: string, log: string): UnderstudyError {
   const lines = log.split('\n').filter((line) => line.trim() !== '' && !/warning/i.test(line));

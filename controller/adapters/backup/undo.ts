@@ -1,6 +1,5 @@
 /**
- * Finds the backup that `restore --undo` loads. A restore first backs up the data it replaces; status records
- * the ID.
+ * Finds the backup that `restore --undo` loads. A restore first backs up the data it replaces; status records the ID.
  */
 import type { Status } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
@@ -9,10 +8,7 @@ import { Reason } from '../../../reconcilers/reasons.ts';
 import { failedRestore } from '../../../reconcilers/restore/undo.ts';
 import { UnderstudyError } from '../../ports/understudy-error.ts';
 
-/**
- * True if a restore keeps the primary unavailable. If it has ended, that lasts until an operator chooses the
- * data.
- */
+/** True if a restore keeps the primary unavailable. If it has ended, that lasts until an operator chooses the data. */
 export const isClosedByRestore = (status: Status): boolean =>
   conditionOf(status, 'PrimaryAvailable')?.reason === Reason.RestoreInProgress;
 
@@ -22,8 +18,7 @@ interface UndoBackup {
 }
 
 /**
- * Returns the backup for `--undo`, if status names one. Throws UnderstudyError if the last restore replaced
- * nothing.
+ * Returns the backup for `--undo`, if status names one. Throws UnderstudyError if the last restore replaced nothing.
  */
 export function undoBackupOf(target: Target, status: Status): UndoBackup | undefined {
   const { restores, internal: { onlyCopy } = {} } = status;

@@ -17,9 +17,8 @@ interface Options {
 }
 
 /**
- * Verifies a stored backup. Reading it to the end checks its checksums. Also, the RDB parser (which then sets
- * `keys`) or a temporary Redis must have read every key. It is not compared with live data, which changes
- * meanwhile.
+ * Verifies a stored backup. Reading it to the end checks its checksums. Also, the RDB parser (which then sets `keys`)
+ * or a temporary Redis must have read every key. It is not compared with live data, which changes meanwhile.
  */
 export async function verifyBackup(
   stored: Dataset,

@@ -5,8 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
 /**
- * Thrown when the file was replaced but the fsync of its folder failed, so a power failure may still undo the
- * write.
+ * Thrown when the file was replaced but the fsync of its folder failed, so a power failure may still undo the write.
  */
 export class NotFlushed extends Error {}
 
@@ -17,9 +16,8 @@ interface WriteOptions {
 }
 
 /**
- * Replaces a file atomically and durably: writes a temporary file (the draft), fsyncs and renames it, and
- * fsyncs the folder. Rejects with Node's error if the old text is still there, and with NotFlushed if the new
- * one is.
+ * Replaces a file atomically and durably: writes a temporary file (the draft), fsyncs and renames it, and fsyncs the
+ * folder. Rejects with Node's error if the old text is still there, and with NotFlushed if the new one is.
  */
 export async function writeDurably(
   file: string,
@@ -62,10 +60,7 @@ async function writeDraft(path: string, text: string, mode: number, ignoreUmask:
   }
 }
 
-/**
- * Removes the drafts that killed writers of this file left behind. Call it only while nobody else writes the
- * file.
- */
+/** Removes the drafts that killed writers of this file left behind. Call it only while nobody else writes the file. */
 export async function clearDrafts(file: string): Promise<void> {
   const start = `.${basename(file)}.`;
   for (const name of await readdir(dirname(file)))
@@ -73,9 +68,7 @@ export async function clearDrafts(file: string): Promise<void> {
       await rm(join(dirname(file), name), { force: true });
 }
 
-/**
- * Fsyncs a file or folder. Only the fsync uses the thread pool, since a failover waits for each trip there.
- */
+/** Fsyncs a file or folder. Only the fsync uses the thread pool, since a failover waits for each trip there. */
 export async function flushPath(path: string): Promise<void> {
   const descriptor = openSync(path, 'r');
   try {

@@ -8,9 +8,7 @@ export interface Stamp {
   readonly size: bigint;
 }
 
-/**
- * Returns the file's stamp, `missing` if it does not exist, or a `fault` if `stat` fails for another reason.
- */
+/** Returns the file's stamp, `missing` if it does not exist, or a `fault` if `stat` fails for another reason. */
 export async function stampOf(file: string): Promise<Stamp | 'missing' | { readonly fault: string }> {
   try {
     const { ino, mtimeNs, size } = await stat(file, { bigint: true });
@@ -37,8 +35,7 @@ export const isMissing = (error: unknown): boolean =>
   ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
 
 /**
- * A file's text, or undefined if it is missing. Synchronous: a failover would wait for four trips to the
- * thread pool.
+ * A file's text, or undefined if it is missing. Synchronous: a failover would wait for four trips to the thread pool.
  */
 export function readOrAbsent(file: string): string | undefined {
   try {

@@ -11,16 +11,12 @@ import { sqlStateOf } from '../postgres/sql-state.ts';
 import { Deadline } from '../time/deadline.ts';
 
 const maxConnectionsPerPool = 4;
-/**
- * Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the
- * reason.
- */
+/** Timeout for connecting and for a query, in ms. The server's own timeout fires just before, and gives the reason. */
 const timeoutMs = 5_000;
 const stateCacheMs = 1_000;
 
 /**
- * Runs the programs' heartbeat queries in PostgreSQL, read-only. All groups share one small pool per
- * connection string.
+ * Runs the programs' heartbeat queries in PostgreSQL, read-only. All groups share one small pool per connection string.
  */
 export class PostgresPools {
   readonly #pools = new Map<string, Promise<Pool>>();
@@ -30,8 +26,7 @@ export class PostgresPools {
   >();
 
   /**
-   * Runs `heartbeat.postgres.query`. Its first row must have the heartbeat's age in seconds, and may have a
-   * node name.
+   * Runs `heartbeat.postgres.query`. Its first row must have the heartbeat's age in seconds, and may have a node name.
    */
   async ask(connection: Secret, query: string, inCluster = false): Promise<Reply<Liveness>> {
     try {
@@ -61,8 +56,7 @@ export class PostgresPools {
       if (state.hindrance !== undefined) this.#discard(connection, pool);
       await client.query('BEGIN READ ONLY');
       await client.query(`SET LOCAL statement_timeout = ${timeoutMs - 200}`);
-      // The extended protocol refuses a text with several statements, which could end the read-only
-      // transaction.
+      // The extended protocol refuses a text with several statements, which could end the read-only transaction.
       const statement = { text: query, rowMode: 'array', queryMode: 'extended' } as const;
       const { rows } = await client.query(statement);
       const reply = parseHeartbeatRow(rows[0] as readonly unknown[] | undefined);
@@ -113,8 +107,7 @@ export class PostgresPools {
     });
     // Losing an idle connection is harmless: the pool is discarded, and the next query opens another.
     pool.on('error', onLost);
-    // A running query reports a lost connection itself, but an error event without a listener would crash the
-    // process.
+    // A running query reports a lost connection itself, but an error event without a listener would crash the process.
     pool.on('connect', (opened) => void opened.on('error', () => undefined));
     // Discard a pool whose last connection has closed: it is no longer used, as after a change of password.
     pool.on('remove', () => pool.totalCount === 0 && onLost());
@@ -157,18 +150,13 @@ function parseHeartbeatRow(row: readonly unknown[] | undefined): Reply<Liveness>
 const maxErrorLength = 200;
 const oneLine = (text: string): string => remoteText(text).slice(0, maxErrorLength);
 
-/**
- * `hindrance` says why new heartbeats cannot show up on this server. An old one then does not prove a hang.
- */
+/** `hindrance` says why new heartbeats cannot show up on this server. An old one then does not prove a hang. */
 type ServerState = Pick<Liveness, 'hindrance' | 'lagSeconds'>;
 
 /** A standby that has had changes to replay for this long (s) is stalled. */
 const maxReplaySeconds = 10;
 
-/**
- * Finds what blocks writes for all roles. Ignores our own role, which is often read-only. Needs no
- * privileges.
- */
+/** Finds what blocks writes for all roles. Ignores our own role, which is often read-only. Needs no privileges. */
 const serverQuery = `SELECT pg_is_in_recovery() AS "isStandby",
   EXISTS (SELECT FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'
     AND source IN ('configuration file', 'command line'))
@@ -179,8 +167,7 @@ const serverQuery = `SELECT pg_is_in_recovery() AS "isStandby",
     THEN false ELSE NOT EXISTS (SELECT FROM pg_stat_replication) END AS "lacksStandby"`;
 
 /**
- * Only privileged roles see when the WAL receiver last heard its primary. For others, its timeout is the
- * upper bound.
+ * Only privileged roles see when the WAL receiver last heard its primary. For others, its timeout is the upper bound.
  */
 const standbyQuery = `SELECT EXISTS (SELECT FROM pg_stat_wal_receiver) AS "isReceiving",
   pg_is_wal_replay_paused() AS "isPaused",

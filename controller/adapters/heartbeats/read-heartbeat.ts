@@ -13,8 +13,7 @@ export interface Heartbeats {
 }
 
 /**
- * Creates the reader of program heartbeats. It reads from PostgreSQL, or from a Redis key, file or URL on the
- * primary.
+ * Creates the reader of program heartbeats. It reads from PostgreSQL, or from a Redis key, file or URL on the primary.
  */
 export function heartbeatsFrom(secrets: SecretsPort): Heartbeats {
   const pools = new PostgresPools();

@@ -31,9 +31,7 @@ export interface Term extends Leadership {
   readonly signal: AbortSignal;
   /** True if this process is shutting down, as on SIGTERM, and will not run for leader again. */
   isLast(): boolean;
-  /**
-   * Aborts `signal`. Once the term's work has ended, the lease passes to that contender without an election.
-   */
+  /** Aborts `signal`. Once the term's work has ended, the lease passes to that contender without an election. */
   handOver(identity: string): void;
 }
 
@@ -89,9 +87,7 @@ export class Election<Fault> {
     }
   }
 
-  /**
-   * Waits until the other holder's lease changes or expires. After a fault it waits for a fixed time instead.
-   */
+  /** Waits until the other holder's lease changes or expires. After a fault it waits for a fixed time instead. */
   async #pause(attempt: 'taken' | 'failed', changed: Promise<void>, signal: AbortSignal): Promise<void> {
     const cancelPause = new AbortController();
     const failed = attempt === 'failed';
@@ -179,15 +175,13 @@ export class Election<Fault> {
   }
 
   /**
-   * Renews `ownLease` in place until `signal` is aborted or the lease is lost. Resolves with why it was lost,
-   * if so.
+   * Renews `ownLease` in place until `signal` is aborted or the lease is lost. Resolves with why it was lost, if so.
    */
   async #keepRenewing(signal: AbortSignal, ownLease: OwnLease): Promise<string | undefined> {
     const { retryMs, renewDeadlineMs } = this.#times;
     const untilDeadline = (): number => renewDeadlineMs - ownLease.since.elapsedMs;
     let mustReread = false;
-    // The pause counts from the start of the last attempt, so that a slow one is retried at once, before the
-    // deadline.
+    // The pause counts from the start of the last attempt, so that a slow one is retried at once, before the deadline.
     for (let attempt = ownLease.since; ; ) {
       const pauseMs = Math.max(Math.min(retryMs - attempt.elapsedMs, untilDeadline()), 0);
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);

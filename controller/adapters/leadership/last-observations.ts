@@ -3,22 +3,15 @@ import { addressOf } from '../../../reconcilers/facts/observation.ts';
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
 /**
- * Remembers when each replica last heard from its primary, while this controller is not the leader. If it
- * takes over after the primary has died, it could not probe that any more, and would ask the operator instead
- * of failing over.
+ * Remembers when each replica last heard from its primary, while this controller is not the leader. If it takes over
+ * after the primary has died, it could not probe that any more, and would ask the operator instead of failing over.
  */
 export class LastObservations {
   readonly #now: () => number;
-  /**
-   * By replica: its primary's address (`of`) and the last contact (`at`), which INFO omits once the link is
-   * down.
-   */
+  /** By replica: its primary's address (`of`) and the last contact (`at`), which INFO omits once the link is down. */
   readonly #lastContacts = new Map<string, { readonly of: string; readonly at: number }>();
 
-  /**
-   * `now` is monotonic. The probes and each period as leader use separate clocks, so only ages are carried
-   * over.
-   */
+  /** `now` is monotonic. The probes and each period as leader use separate clocks, so only ages are carried over. */
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
   }

@@ -1,8 +1,6 @@
 import { z } from 'zod';
 
-/**
- * The fields of a coordination.k8s.io/v1 Lease that the election uses. Its timestamps are informational only.
- */
+/** The fields of a coordination.k8s.io/v1 Lease that the election uses. Its timestamps are informational only. */
 export const leaseRecordSchema = z.object({
   holderIdentity: z.string().default(''),
   leaseDurationSeconds: z.number().default(0),
@@ -18,9 +16,7 @@ export interface SeenLease {
   readonly version: string;
 }
 
-/**
- * Stores the leader election's lease, with compare-and-swap writes. `read` and `write` reject with a `Fault`.
- */
+/** Stores the leader election's lease, with compare-and-swap writes. `read` and `write` reject with a `Fault`. */
 export interface LeasePort<Fault> {
   read(timeoutMs: number): Promise<SeenLease | undefined>;
   /** Replaces the lease if it still has the version of `before`. Without `before`, creates it. */

@@ -84,8 +84,7 @@ function onlyPeerReachesPrimary(view: LeaderView, { reach }: Peer): boolean {
 }
 
 /**
- * When to hand over; "it" is the peer. Leadership cannot flap: the peer always reaches the primary at least
- * as well.
+ * When to hand over; "it" is the peer. Leadership cannot flap: the peer always reaches the primary at least as well.
  */
 const rules: readonly Rule[] = [
   {
@@ -117,10 +116,7 @@ const rules: readonly Rule[] = [
   },
 ];
 
-/**
- * Decides when the leader should hand its leadership to a better placed controller. Safety never depends on
- * this.
- */
+/** Decides when the leader should hand its leadership to a better placed controller. Safety never depends on this. */
 export class Succession {
   /** Since when (ms) each rule has matched each peer. */
   #matchedSince = new Map<string, number>();

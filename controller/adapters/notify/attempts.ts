@@ -45,9 +45,7 @@ export class Attempts {
     return delivery;
   }
 
-  /**
-   * The sink's health for status; undefined before the first attempt. A failure shows only after `graceMs`.
-   */
+  /** The sink's health for status; undefined before the first attempt. A failure shows only after `graceMs`. */
   get report(): Pick<SinkReport, 'failing'> | undefined {
     if (!this.#hasAttempted) return undefined;
     const failing = this.#failing;

@@ -1,6 +1,5 @@
 /**
- * DNS and socket options for sending notifications, chosen to reach every host that the machine's other
- * programs can.
+ * DNS and socket options for sending notifications, chosen to reach every host that the machine's other programs can.
  */
 import type { LookupAddress } from 'node:dns';
 import { lookup, Resolver } from 'node:dns/promises';
@@ -9,9 +8,8 @@ import type { LookupFunction } from 'node:net';
 import { lookupWith } from '../redis/transport/host-names.ts';
 
 /**
- * Resolves a name without the small thread pool that the system's lookup uses. While a DNS server is
- * unreachable, a few sinks would occupy all of its threads, and the controller could not even connect to
- * Redis.
+ * Resolves a name without the small thread pool that the system's lookup uses. While a DNS server is unreachable, a few
+ * sinks would occupy all of its threads, and the controller could not even connect to Redis.
  */
 export const lookUpBy = (resolver: () => Resolver): LookupFunction =>
   lookupWith((name) => addressesOf(name, resolver));

@@ -20,10 +20,7 @@ export const failed = (problem: string, detail?: string): Extract<Delivery, { ki
   ...(detail === undefined ? {} : { detail }),
 });
 
-/**
- * Runs `work`, and turns an exception into a failed delivery. `verb`: the verb for its message, such as
- * "sent".
- */
+/** Runs `work`, and turns an exception into a failed delivery. `verb`: the verb for its message, such as "sent". */
 export async function tryDelivery(verb: string, work: () => Promise<Delivery>): Promise<Delivery> {
   try {
     return await work();

@@ -14,10 +14,7 @@ type EmailSpec = NonNullable<SinkSpec['email']>;
 /** Timeout for connecting and for each reply, in ms. */
 const timeoutMs = 15_000;
 
-/**
- * Parses an SMTP URL. undefined if it is invalid, has an unknown option, or is cut short by an unescaped
- * password.
- */
+/** Parses an SMTP URL. undefined if it is invalid, has an unknown option, or is cut short by an unescaped password. */
 export function smtpUrl(text: string): URL | undefined {
   const url = URL.parse(text);
   if (url === null || !/^smtps?:$/.test(url.protocol)) return undefined;
@@ -35,8 +32,7 @@ export function plainLoginWarning(url: URL | undefined): string | undefined {
 }
 
 /**
- * Sends notifications by SMTP. It remembers which recipients accepted a message, so a retry goes only to the
- * others.
+ * Sends notifications by SMTP. It remembers which recipients accepted a message, so a retry goes only to the others.
  */
 export class Mailer {
   readonly #spec: EmailSpec;
@@ -88,10 +84,7 @@ function partialFailure(refusals: readonly Refusal[]): Delivery {
 
 const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 
-/**
- * Connects to the server. Without credentials or a port, also tries 25: a local mail server may listen only
- * there.
- */
+/** Connects to the server. Without credentials or a port, also tries 25: a local mail server may listen only there. */
 async function socketTo(
   url: URL,
   port = Number(url.port || (url.protocol === 'smtps:' ? 465 : 587)),
@@ -108,8 +101,7 @@ async function socketTo(
 }
 
 /**
- * True if any certificate will do, as plain text would (RFC 7435). A password for a remote server needs a
- * valid one.
+ * True if any certificate will do, as plain text would (RFC 7435). A password for a remote server needs a valid one.
  */
 const isOpportunistic = (url: URL): boolean =>
   url.protocol === 'smtp:' &&
@@ -140,8 +132,7 @@ async function transportTo(url: URL) {
 }
 
 /**
- * Picks the default From address. Mail servers refuse an IP address as its domain, so this machine's name
- * replaces one.
+ * Picks the default From address. Mail servers refuse an IP address as its domain, so this machine's name replaces one.
  */
 function senderOf(url: URL): string {
   const user = decodeURIComponent(url.username);

@@ -29,9 +29,7 @@ export const jsonPost = (
   headers: { 'content-type': 'application/json', ...headers },
 });
 
-/**
- * Sends a notification over HTTP. `review` may change the result, and sees the reply unmasked. Never rejects.
- */
+/** Sends a notification over HTTP. `review` may change the result, and sees the reply unmasked. Never rejects. */
 export async function send(
   request: HttpRequest,
   review = (delivery: Delivery): Delivery => delivery,
@@ -57,8 +55,7 @@ function withoutSecrets(detail: string, { url, headers = {}, secrets = [] }: Htt
 }
 
 /**
- * Sends the request and reads the response, without following redirects. Avoids fetch, which needs 10 MB more
- * memory.
+ * Sends the request and reads the response, without following redirects. Avoids fetch, which needs 10 MB more memory.
  */
 async function exchange(
   { method = 'POST', url, headers = {}, body = '' }: HttpRequest,

@@ -21,9 +21,8 @@ const repeatMs = 60_000;
 const maxRefusals = 5;
 
 /**
- * Delivers the notifications in `status.notices.outbox` to one service, in order and one at a time. That
- * outbox is the only queue: a delivery that was not recorded before the controller exited is repeated, with
- * the same ID.
+ * Delivers the notifications in `status.notices.outbox` to one service, in order and one at a time. That outbox is the
+ * only queue: a delivery that was not recorded before the controller exited is repeated, with the same ID.
  */
 export class MessageSink implements Sink {
   readonly #service: Service;
@@ -107,8 +106,7 @@ export class MessageSink implements Sink {
   }
 
   /**
-   * Resends the firing alerts every minute. A failure is ignored: the next repetition comes before the alert
-   * expires.
+   * Resends the firing alerts every minute. A failure is ignored: the next repetition comes before the alert expires.
    */
   #repeat(group: string, alerts: readonly AlertRecord[]): void {
     const { name, clock } = this.#context;

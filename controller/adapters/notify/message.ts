@@ -13,8 +13,7 @@ const sanitize = (text: string): string =>
   terminalOutput(stripVTControlCharacters(text).replace(/\r\n?/g, '\n'), false);
 
 /**
- * Turns a notice into a message. The ID includes the time, so it stays unique if a lost status restarts the
- * numbering.
+ * Turns a notice into a message. The ID includes the time, so it stays unique if a lost status restarts the numbering.
  */
 export function messageOf(group: string, { id, to: _to, ...notice }: Notice): Message {
   return {
@@ -34,16 +33,12 @@ export function emojiOf({ state, severity }: Pick<Message, 'state' | 'severity'>
   return severity === 'critical' ? '🔴' : severity === 'warning' ? '🟠' : '🔵';
 }
 
-/**
- * Defuses `@name`, which pings a user in Mattermost, Rocket.Chat and Telegram. `bot@live.service` is left
- * alone.
- */
+/** Defuses `@name`, which pings a user in Mattermost, Rocket.Chat and Telegram. `bot@live.service` is left alone. */
 const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@(?=\w)/g, '@\u200b');
 
 const dialects = {
   plain: (text: string): string => text,
-  // https://docs.slack.dev/messaging/formatting-message-text#escaping. Mattermost also renders Markdown
-  // links.
+  // https://docs.slack.dev/messaging/formatting-message-text#escaping. Mattermost also renders Markdown links.
   slack: (text: string): string =>
     text
       .replaceAll('&', '&amp;')

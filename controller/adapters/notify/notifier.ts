@@ -43,8 +43,7 @@ export class Notifier implements NotifierPort {
       const name = names[at] ?? '';
       const entry = this.#ensure(stored, { name, spec, at });
       entries.set(name, entry);
-      // Send no ping while status cannot be saved: the controller cannot fail over then, so the alarm must go
-      // off.
+      // Send no ping while status cannot be saved: the controller cannot fail over then, so the alarm must go off.
       if (!(spec.ping !== undefined && this.#unsaved.has(key))) entry.sink.offer(stored);
       const { report } = entry.sink;
       if (report !== undefined) reports[name] = report;

@@ -16,9 +16,7 @@ export interface SinkContext {
 
 /** A notification target: the running instance of one `spec.notify` entry. */
 export interface Sink {
-  /**
-   * Gives the sink the stored group on every reconcile pass. The sink delivers what is due in the background.
-   */
+  /** Gives the sink the stored group on every reconcile pass. The sink delivers what is due in the background. */
   offer(stored: OnRecord): void;
   /** Makes a test delivery for `notify test`. Never rejects. */
   test(stored: OnRecord): Promise<Delivery>;
@@ -35,10 +33,7 @@ export interface SinkSecrets {
   url(urlFrom: SecretSource): Promise<URL>;
 }
 
-/**
- * Creates a sink's secret reader. `place` is the sink's spec path, such as spec.notify[0], for error
- * messages.
- */
+/** Creates a sink's secret reader. `place` is the sink's spec path, such as spec.notify[0], for error messages. */
 export function sinkSecrets(
   secrets: Pick<SecretsPort, 'read'>,
   { place, namespace }: { readonly place: string; readonly namespace: string | undefined },

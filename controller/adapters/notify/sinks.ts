@@ -81,10 +81,7 @@ export function sinkFor(spec: SinkSpec, context: SinkContext): Sink {
   return new MessageSink(build(kind), context);
 }
 
-/**
- * Builds the message that resolves an updated alert. Updates are new alerts, since services ignore a repeated
- * key.
- */
+/** Builds the message that resolves an updated alert. Updates are new alerts, since services ignore a repeated key. */
 function supersededAlert({ replaces, ...message }: Message): Message | undefined {
   if (replaces === undefined) return undefined;
   const [title, text] = [`Superseded by: ${message.title}`, 'The problem continues under a newer alert.'];
@@ -168,10 +165,7 @@ function toDiscord(message: Message, url: URL): HttpRequest {
   });
 }
 
-/**
- * https://core.telegram.org/bots/api#sendmessage. Without parse_mode, so that nothing is taken for
- * formatting.
- */
+/** https://core.telegram.org/bots/api#sendmessage. Without parse_mode, so that nothing is taken for formatting. */
 function toTelegram(message: Message, { server, chatId }: Settings['telegram'], token: string): HttpRequest {
   const text = chatText(`${emojiOf(message)} ${subjectOf(message)}\n\n${message.text}`, 'plain').slice(
     0,
@@ -186,9 +180,7 @@ const priorities = { info: 3, warning: 4, critical: 5 } as const;
 /** Names of emojis (https://docs.ntfy.sh/emojis/). */
 const tags = { info: 'information_source', warning: 'warning', critical: 'rotating_light' } as const;
 
-/**
- * https://docs.ntfy.sh/publish/#publish-as-json: the request goes to the server's root and names the topic.
- */
+/** https://docs.ntfy.sh/publish/#publish-as-json: the request goes to the server's root and names the topic. */
 function toNtfy(message: Message, topic: URL, token?: string): HttpRequest {
   const { state, severity, text } = message;
   const isResolved = state === 'resolved';

@@ -9,8 +9,7 @@ import type { OnRecord, Sink, SinkContext } from './sink.ts';
 import { sinkFor } from './sinks.ts';
 
 /**
- * A period in which the controller cannot reach its store (files, PostgreSQL or Kubernetes), and so cannot
- * fail over.
+ * A period in which the controller cannot reach its store (files, PostgreSQL or Kubernetes), and so cannot fail over.
  */
 export interface Outage {
   readonly since: number;
@@ -45,10 +44,7 @@ const subject = 'store';
 const firstId = 1_000_000_000;
 const maxQueued = 10;
 
-/**
- * Alerts one sink while the store is unreachable. It queues in memory, since the normal outbox is in that
- * store.
- */
+/** Alerts one sink while the store is unreachable. It queues in memory, since the normal outbox is in that store. */
 export class StoreNotices {
   readonly #recipient: Recipient;
   readonly #clock: SinkContext['clock'];
@@ -91,8 +87,7 @@ export class StoreNotices {
       told: [name],
       as: { kind, severity, title, text, alert },
     }));
-    // Sinks read their queue from status, so give this one a stand-in. `told` and `as` say who was sent which
-    // alert.
+    // Sinks read their queue from status, so give this one a stand-in. `told` and `as` say who was sent which alert.
     this.#sink.offer({
       ...stored,
       status: { notices: { last: this.#lastId, outbox: this.#outbox, troubles: alerts } },
@@ -129,8 +124,7 @@ export class StoreNotices {
     this.#notifiedAt = this.#clock.now();
     const time = isoTime(Date.now());
     const sentAlert = this.#firingNotice?.alert;
-    // If a firing alert changes, a new revision replaces it, because services ignore an alert that they
-    // already have.
+    // If a firing alert changes, a new revision replaces it, because services ignore an alert that they already have.
     const isUpdate = state === 'firing' && sentAlert !== undefined;
     const notice: Notice = {
       id: this.#lastId,

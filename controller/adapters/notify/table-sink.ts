@@ -18,10 +18,7 @@ import type { OnRecord, Sink, SinkContext } from './sink.ts';
 
 type Settings = NonNullable<SinkSpec['postgres']>;
 
-/**
- * Writes where the programs run to a PostgreSQL table: on every change, and once in each new controller
- * process.
- */
+/** Writes where the programs run to a PostgreSQL table: on every change, and once in each new controller process. */
 export class TableSink implements Sink {
   readonly #settings: Settings;
   readonly #context: SinkContext;
@@ -91,10 +88,7 @@ interface TableContent {
 
 type Values = Readonly<Record<string, string | number>>;
 
-/**
- * Returns the values for each run of the statement: one per program and node, or one per program without
- * $node.
- */
+/** Returns the values for each run of the statement: one per program and node, or one per program without $node. */
 function runsOf({ statement, group, epoch, roles }: TableContent): readonly Values[] {
   const programs = roles.filter(({ unit }) => !isAddressUnit(unit) && !isTimer(unit));
   const runs = programs.map(({ unit, node, role }) => ({
@@ -109,10 +103,7 @@ function runsOf({ statement, group, epoch, roles }: TableContent): readonly Valu
   return [...new Map(runs.map((values) => [values.unit, values])).values()];
 }
 
-/**
- * Runs the statement for every program in one transaction. `isTrial`: rolls it back at the end. Never
- * rejects.
- */
+/** Runs the statement for every program in one transaction. `isTrial`: rolls it back at the end. Never rejects. */
 export async function writeTable(
   connectionString: string,
   content: TableContent,
@@ -177,9 +168,7 @@ const hints: Readonly<Record<string, string>> = {
   '57014': ' It took too long: the table may be locked',
 };
 
-/**
- * Turns an error into a failed delivery. The server's message may contain data, so status gets only its code.
- */
+/** Turns an error into a failed delivery. The server's message may contain data, so status gets only its code. */
 function failedDeliveryOf(cause: unknown, connectionString: string): Delivery {
   if (cause instanceof UnderstudyError) return failed(cause.message);
   const [code, { message }] = [sqlStateOf(cause), cause as Partial<Error>];

@@ -15,8 +15,7 @@ export interface SinkTest {
 }
 
 /**
- * Runs `notify test`: sends a test message to every sink, or to the named one. Throws UnderstudyError if
- * there is none.
+ * Runs `notify test`: sends a test message to every sink, or to the named one. Throws UnderstudyError if there is none.
  */
 export async function testSinks(
   context: TaskContext,

@@ -4,8 +4,7 @@ import { invalidString } from './connection-string.ts';
 import type { ConnectionParameters } from './protection.ts';
 
 /**
- * Returns a subclass of node-postgres's client that enforces require_auth and channel_binding=require, as
- * libpq does.
+ * Returns a subclass of node-postgres's client that enforces require_auth and channel_binding=require, as libpq does.
  */
 export async function clientClassFor(
   parameters: ConnectionParameters,
@@ -17,8 +16,7 @@ export async function clientClassFor(
     constructor(config?: string | ClientConfig) {
       super(config);
       checkLogin(this.connection, parameters);
-      // Use our own timeouts: after a stall of this process, the library's would discard a reply that has
-      // arrived.
+      // Use our own timeouts: after a stall of this process, the library's would discard a reply that has arrived.
       const failLater = (why: string) =>
         new Deadline(timeoutMs).ignoreStalls().onExpiry(() => this.connection.stream.destroy(new Error(why)));
       const cancel = failLater('timeout expired');
@@ -27,8 +25,7 @@ export async function clientClassFor(
         apply: (...call) => Reflect.apply(...call).finally(failLater('Query read timeout')),
       });
       if (!inCluster) return;
-      // A Kubernetes group must not inherit these. The library would fill empty ones from our environment and
-      // .pgpass.
+      // A Kubernetes group must not inherit these. The library would fill empty ones from our environment and .pgpass.
       const { options, password = () => Promise.reject(invalidString('has no password.')) } = parameters;
       Object.assign(this, { password });
       Object.assign(Reflect.get(this, 'connectionParameters') as object, { options });
@@ -37,8 +34,7 @@ export async function clientClassFor(
 }
 
 /**
- * Disconnects if the server's login method is not allowed. It listens before the library does, so no password
- * is sent.
+ * Disconnects if the server's login method is not allowed. It listens before the library does, so no password is sent.
  */
 function checkLogin(
   connection: Connection,

@@ -18,9 +18,7 @@ interface Purpose {
   readonly mustWrite?: boolean;
   /** A standby will do, if the string prefers one. */
   readonly onlyReads?: boolean;
-  /**
-   * The string comes from a group's Kubernetes Secret, so it may not use the controller's own credentials.
-   */
+  /** The string comes from a group's Kubernetes Secret, so it may not use the controller's own credentials. */
   readonly inCluster?: boolean;
 }
 
@@ -110,10 +108,7 @@ async function connect(
 const refusesTransport = ({ code, routine, message }: Error & { code?: string; routine?: string }): boolean =>
   (code === '28000' && routine === 'ClientAuthentication') || message.includes('does not support SSL');
 
-/**
- * Connects to one server, or returns the error. `required` and `preferred` are values of
- * target_session_attrs.
- */
+/** Connects to one server, or returns the error. `required` and `preferred` are values of target_session_attrs. */
 async function open(
   config: Connection['config'],
   required: string,

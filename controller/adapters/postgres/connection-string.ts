@@ -10,9 +10,7 @@ import { type ConnectionParameters, protectionOf, requestedSslMode } from './pro
 export const invalidString = (why: string): UnderstudyError =>
   new UnderstudyError('SecretUnavailable', `the connection string ${why}`);
 
-/**
- * libpq's environment variables that restrict a connection, apart from those for sslmode and the TLS files.
- */
+/** libpq's environment variables that restrict a connection, apart from those for sslmode and the TLS files. */
 const envVariables = {
   channel_binding: 'PGCHANNELBINDING',
   require_auth: 'PGREQUIREAUTH',
@@ -28,9 +26,7 @@ const envVariables = {
 export const parseConnectionString = (input: string, inCluster = false): ConnectionParameters =>
   inCluster ? confineToCluster(parse(input).parameters) : parse(input).parameters;
 
-/**
- * Denies a Kubernetes group the controller's client certificate, user and Unix sockets. A CA file is allowed.
- */
+/** Denies a Kubernetes group the controller's client certificate, user and Unix sockets. A CA file is allowed. */
 function confineToCluster(parameters: ConnectionParameters): ConnectionParameters {
   const { user, hostaddr, host = hostaddr ?? '' } = parameters;
   const file = ['sslkey', 'sslcert'].find((keyword) => parameters[keyword] !== undefined);
@@ -51,10 +47,7 @@ export const connectionWarning = (input: string): string | undefined =>
 
 const uriStart = /^(socket:|[a-z][a-z0-9+.-]*:\/\/)/i;
 
-/**
- * Returns the part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the
- * end.
- */
+/** Returns the part that may be an unescaped password: up to the last @ of a URI, or from `password=` to the end. */
 function secretPartOf(text: string): string {
   const plain = percentDecode(text);
   return [/:\/\/[^:]*:(.*)@/s, /(?:password|passwd|pwd)\s*=(.*)/is]
@@ -62,9 +55,7 @@ function secretPartOf(text: string): string {
     .join(' ');
 }
 
-/**
- * Whether the host, port or database of a URI may really be parts of its password, since an @ follows them.
- */
+/** Whether the host, port or database of a URI may really be parts of its password, since an @ follows them. */
 export function mayBeMisread(input: string): boolean {
   const text = input.trim();
   const afterLogin = uriForm.exec(text)?.slice(3).join('') ?? '';
@@ -158,8 +149,7 @@ const percentDecode = (text: string): string =>
   text.replace(/(?:%[0-9a-f]{2})+/gi, (bytes) => Buffer.from(bytes.replaceAll('%', ''), 'hex').toString());
 
 /**
- * Returns the TLS options to try in turn for the sslmode, as libpq does; false is plain text. Throws
- * UnderstudyError.
+ * Returns the TLS options to try in turn for the sslmode, as libpq does; false is plain text. Throws UnderstudyError.
  */
 export async function tlsAttempts(
   parameters: ConnectionParameters,

@@ -4,21 +4,15 @@ import { authMethods, type ConnectionParameters, sslModes } from './protection.t
 /** An entry of a connection string that libpq would refuse, or that we cannot honour. */
 export interface Flaw {
   /**
-   * Describes the entry. Never quotes its value: if a value is missing, the password after it is parsed as
-   * the value.
+   * Describes the entry. Never quotes its value: if a value is missing, the password after it is parsed as the value.
    */
   readonly what: string;
   readonly remedy: string;
-  /**
-   * True if the entry cannot be ignored, because we would then log in to a server that the string does not
-   * name.
-   */
+  /** True if the entry cannot be ignored, because we would then log in to a server that the string does not name. */
   readonly isFatal: boolean;
 }
 
-/**
- * Validates a keyword's value. Returns advice if the value cannot be honoured, and undefined if it is fine.
- */
+/** Validates a keyword's value. Returns advice if the value cannot be honoured, and undefined if it is fine. */
 type Rule = (value: string, all: ConnectionParameters) => string | undefined;
 
 const matching =
@@ -80,8 +74,7 @@ const rules: Readonly<Record<string, Rule>> = {
 };
 
 /**
- * Validates one entry of a PostgreSQL connection string. Nothing from `secret`, which may be the password, is
- * quoted.
+ * Validates one entry of a PostgreSQL connection string. Nothing from `secret`, which may be the password, is quoted.
  */
 export function flawOf(
   keyword: string,

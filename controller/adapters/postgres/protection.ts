@@ -1,7 +1,4 @@
-/**
- * Maps misspelt or other drivers' TLS keywords to libpq's, since ignoring them would weaken a database
- * connection.
- */
+/** Maps misspelt or other drivers' TLS keywords to libpq's, since ignoring them would weaken a database connection. */
 import { nearest } from '../../../crd/nearest-name.ts';
 
 /** Connection parameters under libpq's keywords. `host`, `hostaddr` and `port` are comma-separated lists. */
@@ -15,10 +12,7 @@ const sslAliases: Readonly<Record<string, string>> = {
   false: 'disable',
 };
 
-/**
- * Returns the sslmode that the string or environment asks for. Naming a certificate implies `require` by
- * default.
- */
+/** Returns the sslmode that the string or environment asks for. Naming a certificate implies `require` by default. */
 export function requestedSslMode(parameters: ConnectionParameters): string | undefined {
   const { sslmode, ssl, sslrootcert, sslcert, sslnegotiation } = parameters;
   if (sslmode !== undefined) return sslmode;
@@ -33,10 +27,7 @@ export function requestedSslMode(parameters: ConnectionParameters): string | und
 export const sslModes = ['disable', 'allow', 'prefer', 'no-verify', 'require', 'verify-ca', 'verify-full'];
 
 const method = '(password|md5|gss|sspi|scram-sha-256|oauth|none)';
-/**
- * Matches a value of libpq's `require_auth`: a list of login methods, of which all or none are negated with
- * `!`.
- */
+/** Matches a value of libpq's `require_auth`: a list of login methods, of which all or none are negated with `!`. */
 export const authMethods = new RegExp(`^((!?)${method}(,\\2${method})*)?$`);
 
 type Translator = (value: string, all: ConnectionParameters) => ConnectionParameters;
@@ -50,8 +41,7 @@ const rankOf = (sslmode = ''): number => sslModes.indexOf(sslmode);
 function atLeast(sslmode: string, all: ConnectionParameters): ConnectionParameters {
   const rank = rankOf(requestedSslMode(all) ?? 'prefer');
   if (rank >= 0) return rank < rankOf(sslmode) ? { sslmode } : {};
-  // The requested mode is invalid. Take the strictest of `sslmode`, the string's other keywords and the
-  // environment.
+  // The requested mode is invalid. Take the strictest of `sslmode`, the string's other keywords and the environment.
   const otherModes = [all.ssl, undefined].map((ssl) => requestedSslMode({ ...all, sslmode: undefined, ssl }));
   return { sslmode: sslModes[Math.max(...[sslmode, ...otherModes].map(rankOf))] };
 }
@@ -106,15 +96,10 @@ const translators: Readonly<Record<string, Translator>> = {
     value.startsWith('file:') ? file('sslrootcert')(value.slice('file:'.length), all) : {},
 };
 
-/**
- * Keywords that resemble those above but protect nothing. Listed so that they are not taken for misspellings.
- */
+/** Keywords that resemble those above but protect nothing. Listed so that they are not taken for misspellings. */
 const harmless = ['sslcert', 'sslkey', 'sslsni', 'sslcertmode', 'sslcompression', 'sslmaxprotocolversion'];
 
-/**
- * Returns parameters that only tighten security, for an entry that libpq refuses. `;` or `?` may begin
- * another.
- */
+/** Returns parameters that only tighten security, for an entry that libpq refuses. `;` or `?` may begin another. */
 export function protectionOf(
   keyword: string,
   value: string,
@@ -140,10 +125,7 @@ function translate(keyword: string, value: string, all: ConnectionParameters): C
   return translateFlag(name, value, all);
 }
 
-/**
- * Translates a boolean flag such as `useSSL=true`, `rejectUnauthorized=true` or
- * `TrustServerCertificate=false`.
- */
+/** Translates a boolean flag such as `useSSL=true`, `rejectUnauthorized=true` or `TrustServerCertificate=false`. */
 function translateFlag(name: string, value: string, all: ConnectionParameters): ConnectionParameters {
   const isStrict = /^(strict|verify.?(ca|full|identity))$/i.test(value);
   if (!/ssl|tls|cert|crypt|secure|verify|unauthori|checkhost/.test(name)) return {};

@@ -31,9 +31,7 @@ export const linesOf = (answer: Answer | undefined): ClientLine[] =>
     .split('\n')
     .filter((line) => line.startsWith('id='));
 
-/**
- * Returns a field of a CLIENT LIST line, or '' if the server does not report it. No value contains a space.
- */
+/** Returns a field of a CLIENT LIST line, or '' if the server does not report it. No value contains a space. */
 export function fieldOf(line: ClientLine, name: string): string {
   const at = line.indexOf(` ${name}=`);
   if (at < 0) return '';
@@ -43,10 +41,7 @@ export function fieldOf(line: ClientLine, name: string): string {
 
 export const idOf = (line: ClientLine): number => Number(line.slice('id='.length, line.indexOf(' ')));
 
-/**
- * Tests a client's flags. b: blocked, also by CLIENT PAUSE. P: subscribed. t: tracks keys. M, S: replication
- * link.
- */
+/** Tests a client's flags. b: blocked, also by CLIENT PAUSE. P: subscribed. t: tracks keys. M, S: replication link. */
 export const hasFlag = (line: ClientLine, flags: RegExp): boolean => flags.test(fieldOf(line, 'flags'));
 
 export const killById = (id: number): Command => ['client', 'KILL', 'ID', id];

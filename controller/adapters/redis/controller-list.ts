@@ -19,8 +19,7 @@ import type { Connection, Wire } from './transport/connection.ts';
 import { PersistentConnection } from './transport/persistent-connection.ts';
 
 /**
- * Ends the tripwire's name (see below). Every release parses it as epoch 0, yet it differs from a real
- * claim's `:0`.
+ * Ends the tripwire's name (see below). Every release parses it as epoch 0, yet it differs from a real claim's `:0`.
  */
 const tripwireSuffix = ':00';
 
@@ -43,11 +42,10 @@ interface Scan {
 }
 
 /**
- * Lists the controllers connected to a Redis without repeating a full CLIENT LIST
- * (docs/design/epochs.md#many-clients). A controller claims a server by putting its epoch in its connection
- * name, and killing connections with lower epochs. A second connection, the tripwire, takes epoch 0 and scans
- * the full list once. Every claim kills it. So while it lives, no controller that the scan missed has
- * claimed, and CLIENT LIST ID is enough to check those that it found.
+ * Lists the controllers connected to a Redis without repeating a full CLIENT LIST (docs/design/epochs.md#many-clients).
+ * A controller claims a server by putting its epoch in its connection name, and killing connections with lower epochs.
+ * A second connection, the tripwire, takes epoch 0 and scans the full list once. Every claim kills it. So while it
+ * lives, no controller that the scan missed has claimed, and CLIENT LIST ID is enough to check those that it found.
  */
 export class ControllerList {
   readonly #scanConnection: PersistentConnection;
@@ -68,8 +66,7 @@ export class ControllerList {
   }
 
   /**
-   * Runs `first`, then lists the controllers. Returns `scanPending` if it needs a scan; `retryAfterScan`
-   * handles that.
+   * Runs `first`, then lists the controllers. Returns `scanPending` if it needs a scan; `retryAfterScan` handles that.
    */
   async read(
     connection: Wire,
@@ -101,10 +98,7 @@ export class ControllerList {
     return scanPending;
   }
 
-  /**
-   * Runs `attempt`, which calls `read`. If that needs a scan, waits up to `scanWaitMs` for it and tries
-   * again.
-   */
+  /** Runs `attempt`, which calls `read`. If that needs a scan, waits up to `scanWaitMs` for it and tries again. */
   async retryAfterScan<T>(attempt: () => Promise<T>): Promise<T> {
     const deadline = new Deadline(scanWaitMs);
     for (;;) {
@@ -113,8 +107,7 @@ export class ControllerList {
       const isScanned = await deadline.race(this.#scanning ?? Promise.resolve(true), 'late');
       if (isScanned === 'late' || deadline.left <= 0) return outcome;
       if (isScanned) continue;
-      // The scan failed, perhaps because the server is at maxclients. List the clients on the main connection
-      // instead.
+      // The scan failed, perhaps because the server is at maxclients. List the clients on the main connection instead.
       this.#listsInline = true;
       return attempt().finally(() => {
         this.#listsInline = false;
@@ -132,10 +125,7 @@ export class ControllerList {
     if (this.#scan?.recent.left === 0) this.#scan = undefined;
   }
 
-  /**
-   * Replaces the tripwire after we have killed every other connection. If we were alone, that needs no full
-   * scan.
-   */
+  /** Replaces the tripwire after we have killed every other connection. If we were alone, that needs no full scan. */
   noteClientsKilled(): void {
     if (this.#scan === undefined) return;
     // Two entries are our own connection and tripwire. Any other controller will reconnect at once.
@@ -175,8 +165,7 @@ export class ControllerList {
     const found = controllersIn(listed);
     if (!found.some(({ id, name }) => id === tripwire.identity.id && name === this.#name)) return false;
     this.#scan = { found, recent: new Deadline(recentMs) };
-    // Redis closes a connection that is idle for `timeout` seconds, so send a command after half of that
-    // time.
+    // Redis closes a connection that is idle for `timeout` seconds, so send a command after half of that time.
     const touchMs = Math.min(Number(list(timeout)[1] ?? 0), 3_600) * 500;
     const touch = () => tripwire.run([['client', 'INFO']], longListMs);
     if (touchMs > 0 && tripwire.isOpen) this.#keepAlive = setInterval(touch, touchMs).unref();

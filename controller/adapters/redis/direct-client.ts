@@ -10,14 +10,11 @@ import { tlsOptions } from './transport/tls-options.ts';
 /** The command timeout. It is long, since an operator's commands may be slow. */
 const commandMs = 60_000;
 /**
- * Round trips until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the
- * command.
+ * Round trips until ioredis has its first reply: TCP, up to two for TLS, its login, its ready check and the command.
  */
 const firstReplyTrips = 6;
 
-/**
- * Opens a plain ioredis client to a node, with the group's credentials or `otherLogin`. It claims no epoch.
- */
+/** Opens a plain ioredis client to a node, with the group's credentials or `otherLogin`. It claims no epoch. */
 export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin): DirectClient {
   const { host, port, username, password } = options;
   const client = new Redis({
@@ -32,10 +29,7 @@ export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin)
   return client;
 }
 
-/**
- * Returns the first spelling that any server accepts. An editor may add white space or a BOM to a password
- * file.
- */
+/** Returns the first spelling that any server accepts. An editor may add white space or a BOM to a password file. */
 export async function acceptedSpelling(
   spellings: readonly Secret[],
   servers: readonly Endpoint[],

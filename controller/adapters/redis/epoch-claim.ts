@@ -17,9 +17,8 @@ interface ConnectionSource {
 }
 
 /**
- * Decides which controller may change a node. A controller puts its epoch (fencing token) in its connection's
- * name, and lists the other connections. If one has a higher epoch, the claim fails. Connections with a lower
- * epoch are ended.
+ * Decides which controller may change a node. A controller puts its epoch (fencing token) in its connection's name, and
+ * lists the other connections. If one has a higher epoch, the claim fails. Connections with a lower epoch are ended.
  *
  * Example: controllers with epochs 7 and 8 claim at the same time. If 7 lists the connections after 8 has
  * announced itself, 7 sees the higher epoch and fails. Otherwise 7 had announced itself before 8 lists them,
@@ -53,10 +52,7 @@ export class EpochClaim {
     return (await this.#queueClaim(opened.connection, epoch, deadline)) ?? { kind: 'done' };
   }
 
-  /**
-   * Returns the connection for a command that changes something. After a reconnect, it first repeats the
-   * claim.
-   */
+  /** Returns the connection for a command that changes something. After a reconnect, it first repeats the claim. */
   async ready(deadline: Deadline): Promise<Ready> {
     if (this.#claimed === undefined)
       return refused(RedisReason.NotClaimed, 'No epoch has been claimed at this node.');
@@ -83,10 +79,7 @@ export class EpochClaim {
     return this.#announcements.add(() => this.#announce(connection, epoch, deadline));
   }
 
-  /**
-   * Runs CLIENT SETNAME and CLIENT LIST, and kills lower epochs until none is left. Returns undefined on
-   * success.
-   */
+  /** Runs CLIENT SETNAME and CLIENT LIST, and kills lower epochs until none is left. Returns undefined on success. */
   async #announce(connection: Wire, epoch: number, deadline: Deadline): Promise<Failure | undefined> {
     if (epoch < this.#maxEpoch) return this.#tooOld(epoch);
     let commands: Command[] = [['client', 'SETNAME', claimName(this.#connectionName, epoch)]];

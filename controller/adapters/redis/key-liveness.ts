@@ -8,9 +8,8 @@ const wrongType = /^WRONGTYPE/;
 const minUnixMs = 1e11;
 
 /**
- * Reads the age of a program's heartbeat key from the replies to TIME, EXISTS and GETRANGE. A key without a
- * timestamp counts as fresh while it exists. Uses the server's clock, since the program may run on its
- * machine.
+ * Reads the age of a program's heartbeat key from the replies to TIME, EXISTS and GETRANGE. A key without a timestamp
+ * counts as fresh while it exists. Uses the server's clock, since the program may run on its machine.
  */
 export function livenessInKey([time, exists, beat]: readonly Answer[]): Reply<Liveness> {
   const refusal = [time, exists].find((answer) => answer === undefined || 'error' in answer);

@@ -8,13 +8,11 @@ import type { Wire } from './transport/connection.ts';
 import type { PersistentConnection } from './transport/persistent-connection.ts';
 
 /**
- * Two harmless commands to send first, which make Redis notice a closed connection before it reads the real
- * command. Redis reads a chunk, replies to the complete commands in it, and only then reads on. The long
- * argument pushes the real command into a later chunk. If we have closed the socket, writing the second reply
- * fails at the latest, and Redis drops the connection with the rest unread. INFO has no such sections, so
- * both replies are short.
- * Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS: 16 kB were too few, 33 kB were
- * enough.
+ * Two harmless commands to send first, which make Redis notice a closed connection before it reads the real command.
+ * Redis reads a chunk, replies to the complete commands in it, and only then reads on. The long argument pushes the
+ * real command into a later chunk. If we have closed the socket, writing the second reply fails at the latest, and
+ * Redis drops the connection with the rest unread. INFO has no such sections, so both replies are short.
+ * Measured with Redis 7.0.15 and 8.0.2 and Valkey 8.1.1, with and without TLS: 16 kB were too few, 33 kB were enough.
  */
 const padding: readonly Command[] = [
   ['info', '-'],
@@ -25,8 +23,7 @@ const padding: readonly Command[] = [
 const slowLinkMs = 10;
 
 /**
- * Sends the padding once in advance, to grow TCP's congestion window. After idling, only 14 kB fit in one
- * round trip.
+ * Sends the padding once in advance, to grow TCP's congestion window. After idling, only 14 kB fit in one round trip.
  */
 export function widenTcpWindow(connection: PersistentConnection): void {
   if (connection.roundTrip.allowanceMs(1) >= slowLinkMs) connection.sendBehindNext(padding);
@@ -39,9 +36,7 @@ export const isHarmfulIfLate = ([name, verb, setting]: Command): boolean =>
   (name === 'acl' && verb === 'SETUSER') ||
   (name === 'config' && verb === 'SET' && String(setting).startsWith('min-replicas-'));
 
-/**
- * Runs the commands, with `padding` in front if any is harmful when late. The padding's replies are removed.
- */
+/** Runs the commands, with `padding` in front if any is harmful when late. The padding's replies are removed. */
 export async function runWithPadding(
   connection: Wire,
   commands: readonly Command[],

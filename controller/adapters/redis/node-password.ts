@@ -8,8 +8,7 @@ import type { RedisNodeOptions } from './options.ts';
 
 /**
  * Which passwords a node accepts. `former`: a previous one, but not the current one. `both`: both of those.
- * `accepted`: the current one, and perhaps others that are not known as previous ones. `only`: just the
- * current one.
+ * `accepted`: the current one, and perhaps others that are not known as previous ones. `only`: just the current one.
  */
 export type PasswordStanding = NonNullable<RedisData['password']>;
 
@@ -24,10 +23,7 @@ export class NodePassword {
   readonly #former: readonly Secret[];
   /** True if the node may have passwords besides the current one, so that each probe must list them. */
   readonly mayHaveOthers: boolean;
-  /**
-   * True once the current password is the one that a request added (`addedHash`). All others are then
-   * previous.
-   */
+  /** True once the current password is the one that a request added (`addedHash`). All others are then previous. */
   readonly #isNew: boolean;
   readonly #isRotationRecorded: boolean;
   #addedHash: string | undefined;
@@ -59,10 +55,9 @@ export class NodePassword {
   }
 
   /**
-   * The probe command whose answer `standing` reads. ACL GETUSER needs a right that a named user may have
-   * only for rotations (docs/redis-acl.md), so it is asked only when a rotation is possible. `requirepass` is
-   * not enough then: it does not show a second password, such as one left by a rotation that was cancelled
-   * halfway.
+   * The probe command whose answer `standing` reads. ACL GETUSER needs a right that a named user may have only for
+   * rotations (docs/redis-acl.md), so it is asked only when a rotation is possible. `requirepass` is not enough then:
+   * it does not show a second password, such as one left by a rotation that was cancelled halfway.
    */
   get probeCommand(): Command | undefined {
     if (this.mayHaveOthers) return this.getUserCommand;
@@ -74,8 +69,7 @@ export class NodePassword {
   }
 
   /**
-   * Reads the reply to `probeCommand`. undefined: the passwords are hidden or managed elsewhere, and are not
-   * rotated.
+   * Reads the reply to `probeCommand`. undefined: the passwords are hidden or managed elsewhere, and are not rotated.
    */
   standing(answers: readonly Answer[], loggedInWithFormer: boolean): PasswordStanding | undefined {
     if (loggedInWithFormer) return 'former';
@@ -96,20 +90,16 @@ export class NodePassword {
     return requirepass === this.#current.reveal() ? 'only' : 'accepted';
   }
 
-  /**
-   * True in a rotation, or once a request has added a password. The caller of `directive` then also sends
-   * GETUSER.
-   */
+  /** True in a rotation, or once a request has added a password. The caller of `directive` then also sends GETUSER. */
   get isChanging(): boolean {
     return this.mayHaveOthers || this.#addedHash !== undefined;
   }
 
   /**
-   * Returns the `user …` line with which the start hook starts Redis, or undefined if it would have no
-   * password. The rules come from ACL LIST. If that is denied, the line has only the hashes from GETUSER, or
-   * else the current one. Passwords that are not the group's are left out, so that the administrator can
-   * revoke them in the config file. During a rotation all are kept, since any of them may be the previous
-   * one.
+   * Returns the `user …` line with which the start hook starts Redis, or undefined if it would have no password. The
+   * rules come from ACL LIST. If that is denied, the line has only the hashes from GETUSER, or else the current one.
+   * Passwords that are not the group's are left out, so that the administrator can revoke them in the config file.
+   * During a rotation all are kept, since any of them may be the previous one.
    */
   directive(aclList: readonly string[], getUserReply: Answer | undefined): string | undefined {
     const start = `user ${this.#username ?? 'default'} `;
@@ -127,10 +117,7 @@ export class NodePassword {
     return [['acl', 'SETUSER', this.#username ?? 'default', `#${hashOf(this.#current)}`]];
   }
 
-  /**
-   * Adds or removes a password hash. Redis refuses to remove a hash that it lacks, so a removal adds it
-   * first.
-   */
+  /** Adds or removes a password hash. Redis refuses to remove a hash that it lacks, so a removal adds it first. */
   hashCommands(hash: string, isAccepted: boolean): Command[] {
     this.#addedHash = hash;
     const rules = isAccepted || hash === hashOf(this.#current) ? [`#${hash}`] : [`#${hash}`, `!${hash}`];
@@ -143,18 +130,14 @@ export class NodePassword {
     return ['auth', ...user, this.#current.reveal()];
   }
 
-  /**
-   * Returns the commands that remove all passwords but the current one. `getUserReply` is the reply to ACL
-   * GETUSER.
-   */
+  /** Returns the commands that remove all passwords but the current one. `getUserReply` is the reply to ACL GETUSER. */
   retireCommands(getUserReply: Answer | undefined): Command[] {
     const others = hashesIn(getUserReply).filter((hash) => hash !== hashOf(this.#current));
     const remove: Command[] =
       others.length === 0
         ? []
         : [['acl', 'SETUSER', this.#username ?? 'default', ...others.map((hash) => `!${hash}`)]];
-    // CONFIG SET requirepass removes the other passwords only if it changes the value (seen with Redis
-    // 7.0.15).
+    // CONFIG SET requirepass removes the other passwords only if it changes the value (seen with Redis 7.0.15).
     return this.#username === undefined
       ? [...remove, ['config', 'SET', 'requirepass', this.#current.reveal()]]
       : remove;

@@ -7,10 +7,7 @@ import { tlsOptions } from './transport/tls-options.ts';
 
 const keyTtlSeconds = 600;
 
-/**
- * Writes and counts keys as an application would. It connects on the first command, and again after a
- * disconnect.
- */
+/** Writes and counts keys as an application would. It connects on the first command, and again after a disconnect. */
 export class OrdinaryClient implements ClientPort {
   readonly #options: DialOptions;
   #connection: Connection | undefined;

@@ -5,8 +5,7 @@ import { contentsOfInfo, parseInfo, positionOfInfo, positionSections } from './p
 import { RedisReason } from './refusals.ts';
 
 /**
- * Reads the offset, then the key counts, so those are no older. One INFO per section, since Redis 6.2 takes
- * only one.
+ * Reads the offset, then the key counts, so those are no older. One INFO per section, since Redis 6.2 takes only one.
  */
 export const positionCommands: readonly Command[] = positionSections.map((section) => ['info', section]);
 

@@ -21,10 +21,7 @@ export function presenceAt(redis: RedisNode, options: RedisNodeOptions): Presenc
   const isController = options.connectionName.startsWith('understudy:');
   let knownIds: readonly number[] = [];
 
-  /**
-   * Lists controllers for the CLI or a waiting controller. Skips a long CLIENT LIST if one found earlier is
-   * live.
-   */
+  /** Lists controllers for the CLI or a waiting controller. Skips a long CLIENT LIST if one found earlier is live. */
   async function listAsVisitor(visitor: RedisNode): Promise<ControllerConnection[] | undefined> {
     const brief = await visitor.query([countClients, ...(knownIds.length > 0 ? [listById(knownIds)] : [])]);
     if (brief.kind !== 'done') return undefined;
@@ -52,10 +49,7 @@ export function presenceAt(redis: RedisNode, options: RedisNodeOptions): Presenc
   };
 }
 
-/**
- * Ranks connections by age, which client IDs show. Omits tripwires: the extra connections of
- * controller-list.ts.
- */
+/** Ranks connections by age, which client IDs show. Omits tripwires: the extra connections of controller-list.ts. */
 function describe(found: readonly ListedClient[], ownId = Number.POSITIVE_INFINITY): ControllerConnection[] {
   return found.flatMap((client): ControllerConnection[] => {
     const { id, name, address, idleSeconds } = client;

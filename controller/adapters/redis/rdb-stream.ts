@@ -36,8 +36,7 @@ export async function openRdbStream(
       const answer = await reader.line();
       if (!answer.startsWith('+')) throw new Error(password.redact(answer.replace(/^-/, '')));
     }
-    // Older servers know no rdb-only: they go on with the stream of writes, and the connection is closed
-    // then.
+    // Older servers know no rdb-only: they go on with the stream of writes, and the connection is closed then.
     for (const capability of [
       ['capa', 'eof'],
       ['capa', 'psync2'],

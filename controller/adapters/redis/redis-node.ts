@@ -97,10 +97,7 @@ export class RedisNode implements Required<RedisNodePort> {
     this.#probe = new ServerProbe(options.managedSettings, this.password, options.member && probe);
   }
 
-  /**
-   * Probes in one round trip, and again if the connection is lost. With `mayRecall`, it may reuse recent
-   * settings.
-   */
+  /** Probes in one round trip, and again if the connection is lost. With `mayRecall`, it may reuse recent settings. */
   async observe(mayRecall = false): Promise<RedisView> {
     const probed = await this.#link.annotate(await this.#observe(mayRecall));
     let view =
@@ -153,10 +150,7 @@ export class RedisNode implements Required<RedisNodePort> {
     if (ip !== undefined) this.#options.membership?.noteReached(this.#options, ip);
   }
 
-  /**
-   * Disconnects if the server belongs to another group, which may have put its ID into masterauth since our
-   * login.
-   */
+  /** Disconnects if the server belongs to another group, which may have put its ID into masterauth since our login. */
   #closeIfForeign(connection: Connection, view: RedisView): RedisView {
     const standing = this.#options.membership?.standingOf(this.#options, this.#probe);
     if (view.state !== 'answers' || standing !== 'foreign') return view;
@@ -165,8 +159,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   /**
-   * Returns options for another connection to the same IP, whose membership was checked. Rejects if it is
-   * unreachable.
+   * Returns options for another connection to the same IP, whose membership was checked. Rejects if it is unreachable.
    */
   async checkedOptions(): Promise<RedisNodeOptions> {
     const { host, tls } = this.#options;
@@ -176,10 +169,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return { ...this.#options, host: opened.connection.resolvedIp ?? host, ...secure };
   }
 
-  /**
-   * Tests a login over a new connection, and returns why it failed, if it did. The persistent one is
-   * untouched.
-   */
+  /** Tests a login over a new connection, and returns why it failed, if it did. The persistent one is untouched. */
   tryLogin(): Promise<NoAnswer | undefined> {
     return this.#connection.tryLogin();
   }
@@ -189,8 +179,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   /**
-   * Lists all controllers' connections, ours too. Waits for a background scan only if we just connected
-   * (`hasArrived`).
+   * Lists all controllers' connections, ours too. Waits for a background scan only if we just connected (`hasArrived`).
    */
   async controllers(hasArrived: boolean): Promise<Reply<{ found: readonly ListedClient[]; ownId: number }>> {
     const opened = await this.#claim.connected(this.#deadline().ignoreStalls());
@@ -230,10 +219,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return replyOf(await opened.connection.run(commands, deadline.left));
   }
 
-  /**
-   * Runs commands that list clients. With many clients it uses a separate connection, so that no probe has to
-   * wait.
-   */
+  /** Runs commands that list clients. With many clients it uses a separate connection, so that no probe has to wait. */
   async #list(commands: readonly Command[], timeoutMs = longListMs): ReturnType<ClientAccess['list']> {
     const reply =
       (this.#view?.clients ?? 0) <= fewClients
@@ -326,10 +312,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#guard.set(on);
   }
 
-  /**
-   * Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first
-   * failure.
-   */
+  /** Sends one CONFIG SET for each setting, since Redis 6.2 accepts only one pair, and stops at the first failure. */
   async setConfig(settings: Readonly<Record<string, string>>): Promise<Outcome> {
     for (const [name, value] of Object.entries(settings)) {
       const outcome = await this.#change(['config', 'SET', name, value]);
@@ -415,10 +398,7 @@ export class RedisNode implements Required<RedisNodePort> {
     return this.#connection.roundTrip.deadline(timeoutMs, commandTrips);
   }
 
-  /**
-   * Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users
-   * instead.
-   */
+  /** Changes the password and saves it with ACL SAVE. Without an ACL file, CONFIG REWRITE saves the users instead. */
   async #changePassword(commands: readonly Command[]): Promise<Outcome> {
     if (commands.length === 0) return { kind: 'done' };
     const changed = await this.#change(...commands);
@@ -443,8 +423,7 @@ export class RedisNode implements Required<RedisNodePort> {
   }
 
   /**
-   * Sends a change under the claimed epoch. 'onlyAsProbed' refuses it if Redis may have restarted since the
-   * last probe.
+   * Sends a change under the claimed epoch. 'onlyAsProbed' refuses it if Redis may have restarted since the last probe.
    */
   async #send(
     commands: readonly Command[],

@@ -2,17 +2,14 @@ import type { Outcome } from '../../../reconcilers/action.ts';
 import type { Endpoint } from '../../ports/redis-node.ts';
 import { type Answer, type Command, list, type Send, textOf } from './answers.ts';
 
-/**
- * ROLE shows how far a replica is in connecting to its primary. The reply: slave, host, port, state, offset.
- */
+/** ROLE shows how far a replica is in connecting to its primary. The reply: slave, host, port, state, offset. */
 export const linkQuestion: Command = ['role'];
 
 export const isInHandshake = (answer: Answer | undefined): boolean => list(answer)[3] === 'handshake';
 
 /**
- * Returns the commands that make a connecting replica start over with its current credentials. It keeps its
- * data and offset. The handshake includes the wait for a full resync, and only REPLICAOF to another address
- * aborts it.
+ * Returns the commands that make a connecting replica start over with its current credentials. It keeps its data and
+ * offset. The handshake includes the wait for a full resync, and only REPLICAOF to another address aborts it.
  */
 export function restartHandshake(answer: Answer | undefined): Command[] {
   const [, host = '', port = '', step] = list(answer);
@@ -23,9 +20,7 @@ export function restartHandshake(answer: Answer | undefined): Command[] {
   ];
 }
 
-/**
- * Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects.
- */
+/** Closes a replica's connection to its primary. Redis keeps the replication ID and offset, and reconnects. */
 export async function dropLink(send: Send): Promise<Outcome> {
   const reply = await send([
     ['client', 'LIST', 'TYPE', 'master'],

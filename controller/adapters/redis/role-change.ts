@@ -10,9 +10,8 @@ export function pauseCommands(milliseconds: number | undefined): Command[] {
 }
 
 /**
- * Refuses a role change if the server may have restarted, perhaps without its data, since the probe that the
- * decision rests on. A connection ends with its process, so it is enough to remember the connection of the
- * last probe.
+ * Refuses a role change if the server may have restarted, perhaps without its data, since the probe that the decision
+ * rests on. A connection ends with its process, so it is enough to remember the connection of the last probe.
  */
 export class LastProbe {
   #connection: Wire | undefined;

@@ -10,10 +10,7 @@ const busyRefusal = refused(
   'Redis is still writing another snapshot or its append-only file (INFO persistence shows which).',
 );
 
-/**
- * Starts a BGSAVE or an AOF rewrite. Refuses if one is already running, since that one began before this
- * call.
- */
+/** Starts a BGSAVE or an AOF rewrite. Refuses if one is already running, since that one began before this call. */
 export async function startSave(send: Send, command = 'bgsave'): Promise<Outcome> {
   const reply = await send([[command]]);
   if (reply.kind === 'refused' && /in progress|child process/.test(reply.message)) return busyRefusal;

@@ -1,6 +1,5 @@
 /**
- * Builds the start record: the role, settings and users that Redis gets at its next start
- * (docs/design/start-hook.md).
+ * Builds the start record: the role, settings and users that Redis gets at its next start (docs/design/start-hook.md).
  */
 
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
@@ -35,10 +34,7 @@ export function startRecordOf(spec: FailoverGroupSpec, server: Server, view: Ser
   };
 }
 
-/**
- * Returns the record's config lines. The start hook reads the `#` lines too: the config file's path and the
- * marks.
- */
+/** Returns the record's config lines. The start hook reads the `#` lines too: the config file's path and the marks. */
 async function directivesOf(
   spec: FailoverGroupSpec,
   { redis, membership }: Server,
@@ -48,8 +44,7 @@ async function directivesOf(
   const reply = await redis.query([listUsers, ...(password?.isChanging ? [password.getUserCommand] : [])]);
   if (reply.kind !== 'done') return reply;
   const users = list(reply.value[0]);
-  // With the resync guard off, a replica that was down still logs in as the guard's ACL user, so keep those
-  // users.
+  // With the resync guard off, a replica that was down still logs in as the guard's ACL user, so keep those users.
   const enabledGuardUsers = users.filter((line) => {
     const [, name, state] = line.split(' ');
     return view.guard?.isOn !== true && isGuardUser(name) && state === 'on';

@@ -1,6 +1,5 @@
 /**
- * Chooses the TLS certificate of the feed, the server from which a standby loads a backup
- * (docs/design/restore.md#tls).
+ * Chooses the TLS certificate of the feed, the server from which a standby loads a backup (docs/design/restore.md#tls).
  */
 import { once } from 'node:events';
 import { readFile, stat } from 'node:fs/promises';
@@ -49,8 +48,7 @@ export async function whyNoFeed(options: Options): Promise<RestoreFailure | unde
 }
 
 /**
- * The TLS identity for serving `node` from `host`. undefined if it may replicate without TLS. Throws
- * UnderstudyError.
+ * The TLS identity for serving `node` from `host`. undefined if it may replicate without TLS. Throws UnderstudyError.
  */
 export async function feedTls(
   options: Options,
@@ -122,10 +120,7 @@ async function pemIn(file: string): Promise<Buffer> {
   return stats.isFile() && stats.size <= maxPemBytes ? readFile(file) : Buffer.alloc(0);
 }
 
-/**
- * Rejects unless an in-memory handshake passes a replica's checks: key, chain, dates and purpose, but not the
- * name.
- */
+/** Rejects unless an in-memory handshake passes a replica's checks: key, chain, dates and purpose, but not the name. */
 async function verifyIdentity(identity: SecureContextOptions): Promise<SecureContextOptions> {
   const [near, far] = duplexPair();
   const server = new TLSSocket(far, { isServer: true, secureContext: createSecureContext(identity) });

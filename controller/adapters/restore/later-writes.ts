@@ -6,9 +6,8 @@ const [zero, carriageReturn] = [48, 13];
 const sliceBytes = 65_536;
 
 /**
- * Filters a replication stream down to the commands that change data, in AOF format. Throws if the stream
- * ends within a command or transaction, unless `wasTruncated` returns true: then the incomplete part is
- * dropped.
+ * Filters a replication stream down to the commands that change data, in AOF format. Throws if the stream ends within a
+ * command or transaction, unless `wasTruncated` returns true: then the incomplete part is dropped.
  */
 export async function* onlyWrites(
   stream: AsyncIterable<Buffer>,

@@ -32,8 +32,7 @@ const digest = (text: string): Buffer => createHash('sha256').update(text).diges
 
 /**
  * Serves a backup to a replica by acting as its primary for one full resync. Resolves to the listening port.
- * A second PSYNC is refused, because a replica flushes its data before it parses an RDB, and would retry for
- * ever.
+ * A second PSYNC is refused, because a replica flushes its data before it parses an RDB, and would retry for ever.
  */
 export async function serveRdb(options: FeedOptions): Promise<number> {
   const { listen, tls, passwords, replicationId, signal, onFailure } = options;
@@ -51,8 +50,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
       if (command === 'PING') socket.write('+PONG\r\n');
       else if (!isAuthenticated) return;
       else if (command === 'PSYNC') {
-        // A replica that asks with our replication ID has already loaded the backup, so hang up and report no
-        // failure.
+        // A replica that asks with our replication ID has already loaded the backup, so hang up and report no failure.
         if (args[0] === replicationId && options.laterWrites === undefined) return;
         if (isSent) return onFailure('notLoaded');
         isSent = true;
@@ -97,9 +95,7 @@ export async function serveRdb(options: FeedOptions): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/**
- * Yields the reply to PSYNC and the RDB. Damaged data never gets the EOF marker, so the replica rejects it.
- */
+/** Yields the reply to PSYNC and the RDB. Damaged data never gets the EOF marker, so the replica rejects it. */
 async function* fullResync(options: FeedOptions): AsyncGenerator<Buffer | string> {
   const { replicationId, offset, rdb, onFailure } = options;
   const eofMarker = randomBytes(20).toString('hex');
@@ -122,8 +118,7 @@ interface FeedAddress {
 }
 
 /**
- * Chooses where to listen: UNDERSTUDY_RESTORE_ADDRESS (for NAT or a firewall), or else the address that faces
- * the node.
+ * Chooses where to listen: UNDERSTUDY_RESTORE_ADDRESS (for NAT or a firewall), or else the address that faces the node.
  */
 export async function feedAddress(node: Endpoint): Promise<FeedAddress> {
   const configured = process.env.UNDERSTUDY_RESTORE_ADDRESS;

@@ -27,14 +27,12 @@ interface Job extends RestoreContext {
 }
 
 /**
- * For each running restore, the tail of its backup for --undo: the writes since the snapshot. It spans
- * several steps.
+ * For each running restore, the tail of its backup for --undo: the writes since the snapshot. It spans several steps.
  */
 const tails = new WeakMap<AbortSignal, { readonly tail: Tail; readonly stored: Promise<boolean> }>();
 
 /**
- * Does the slow work of a restore's current step, as status records it. Needs no redis-server and no
- * temporary file.
+ * Does the slow work of a restore's current step, as status records it. Needs no redis-server and no temporary file.
  */
 export async function runRestoreJob(context: Job): Promise<void> {
   const { step, members } = context.restore;
@@ -71,16 +69,12 @@ async function prepare(job: Job): Promise<void> {
   }
   const failure = await whyNoFeed(job);
   if (failure !== undefined) return job.report({ failure });
-  // `restore.before` is the backup for --undo. It is already set if the primary's data was lost, so none is
-  // taken.
+  // `restore.before` is the backup for --undo. It is already set if the primary's data was lost, so none is taken.
   const ahead = restore.before === undefined ? await backUpAhead(job, copy.id) : undefined;
   job.report({ backup: { id: copy.id, memoryBytes: copy.memoryBytes }, ahead });
 }
 
-/**
- * Starts the backup for --undo while writes go on, and returns its ID. Here `before` is the backup to
- * restore.
- */
+/** Starts the backup for --undo while writes go on, and returns its ID. Here `before` is the backup to restore. */
 async function backUpAhead(job: Job, before: string): Promise<string> {
   const { lifetime } = job;
   const options = undoOptions(job);
@@ -113,8 +107,7 @@ const undoOptions = (job: Job) => ({
 });
 
 /**
- * Completes the backup for --undo with the tail from Prepare. If that is absent or truncated, it calls
- * `saveCurrent`.
+ * Completes the backup for --undo with the tail from Prepare. If that is absent or truncated, it calls `saveCurrent`.
  */
 async function finishUndoBackup(job: Job): Promise<void> {
   const before = job.restore.backup ?? '';
@@ -137,9 +130,8 @@ async function serveBackup(job: Job): Promise<void> {
   const { password, formerPasswords } = await readRedisSecrets(group, secrets);
   const { host, listen } = await feedAddress(nodeOf(job, restore.to).endpoint);
   const { laterWrites } = copy;
-  // A repeated step serves the same replication ID, by which a new controller recognises a finished load. If
-  // writes follow the RDB (`laterWrites`), the ID cannot show that all arrived. It is then random, so the
-  // load is repeated.
+  // A repeated step serves the same replication ID, by which a new controller recognises a finished load. If writes
+  // follow the RDB (`laterWrites`), the ID cannot show that all arrived. It is then random, so the load is repeated.
   const seed = laterWrites === undefined ? jobKey(restore) : randomUUID();
   const replicationId = createHash('sha256').update(seed).digest('hex').slice(0, 40);
   // Start above the offset inside the RDB. That file stays on the node, and must not look ahead of replicas
@@ -183,9 +175,7 @@ async function recordUndoBackup(job: Job): Promise<void> {
 const retryForMs = 20_000;
 const retryMs = 200;
 
-/**
- * A node whose probes are retried for a while when they time out: a timeout does not show that Redis is down.
- */
+/** A node whose probes are retried for a while when they time out: a timeout does not show that Redis is down. */
 export function retryingNode(node: GroupNode, signal: AbortSignal): GroupNode {
   const observe: RedisNodePort['observe'] = async () => {
     const deadline = performance.now() + retryForMs;

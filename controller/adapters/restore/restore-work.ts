@@ -15,8 +15,7 @@ export interface RestoreContext {
   /** Aborted when the step is over. */
   readonly signal: AbortSignal;
   /**
-   * The same for all steps of a restore in one process. Aborted when the restore is over, or this process
-   * gives it up.
+   * The same for all steps of a restore in one process. Aborted when the restore is over, or this process gives it up.
    */
   readonly lifetime: AbortSignal;
   /** Aborted when the controller no longer manages the group. A command has none. */
@@ -24,8 +23,5 @@ export interface RestoreContext {
   readonly report: (result: Omit<RestoreJob, 'key'>) => void;
 }
 
-/**
- * Does the slow work of one restore step, such as reading the backup. It changes no node, and may be
- * repeated.
- */
+/** Does the slow work of one restore step, such as reading the backup. It changes no node, and may be repeated. */
 export type RestoreWork = (context: RestoreContext) => Promise<void>;

@@ -10,19 +10,14 @@ import { onlyWrites } from './later-writes.ts';
 import { restoreEnded } from './restore-work.ts';
 
 const checkMs = 500;
-/**
- * Wait for this many bytes in the backlog before reading: each read is a connection that the primary logs.
- */
+/** Wait for this many bytes in the backlog before reading: each read is a connection that the primary logs. */
 const batchBytes = 262_144;
-/**
- * After this many checks, anything longer than a PING is read, since a crash of the primary would lose it.
- */
+/** After this many checks, anything longer than a PING is read, since a crash of the primary would lose it. */
 const maxChecks = 4;
 
 /**
- * Completes the backup for `restore --undo` with the writes that follow its snapshot (`first`). They are read
- * as they come, so the primary's backlog does not overflow in a long load, and few are left once the primary
- * refuses writes.
+ * Completes the backup for `restore --undo` with the writes that follow its snapshot (`first`). They are read as they
+ * come, so the primary's backlog does not overflow in a long load, and few are left once the primary refuses writes.
  */
 export class Tail {
   readonly first: Backup;
@@ -43,9 +38,8 @@ export class Tail {
   }
 
   /**
-   * Stores the writes until `end` is called, and verifies the file. If a read fails or the restore is over
-   * first, it stores what it has and returns false. Any other abort stores nothing: the next controller may
-   * store all writes.
+   * Stores the writes until `end` is called, and verifies the file. If a read fails or the restore is over first, it
+   * stores what it has and returns false. Any other abort stores nothing: the next controller may store all writes.
    */
   async storeIn(store: BackupStore): Promise<boolean> {
     await store.write(partNames(this.first.id).writes, this.#gzippedWrites(store));

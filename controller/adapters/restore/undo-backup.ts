@@ -1,6 +1,4 @@
-/**
- * Backs up the data that a restore will replace, for `restore --undo` (docs/design/restore.md#saving-ahead).
- */
+/** Backs up the data that a restore will replace, for `restore --undo` (docs/design/restore.md#saving-ahead). */
 
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { BackupStore } from '../backup/backup-store.ts';
@@ -24,9 +22,7 @@ async function backUp({ primary, ...options }: Options, isFirstPart = false): Pr
   throw backupFailure(`Today's data could not be backed up: ${backup.problem}`);
 }
 
-/**
- * True if this backup is a usable first part: a snapshot to which the later writes (the tail) can be added.
- */
+/** True if this backup is a usable first part: a snapshot to which the later writes (the tail) can be added. */
 export const canAddTail = (first: Backup): boolean =>
   hasTwoParts(first) && isGood(first) && first.notLoaded === undefined;
 
@@ -65,9 +61,7 @@ export async function saveCurrent(options: Options, ahead: string | undefined): 
   return backUp(options);
 }
 
-/**
- * Deletes the backup that was saved ahead. Call it only once status names the whole backup that replaces it.
- */
+/** Deletes the backup that was saved ahead. Call it only once status names the whole backup that replaces it. */
 export async function removeSuperseded(store: BackupStore, ahead: string): Promise<void> {
   const backup = (await backupsIn(store)).find(({ id }) => id === ahead);
   // A failure is ignored: a restore must work with credentials that cannot delete.

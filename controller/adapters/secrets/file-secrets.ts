@@ -25,10 +25,7 @@ interface WatchedFile {
   readonly stop: () => void;
 }
 
-/**
- * Reads secrets from files and environment variables, and watches the files. `masker` hides their values in
- * output.
- */
+/** Reads secrets from files and environment variables, and watches the files. `masker` hides their values in output. */
 export class FileSecrets implements SecretsPort {
   readonly loginBackoffs: LoginBackoffs;
   readonly #surroundings: SecretSurroundings;
@@ -66,10 +63,7 @@ export class FileSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
-  /**
-   * Forgets the passwords of all groups but these, and stops watching the files that none of these groups
-   * uses.
-   */
+  /** Forgets the passwords of all groups but these, and stops watching the files that none of these groups uses. */
   keepOnly(groups: readonly FailoverGroup[]): void {
     const { folder, masker } = this.#surroundings;
     const sources = groups.flatMap(({ spec }) => secretSourcesIn(spec));
@@ -97,10 +91,7 @@ export class FileSecrets implements SecretsPort {
       : this.#watched.get(resolve(this.#surroundings.folder, file))?.secret;
   }
 
-  /**
-   * Watches the file and returns its value. A password edited only in outer white space stays as Redis knows
-   * it.
-   */
+  /** Watches the file and returns its value. A password edited only in outer white space stays as Redis knows it. */
   #track(file: string, read: Secret, { isPassword = false, passwordOf }: SecretPlace): SecretValue {
     const inUse = passwordOf && this.#passwords.recall(passwordOf, file)[0];
     const { secret } =

@@ -7,15 +7,9 @@ import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { attempt } from '../../ports/error-code.ts';
 import { writeDurably } from '../files/durable-write.ts';
 
-/**
- * The current password and four previous ones: the controller can log in to a node that missed that many
- * changes.
- */
+/** The current password and four previous ones: the controller can log in to a node that missed that many changes. */
 const maxPasswords = 5;
-/**
- * How long (ms) a file written by 0.3.0 stays after its import, for other groups that use the same password
- * file.
- */
+/** How long (ms) a file written by 0.3.0 stays after its import, for other groups that use the same password file. */
 const legacyTtlMs = 60_000;
 
 export const newestPasswords = (...lists: (readonly string[])[]): string[] =>
@@ -39,18 +33,12 @@ function ownerOf({ metadata: { uid }, spec }: FailoverGroup): string[] {
   return uid === undefined ? spec.nodes.map(({ redis }) => `${redis.host}:${redis.port}`) : [uid];
 }
 
-/**
- * Remembers each group's recent Redis passwords, so that the controller can log in to a node that missed a
- * change.
- */
+/** Remembers each group's recent Redis passwords, so that the controller can log in to a node that missed a change. */
 export class GroupPasswords {
   readonly #folder: string | undefined;
   readonly #entries = new Map<string, Entry>();
 
-  /**
-   * `folder` keeps them for the next process. It is in memory (systemd's RuntimeDirectory), so a reboot
-   * empties it.
-   */
+  /** `folder` keeps them for the next process. It is in memory (systemd's RuntimeDirectory), so a reboot empties it. */
   constructor(folder?: string) {
     this.#folder = folder;
   }
@@ -70,8 +58,7 @@ export class GroupPasswords {
     const entry = { owner: ownerOf(group), passwords };
     this.#entries.set(name, entry);
     const [path, text] = [this.#path('passwords', name), JSON.stringify(entry)];
-    // A failed write is ignored: only a process that starts in the middle of a password change needs the
-    // file.
+    // A failed write is ignored: only a process that starts in the middle of a password change needs the file.
     if (path !== undefined && text !== attempt(() => readFileSync(path, 'utf8')))
       await writeDurably(path, text, 0o600).catch(() => undefined);
     return passwords.slice(1);

@@ -5,9 +5,7 @@ import type { Decision } from '../../../reconcilers/reconcile.ts';
 import { isWorthWriting } from '../../../reconcilers/report/is-worth-writing.ts';
 import { Masker } from '../../ports/secret.ts';
 
-/**
- * The fields of status that only people read. The next pass depends on the others, so they are never changed.
- */
+/** The fields of status that only people read. The next pass depends on the others, so they are never changed. */
 const prose: ReadonlySet<string> = new Set([
   'message',
   'problem',
@@ -21,10 +19,7 @@ const prose: ReadonlySet<string> = new Set([
   'andThen',
 ]);
 
-/**
- * Masks secrets in the status that a pass is about to record. Drops the write if the masked status has
- * nothing new.
- */
+/** Masks secrets in the status that a pass is about to record. Drops the write if the masked status has nothing new. */
 export function withoutSecrets(
   decision: Decision,
   { status: recorded, wall }: Pick<Situation, 'status' | 'wall'>,

@@ -45,10 +45,7 @@ export async function readRedisSecrets(
 
 type PemField = 'caFrom' | 'clientCertFrom' | 'clientKeyFrom';
 
-/**
- * Reads what a connection needs of `spec.redis.tls`, or of the options of the same names. Throws
- * UnderstudyError.
- */
+/** Reads what a connection needs of `spec.redis.tls`, or of the options of the same names. Throws UnderstudyError. */
 export async function readTls<Source>(
   tls: { readonly [key in PemField]?: Source | undefined } & { readonly serverName?: string | undefined },
   readPem: (source: Source, key: PemField) => Promise<NamedPem>,

@@ -25,10 +25,7 @@ export interface SecretSurroundings {
   readonly masker?: Masker | undefined;
 }
 
-/**
- * Reads a secret from its file or environment variable. Strips a file's outer blank lines. Throws
- * UnderstudyError.
- */
+/** Reads a secret from its file or environment variable. Strips a file's outer blank lines. Throws UnderstudyError. */
 export async function resolveSecret(
   source: SecretSource,
   place: SecretPlace,
@@ -44,10 +41,7 @@ export async function resolveSecret(
   );
 }
 
-/**
- * Strips the final newline and surrounding blank lines. Spaces on the secret's own line may belong to it, and
- * stay.
- */
+/** Strips the final newline and surrounding blank lines. Spaces on the secret's own line may belong to it, and stay. */
 export function withoutNewline(text: string): string {
   return text.replace(/^(\ufeff?)\s*\n/, '$1').replace(/(\S[^\S\r\n]*)[\r\n]\s*$/, '$1');
 }
@@ -92,8 +86,7 @@ function fromEnvironment(name: string, place: SecretPlace, env: SecretSurroundin
 }
 
 /**
- * Returns the text if it is a usable secret. Otherwise throws UnderstudyError; connections keep the previous
- * secret.
+ * Returns the text if it is a usable secret. Otherwise throws UnderstudyError; connections keep the previous secret.
  */
 export function validated(text: string, origin: string, { field, isPassword = false }: SecretPlace): string {
   const why = whyNoSecret(withoutBom(text), isPassword);

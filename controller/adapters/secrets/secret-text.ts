@@ -17,16 +17,11 @@ const placeholders: readonly (readonly [RegExp, string])[] = [
 
 export const notUtf8 = 'must be saved as UTF-8, and seems to be Latin-1';
 
-/**
- * Detects invalid UTF-8. Keys and certificates may have comments in any encoding; connection strings get a
- * warning.
- */
+/** Detects invalid UTF-8. Keys and certificates may have comments in any encoding; connection strings get a warning. */
 export const isBadUtf8 = (text: string, isPassword: boolean): boolean =>
   text.includes('\ufffd') && (isPassword || !/\s|^postg/.test(text.trim()));
 
-/**
- * Returns why a text is not a usable secret (empty, a placeholder, badly encoded), or undefined if it is one.
- */
+/** Returns why a text is not a usable secret (empty, a placeholder, badly encoded), or undefined if it is one. */
 export function whyNoSecret(text: string, isPassword: boolean): string | undefined {
   if (text.trim() === '') return 'is empty';
   const known = placeholders.find(([pattern]) => pattern.test(text));

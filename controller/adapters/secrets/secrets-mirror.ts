@@ -1,6 +1,4 @@
-/**
- * understudy-secrets.service: copies root's secrets to a folder that only the controller's sandbox can reach.
- */
+/** understudy-secrets.service: copies root's secrets to a folder that only the controller's sandbox can reach. */
 import {
   existsSync,
   lstatSync,
@@ -26,10 +24,7 @@ const pollMs = 1_000;
 /** Lets a writer finish after it has truncated the file. */
 const settleMs = 20;
 
-/**
- * Makes `target` a copy of `source`, following links. Returns the problems; an unreadable file keeps its last
- * copy.
- */
+/** Makes `target` a copy of `source`, following links. Returns the problems; an unreadable file keeps its last copy. */
 export function syncMirror(source: string, target: string): string[] {
   // Never replaced, because it is mounted into the sandbox.
   mkdirSync(target, { recursive: true });
@@ -89,10 +84,7 @@ const perl = '/usr/bin/perl';
 /** The numbers of the system calls inotify_init1 and inotify_add_watch. */
 const inotifyCalls: Partial<Record<string, readonly string[]>> = { x64: ['294', '254'], arm64: ['26', '27'] };
 
-/**
- * Execs a Perl watcher, which needs far less memory and runs `--report` after a change. Returns if
- * unavailable.
- */
+/** Execs a Perl watcher, which needs far less memory and runs `--report` after a change. Returns if unavailable. */
 function becomeWatcher(source: string, target: string): void {
   const calls = inotifyCalls[process.arch];
   const script = shippedFile('deploy/systemd/watch-secrets.pl');
@@ -109,8 +101,7 @@ function becomeWatcher(source: string, target: string): void {
 }
 
 /**
- * Runs `mirror-secrets` until killed, and returns the exit code. --once syncs once; --report also prints the
- * problems.
+ * Runs `mirror-secrets` until killed, and returns the exit code. --once syncs once; --report also prints the problems.
  */
 export async function mirrorSecrets([source, mode]: readonly string[]): Promise<number> {
   const { RUNTIME_DIRECTORY: folder } = process.env;

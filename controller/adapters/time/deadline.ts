@@ -1,14 +1,8 @@
-/**
- * With `ignoreStalls`, the clock is read this often (ms). The part of a gap beyond `maxGapMs` counts as a
- * stall.
- */
+/** With `ignoreStalls`, the clock is read this often (ms). The part of a gap beyond `maxGapMs` counts as a stall. */
 const stepMs = 100;
 const maxGapMs = 120;
 
-/**
- * A point in time, on the monotonic clock, by which a whole call must have ended
- * (docs/design/clocks.md#timeouts).
- */
+/** A point in time, on the monotonic clock, by which a whole call must have ended (docs/design/clocks.md#timeouts). */
 export class Deadline {
   #readAt = performance.now();
   #expiresAt: number;
@@ -21,10 +15,7 @@ export class Deadline {
     this.#extraMs = extraMs;
   }
 
-  /**
-   * Adds stalls of this process in `race` or `onExpiry` to the time. A call may then act after the original
-   * limit.
-   */
+  /** Adds stalls of this process in `race` or `onExpiry` to the time. A call may then act after the original limit. */
   ignoreStalls(): this {
     this.#ignoresStalls = true;
     return this;
@@ -39,9 +30,8 @@ export class Deadline {
   }
 
   /**
-   * Runs `call` at expiry, and returns a function that cancels it. With `readsFirst`, sockets are read before
-   * the call. Node runs overdue timers before I/O, so a reply that has already arrived would otherwise count
-   * as late.
+   * Runs `call` at expiry, and returns a function that cancels it. With `readsFirst`, sockets are read before the call.
+   * Node runs overdue timers before I/O, so a reply that has already arrived would otherwise count as late.
    */
   onExpiry(call: () => void, readsFirst = true): () => void {
     let afterReading: NodeJS.Immediate | undefined;

@@ -3,16 +3,10 @@ import type { Absence } from '../../../reconcilers/facts/time/observed-time.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { onBeat } from './shared-beat.ts';
 
-/**
- * A smaller step (ms) of the wall clock against this clock is ignored, so that times in messages stay the
- * same.
- */
+/** A smaller step (ms) of the wall clock against this clock is ignored, so that times in messages stay the same. */
 const minStepMs = 500;
 
-/**
- * Creates a clock that starts at the wall time and never jumps. It also reports clock steps and stalls
- * (absences).
- */
+/** Creates a clock that starts at the wall time and never jumps. It also reports clock steps and stalls (absences). */
 export function monotonicClock(): Clock {
   const offset = Date.now() - performance.now();
   let log: AbsenceLog | undefined;
@@ -20,8 +14,7 @@ export function monotonicClock(): Clock {
   return {
     wallAheadMs: () => {
       const [before, wall, after] = [performance.now(), Date.now(), performance.now()];
-      // The process may have been paused between the readings, so the step is only known to lie in this
-      // range.
+      // The process may have been paused between the readings, so the step is only known to lie in this range.
       const [min, max] = [wall - offset - after, wall - offset - before];
       const isWithin = (ms: number): boolean => min - minStepMs < ms && ms < max + minStepMs;
       if (!isWithin(aheadMs)) aheadMs = isWithin(0) ? 0 : Math.round(max);
@@ -36,10 +29,7 @@ export function monotonicClock(): Clock {
   };
 }
 
-/**
- * Starts recording stalls. A clock has no `close`, so the timer stops once its log has been
- * garbage-collected.
- */
+/** Starts recording stalls. A clock has no `close`, so the timer stops once its log has been garbage-collected. */
 function startAbsenceLog(offset: number): AbsenceLog {
   const log = new WeakRef(new AbsenceLog(offset + performance.now()));
   const stop = onBeat(tickMs, () => {
@@ -54,8 +44,7 @@ const tickMs = 250;
 /** A longer gap (ms) between two ticks is an absence. A shorter one is ordinary load. */
 const maxGapMs = 750;
 /**
- * Older absences are forgotten and count as running time, so waits still end in a controller that stalls
- * constantly.
+ * Older absences are forgotten and count as running time, so waits still end in a controller that stalls constantly.
  */
 const maxAbsences = 32;
 
@@ -68,10 +57,7 @@ class AbsenceLog {
     this.#tickedAt = now;
   }
 
-  /**
-   * Returns the absences so far, oldest first. Every reader ticks, since it may run before the overdue timer
-   * does.
-   */
+  /** Returns the absences so far, oldest first. Every reader ticks, since it may run before the overdue timer does. */
   tick(now: number): readonly Absence[] {
     if (now - this.#tickedAt > maxGapMs)
       this.#absences = [...this.#absences, { from: this.#tickedAt, to: now }].slice(-maxAbsences);

@@ -10,10 +10,7 @@ const earlyMs = 2;
 export const untilBeat = (periodMs: number): number =>
   periodMs + earlyMs - ((Math.floor(performance.now()) + earlyMs) % periodMs);
 
-/**
- * Calls `check` once in each period, until the returned function is called. It does not keep the process
- * alive.
- */
+/** Calls `check` once in each period, until the returned function is called. It does not keep the process alive. */
 export function onBeat(periodMs: number, check: () => void): () => void {
   const arm = (): NodeJS.Timeout =>
     setTimeout(() => {

@@ -11,9 +11,7 @@ const units: readonly (readonly [RegExp, number])[] = [
 /** The cap (s) for a time span in a systemd unit file. `infinity` is read as this value too. */
 const maxSeconds = 3600;
 
-/**
- * Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid.
- */
+/** Reads a time span of systemd.time(7) (`5min 20s`, `100ms`, `10`) in seconds; undefined when it is invalid. */
 export function parseTimeSpan(text: string): number | undefined {
   if (text === 'infinity') return maxSeconds;
   const seconds = sumOfParts(text);

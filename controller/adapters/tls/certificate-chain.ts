@@ -27,10 +27,9 @@ export function presentedOn(socket: TLSSocket): Buffer[] {
 }
 
 /**
- * The first certificate and its issuers, found as OpenSSL finds them: a trusted issuer goes before one that
- * was presented. Of an authority and its renewal, the later one counts. Any other certificate in a bundle
- * does not. `certificates`: in PEM, or as a server has sent them. `authorities`: in PEM; absent: the
- * system's.
+ * The first certificate and its issuers, found as OpenSSL finds them: a trusted issuer goes before one that was
+ * presented. Of an authority and its renewal, the later one counts. Any other certificate in a bundle does not.
+ * `certificates`: in PEM, or as a server has sent them. `authorities`: in PEM; absent: the system's.
  */
 export function chainOf(certificates: string | readonly Buffer[], authorities?: string): Validity[] {
   if (certificates.length === 0) return [];

@@ -14,8 +14,7 @@ export interface NamedPem {
 }
 
 /**
- * Says why the pair is unusable, and how to fix it. Undefined if it is usable. `ifMissing` advises on a
- * missing half.
+ * Says why the pair is unusable, and how to fix it. Undefined if it is usable. `ifMissing` advises on a missing half.
  */
 export function keyPairProblem(cert: NamedPem, key: NamedPem, ifMissing: string): string | undefined {
   const certificate = attempt(() => new X509Certificate(cert.pem));

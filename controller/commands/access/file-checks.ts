@@ -9,8 +9,7 @@ export interface ParsedFile {
 }
 
 /**
- * Returns the files' parse errors, and groups that share a name or a Redis. Both `validate` and the
- * controller use it.
+ * Returns the files' parse errors, and groups that share a name or a Redis. Both `validate` and the controller use it.
  */
 export function problemsOfFiles(files: readonly ParsedFile[]): Problem[] {
   return files.flatMap((one, at) => [

@@ -5,10 +5,7 @@ import { type ControllerConnection, expiredSeconds, isLive } from '../../ports/p
 /** A working controller contacts each Redis every 2.5 s, whatever its probe interval. */
 const stuckSeconds = 10;
 const commandTimeoutMs = 500;
-/**
- * How long the result is cached: a command checks repeatedly, and detecting a frozen controller takes
- * seconds.
- */
+/** How long the result is cached: a command checks repeatedly, and detecting a frozen controller takes seconds. */
 const cacheMs = 2_000;
 
 interface Liveness {
@@ -20,8 +17,7 @@ interface Liveness {
 }
 
 /**
- * Returns advice if the controller is frozen. Only inactivity shows that: its lock, connections and lease may
- * remain.
+ * Returns advice if the controller is frozen. Only inactivity shows that: its lock, connections and lease may remain.
  */
 export function adviceIfStuck(
   { start, restart }: ControllerAdvice,
@@ -42,10 +38,7 @@ export function adviceIfStuck(
 
 type Document = Omit<ListedDocument, 'parsed'> & Partial<GroupAccess>;
 
-/**
- * Makes a frozen controller count as not running, in every store. `controllerAdvice` then says that it is
- * stuck.
- */
+/** Makes a frozen controller count as not running, in every store. `controllerAdvice` then says that it is stuck. */
 export function withFreezeCheck<T extends Document>(document: T): T {
   let stuck: ControllerAdvice | undefined;
   let checkedAt = Number.NEGATIVE_INFINITY;
@@ -56,8 +49,7 @@ export function withFreezeCheck<T extends Document>(document: T): T {
     },
     isControllerRunning: async () => {
       const isRunning = await document.isControllerRunning();
-      // Skip the check if a file store's lock is free. A frozen controller keeps a lock, whereas its lease
-      // expires.
+      // Skip the check if a file store's lock is free. A frozen controller keeps a lock, whereas its lease expires.
       if (!isRunning && document.isUnresponsive !== undefined) stuck = undefined;
       else if (performance.now() - checkedAt > cacheMs) {
         const isUnresponsive = (await document.isUnresponsive?.()) ?? false;

@@ -10,10 +10,7 @@ import { databaseOf } from './database/choose-database.ts';
 import { listFiles, openFileGroup } from './file/file-access.ts';
 import { withFreezeCheck } from './frozen-controller.ts';
 
-/**
- * Opens the chosen group in its store: file, database or cluster. The caller closes it. Throws
- * UnderstudyError.
- */
+/** Opens the chosen group in its store: file, database or cluster. The caller closes it. Throws UnderstudyError. */
 export const openGroup = (choice: GroupChoice): Promise<GroupAccess> =>
   openAdapter(choice).then(withFreezeCheck);
 

@@ -16,9 +16,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { lastApplied } from './cluster/gitops-tools.ts';
 import { databaseOf } from './database/choose-database.ts';
 
-/**
- * A group file that was given to `preview`. It may be unreviewed, so its hosts and secrets must not be used.
- */
+/** A group file that was given to `preview`. It may be unreviewed, so its hosts and secrets must not be used. */
 export interface ProposedGroup {
   readonly file: string;
   readonly group: FailoverGroup;
@@ -79,10 +77,7 @@ export async function checkStorable(choice: GroupChoice, { file, group }: Propos
     (await import('./database/document-checks.ts')).checkPortable(group, file);
 }
 
-/**
- * The proposed group as if stored, with the requests and CLI edits that would survive. Throws
- * UnderstudyError.
- */
+/** The proposed group as if stored, with the requests and CLI edits that would survive. Throws UnderstudyError. */
 export async function asIfStored(
   choice: GroupChoice,
   access: GroupAccess,
@@ -116,10 +111,7 @@ async function fetchManagedFields(choice: GroupChoice, group: FailoverGroup): Pr
   return { ...group, metadata };
 }
 
-/**
- * The group once Kubernetes applies it. An omitted annotation or `paused` stays, unless a manifest had set
- * it.
- */
+/** The group once Kubernetes applies it. An omitted annotation or `paused` stays, unless a manifest had set it. */
 export function asIfApplied(
   live: FailoverGroup,
   { group, written }: Omit<ProposedGroup, 'file'>,

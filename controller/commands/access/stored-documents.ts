@@ -21,9 +21,7 @@ interface Applied {
   readonly change: 'created' | 'configured' | 'unchanged';
 }
 
-/**
- * Stores the groups of a file or folder in the database, after checking all of them. Throws UnderstudyError.
- */
+/** Stores the groups of a file or folder in the database, after checking all of them. Throws UnderstudyError. */
 export async function applyDocuments(
   { file, databaseFrom, warn }: GroupChoice,
   isDryRun: boolean,
@@ -55,10 +53,7 @@ export async function applyDocuments(
   );
 }
 
-/**
- * Returns a group's YAML from the database or, with a `problem`, from this machine's copy. Throws
- * UnderstudyError.
- */
+/** Returns a group's YAML from the database or, with a `problem`, from this machine's copy. Throws UnderstudyError. */
 export async function storedDocument(
   choice: GroupChoice,
 ): Promise<{ group: string; yaml: string; problem: string | undefined }> {

@@ -3,9 +3,7 @@ import type { Terminal } from './terminal.ts';
 const tickMs = 100;
 const barWidth = 30;
 
-/**
- * Shows progress on stderr while a command waits: a line for every step and, on a terminal, a running clock.
- */
+/** Shows progress on stderr while a command waits: a line for every step and, on a terminal, a running clock. */
 export class LiveProgress {
   readonly #terminal: Terminal;
   readonly #startedAt = performance.now();

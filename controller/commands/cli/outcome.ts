@@ -8,10 +8,7 @@ export interface CommandOutcome {
   readonly text: string;
   /** What --json prints, beside `ok` and `exitCode`. */
   readonly document: Readonly<Record<string, unknown>>;
-  /**
-   * The output is the user's own data, such as a stored spec. It must round-trip, so no secret in it is
-   * masked.
-   */
+  /** The output is the user's own data, such as a stored spec. It must round-trip, so no secret in it is masked. */
   readonly isData?: boolean;
 }
 

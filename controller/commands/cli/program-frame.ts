@@ -6,8 +6,7 @@ import type { CommandOutcome, OutputOptions } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
- * The context of every CLI command. `ended` sets the exit code; `choice` reads the global flags that select a
- * group.
+ * The context of every CLI command. `ended` sets the exit code; `choice` reads the global flags that select a group.
  */
 export interface Frame {
   readonly terminal: Terminal;

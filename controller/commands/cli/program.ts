@@ -34,8 +34,7 @@ import type { Terminal } from './terminal.ts';
 import { addValidateCommand } from './validate/validate-flags.ts';
 
 /**
- * Commands by task, in the order of --help. Each declares its flags, and loads its implementation only when
- * it runs.
+ * Commands by task, in the order of --help. Each declares its flags, and loads its implementation only when it runs.
  */
 const commands: Readonly<Record<string, readonly ((program: Command, frame: Frame) => void)[]>> = {
   'Set up and run': [addDemoCommand, addSetupCommands, addRunCommand, addAdoptCommand, addNodeCommands],

@@ -13,8 +13,7 @@ import type { Terminal } from './terminal.ts';
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * Asks the controller to run a task. If none takes it, runs it in this process and says why. Throws
- * UnderstudyError.
+ * Asks the controller to run a task. If none takes it, runs it in this process and says why. Throws UnderstudyError.
  */
 export async function runTask<Kind extends Task['kind']>(
   terminal: Terminal,

@@ -4,10 +4,7 @@ import { ExitCode } from './exit-code.ts';
 import type { CommandOutcome } from './outcome.ts';
 import type { Terminal } from './terminal.ts';
 
-/**
- * Runs `apply`, which edits the spec. Warns first if the next GitOps sync or `understudy apply` will undo the
- * edit.
- */
+/** Runs `apply`, which edits the spec. Warns first if the next GitOps sync or `understudy apply` will undo the edit. */
 export async function warnOfSyncAndEdit(
   terminal: Terminal,
   access: GroupAccess,

@@ -16,9 +16,7 @@ import type { Terminal } from './terminal.ts';
 /** How long the controller may take to start or refuse a request. */
 const responseSeconds = 10;
 
-/**
- * How long a command waits for a running scheduled backup, which often ends quickly, before it is refused.
- */
+/** How long a command waits for a running scheduled backup, which often ends quickly, before it is refused. */
 const backupWaitSeconds = 30;
 
 type Kind = 'drill' | 'rollout';
@@ -41,10 +39,7 @@ export async function whyNobodyActs(access: GroupAccess): Promise<RequestRefusal
   return { reason: (await access.isControllerRunning()) ? Reason.Paused : 'NoController', message };
 }
 
-/**
- * The input for `blocker`, so that a command can refuse a conflicting operation early. The controller checks
- * again.
- */
+/** The input for `blocker`, so that a command can refuse a conflicting operation early. The controller checks again. */
 export function recordedNow({ commandOptions }: GroupAccess, status: Status): Recorded {
   return { status, commandOptions, now: Date.now(), wall: agreedWall };
 }
@@ -62,10 +57,7 @@ export async function recordedAfterBackup(terminal: Terminal, access: GroupAcces
 export const refusedRequest = (kind: Kind, { reason, message }: RequestRefusal): CommandOutcome =>
   refused(`The ${kind} was refused: ${message}`, { reason, message });
 
-/**
- * Requests a drill or rollout with an annotation, and prints its progress until it ends. The controller runs
- * it.
- */
+/** Requests a drill or rollout with an annotation, and prints its progress until it ends. The controller runs it. */
 export async function submitAndFollow(
   terminal: Terminal,
   access: GroupAccess,
@@ -84,8 +76,7 @@ export async function submitAndFollow(
 }
 
 /**
- * Writes the request, and returns its refusal, or undefined once it has begun. Withdraws it if there is no
- * response.
+ * Writes the request, and returns its refusal, or undefined once it has begun. Withdraws it if there is no response.
  */
 async function submit(
   terminal: Terminal,

@@ -4,9 +4,7 @@ import { type Paint, paintFor } from '../../serve/render/paint.ts';
 
 /** A command's output. Writing never fails: `isClosed` becomes true when the reader of stdout is gone. */
 export interface Terminal {
-  /**
-   * Escapes control characters and masks secrets, as `err` does. User data is not masked: it must round-trip.
-   */
+  /** Escapes control characters and masks secrets, as `err` does. User data is not masked: it must round-trip. */
   out(text: string, isData?: boolean): void;
   err(text: string): void;
   /** For cursor and screen control: escapes nothing. */

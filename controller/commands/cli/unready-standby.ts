@@ -1,6 +1,4 @@
-/**
- * What the commands that move the primary do about a standby that is not ready: wait for it, or override it.
- */
+/** What the commands that move the primary do about a standby that is not ready: wait for it, or override it. */
 import type { Command } from 'commander';
 import { forceAnnotation } from '../../../crd/annotations.ts';
 import { isoTime } from '../../../reconcilers/facts/iso-time.ts';

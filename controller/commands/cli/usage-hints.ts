@@ -16,9 +16,7 @@ const selectors = {
   context: { type: 'string' },
 } as const;
 
-/**
- * Suggests what the user probably meant by a command line that Commander has rejected with this error code.
- */
+/** Suggests what the user probably meant by a command line that Commander has rejected with this error code. */
 export function usageHint(program: Command, argv: readonly string[], code: string): string | undefined {
   const [name] = program.args;
   const target = targetOf(argv);
@@ -32,8 +30,7 @@ export function usageHint(program: Command, argv: readonly string[], code: strin
 }
 
 /**
- * Extracts the options that select a group, for use in a hint. Commander does not parse those of an unknown
- * command.
+ * Extracts the options that select a group, for use in a hint. Commander does not parse those of an unknown command.
  */
 function targetOf(argv: readonly string[]): Target {
   const { values } = parseArgs({ args: [...argv], options: selectors, strict: false });

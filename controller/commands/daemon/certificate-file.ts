@@ -108,9 +108,7 @@ export function certificateFindings(
   ];
 }
 
-/**
- * Returns the last chain that could be read under an ID, and reads it again in the background when it is due.
- */
+/** Returns the last chain that could be read under an ID, and reads it again in the background when it is due. */
 function chainCache(): (id: string, read: ReadPem) => readonly Validity[] {
   const cache = new Map<string, { dueAt: number; text?: string; chain: readonly Validity[] }>();
   return (id, read) => {

@@ -19,10 +19,7 @@ interface FollowerOptions {
   readonly hasPeers?: boolean;
 }
 
-/**
- * Probes a group read-only while another controller leads it. Reconnects when the group or its secrets
- * change.
- */
+/** Probes a group read-only while another controller leads it. Reconnects when the group or its secrets change. */
 export class FollowerProbe {
   readonly #options: FollowerOptions;
   #prober: Prober | undefined;
@@ -63,9 +60,7 @@ export class FollowerProbe {
     return this.#versionOf(group) === this.#version;
   }
 
-  /**
-   * Hands over its connections, so that a new leader can reuse their SSH logins. The caller must close them.
-   */
+  /** Hands over its connections, so that a new leader can reuse their SSH logins. The caller must close them. */
   release(): FollowerNodes {
     const [nodes, version] = [this.#nodes, this.#version];
     [this.#nodes, this.#prober] = [[], undefined];

@@ -70,8 +70,7 @@ export async function openPorts(options: PortOptions, context: PortContext): Pro
         await sockets.releaseUnused(address);
         throw cause;
       });
-    // systemd held this socket through the restart. Its queued connections keep waiting until the groups are
-    // read.
+    // systemd held this socket through the restart. Its queued connections keep waiting until the groups are read.
     if (sockets.isWaiting(address))
       pendingOpens.push(context.directory.whenRead().then(() => openPort({ open }, what, context, unserved)));
     else await openPort({ open }, what, context, unserved);

@@ -8,9 +8,8 @@ import { usingNodes } from '../operations/connect-nodes.ts';
 const pauseMs = 1_000;
 
 /**
- * Lets a controller that does not lead a group route its clients when status may be out of date, as during a
- * failover. It probes those groups' Redis read-only, and one group at a time, since a store outage affects
- * all of them at once.
+ * Lets a controller that does not lead a group route its clients when status may be out of date, as during a failover.
+ * It probes those groups' Redis read-only, and one group at a time, since a store outage affects all of them at once.
  */
 export async function keepProbingRoutes(
   directory: Directory,

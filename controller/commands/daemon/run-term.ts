@@ -21,8 +21,7 @@ interface TermOptions extends Omit<ControllerOptions, 'clock' | 'notifier' | 're
 const stopTimeoutMs = 30_000;
 
 /**
- * Runs the reconcile loop for one term (period as leader). Everything that acts is created here and ends with
- * the term.
+ * Runs the reconcile loop for one term (period as leader). Everything that acts is created here and ends with the term.
  */
 export async function runTerm(term: Term, { log, onEnd, ...options }: TermOptions): Promise<void> {
   const { secrets, connect, findingSources = [] } = options;

@@ -165,10 +165,7 @@ async function createGitFolder({ file, stateDir }: RunOptions): Promise<string> 
   return folder;
 }
 
-/**
- * Locks a file or folder for this controller. Throws UnderstudyError, also for a single file that was never
- * valid.
- */
+/** Locks a file or folder for this controller. Throws UnderstudyError, also for a single file that was never valid. */
 async function claimGroups(path: string, stateDir: string | undefined): Promise<ClaimedPath> {
   const claimed = await claimPath(path, stateDir).catch(async (cause: unknown) => {
     throw cause instanceof UnderstudyError ? cause : await pathError(path, cause);

@@ -16,10 +16,7 @@ interface StandbyOptions {
 
 const refreshMs = 1_000;
 
-/**
- * Feeds the web UI of a controller pod that is not the leader. It probes read-only, and only while the UI is
- * open.
- */
+/** Feeds the web UI of a controller pod that is not the leader. It probes read-only, and only while the UI is open. */
 export class StandbyPage {
   readonly #options: StandbyOptions;
   readonly #probes = new Map<string, FollowerProbe>();

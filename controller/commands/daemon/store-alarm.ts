@@ -21,10 +21,7 @@ interface StoreAlarmOptions {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   readonly secrets: Pick<SecretsPort, 'read'>;
   readonly clock: Clock;
-  /**
-   * Why the store is unreachable. A steady group writes nothing, so failed writes alone would show that too
-   * late.
-   */
+  /** Why the store is unreachable. A steady group writes nothing, so failed writes alone would show that too late. */
   readonly probe: () => string | undefined;
 }
 
@@ -42,8 +39,7 @@ interface AlarmState {
 }
 
 /**
- * Alerts the sinks in `spec.notify` while status cannot be saved. It has its own timer: no passes run without
- * a store.
+ * Alerts the sinks in `spec.notify` while status cannot be saved. It has its own timer: no passes run without a store.
  */
 export class StoreAlarm {
   readonly #options: StoreAlarmOptions;
@@ -72,9 +68,7 @@ export class StoreAlarm {
     if (alarm !== undefined) alarm.programs = programsAfter(alarm.programs, situation);
   }
 
-  /**
-   * Forgets failed status writes. Called when this controller no longer leads, and so will not retry them.
-   */
+  /** Forgets failed status writes. Called when this controller no longer leads, and so will not retry them. */
   forgetWrites(): void {
     for (const alarm of this.#groups.values()) alarm.failedWrite = undefined;
   }
@@ -144,8 +138,7 @@ function programsAfter(previous: Programs | undefined, situation: Situation): Pr
   if (primary?.host.state !== 'answers') return previous;
   const { name: node, host } = primary;
   const lease = host.lease?.state;
-  // Both states mean that the lease ran out. In any other, a leader has renewed it, or an operator has taken
-  // over.
+  // Both states mean that the lease ran out. In any other, a leader has renewed it, or an operator has taken over.
   if (lease !== 'expired' && lease !== 'carryingOn') return undefined;
   const wantedUnits = unitsToRun({ spec, held: heldUnits(situation) });
   const units = host.units.filter(({ name }) => wantedUnits.includes(name));
@@ -156,8 +149,7 @@ function programsAfter(previous: Programs | undefined, situation: Situation): Pr
 }
 
 /**
- * Says why the state directory is not writable, such as a read-only remount or lost permissions. Undefined if
- * it is.
+ * Says why the state directory is not writable, such as a read-only remount or lost permissions. Undefined if it is.
  */
 export function whyNotWritable(stateDir: string): string | undefined {
   try {
@@ -172,15 +164,11 @@ export function whyNotWritable(stateDir: string): string | undefined {
 const recentFaultMs = 8_000;
 
 /**
- * If store faults cost the leadership twice within this time (ms), the store is `flapping`, which counts as
- * an outage.
+ * If store faults cost the leadership twice within this time (ms), the store is `flapping`, which counts as an outage.
  */
 const flapMs = 30_000;
 
-/**
- * Detects store outages from the leader election, which always uses the store: two faults in a row, or
- * `flapping`.
- */
+/** Detects store outages from the leader election, which always uses the store: two faults in a row, or `flapping`. */
 export class LeaseProbe<Fault> {
   readonly #describe: (fault: Fault) => string;
   #failedAt = Number.NEGATIVE_INFINITY;

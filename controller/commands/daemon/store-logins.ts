@@ -18,17 +18,14 @@ interface StoreLogin {
   readonly name: string;
   /** Opens a new connection, and closes it. */
   readonly connect: () => Promise<Chains>;
-  /**
-   * Whether the open connection works. Absent: `connect` is not a full login, so its failure proves nothing.
-   */
+  /** Whether the open connection works. Absent: `connect` is not a full login, so its failure proves nothing. */
   readonly isServing?: () => boolean;
   readonly probeMs: number;
   readonly signal?: AbortSignal;
 }
 
 /**
- * Regularly tests a new login to the store, since an open connection hides problems. Returns a getter for the
- * findings.
+ * Regularly tests a new login to the store, since an open connection hides problems. Returns a getter for the findings.
  */
 export function startStoreLoginChecks(login: StoreLogin): () => readonly Finding[] {
   const { subject, name, connect, isServing = () => false, probeMs, signal } = login;

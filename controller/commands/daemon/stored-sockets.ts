@@ -1,7 +1,4 @@
-/**
- * Keeps the controller's ports in systemd's file descriptor store, so that connections wait through a
- * restart.
- */
+/** Keeps the controller's ports in systemd's file descriptor store, so that connections wait through a restart. */
 import { spawn } from 'node:child_process';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -19,9 +16,7 @@ interface InheritedSocket {
   readonly socket: Socket;
 }
 
-/**
- * The number of the system call sendmsg, by architecture. held-port.pl calls it to pass a socket to systemd.
- */
+/** The number of the system call sendmsg, by architecture. held-port.pl calls it to pass a socket to systemd. */
 const sendmsg: Partial<Record<string, string>> = { x64: '46', arm64: '211' };
 
 export class StoredSockets {
@@ -35,8 +30,7 @@ export class StoredSockets {
   }
 
   /**
-   * Takes the sockets that systemd has passed on, and releases those that match none of the `addresses`
-   * (HOST:PORT).
+   * Takes the sockets that systemd has passed on, and releases those that match none of the `addresses` (HOST:PORT).
    */
   static async inherit(addresses: readonly string[], log: Log): Promise<StoredSockets> {
     const ports = new StoredSockets(log);
@@ -76,10 +70,7 @@ export class StoredSockets {
     if (inherited !== undefined) await this.#release(inherited);
   }
 
-  /**
-   * Deletes the `unserved` file. ExecStopPost= creates it, and closes the ports if a crash loop leaves it for
-   * 6 s.
-   */
+  /** Deletes the `unserved` file. ExecStopPost= creates it, and closes the ports if a crash loop leaves it for 6 s. */
   async markServed(): Promise<void> {
     const folder = process.env.RUNTIME_DIRECTORY;
     if (folder !== undefined) await rm(join(folder, 'unserved'), { force: true }).catch(() => undefined);
@@ -90,10 +81,7 @@ export class StoredSockets {
     socket.destroy();
   }
 
-  /**
-   * Runs held-port.pl on a socket, because Node can neither pass it to systemd nor shut a listening socket
-   * down.
-   */
+  /** Runs held-port.pl on a socket, because Node can neither pass it to systemd nor shut a listening socket down. */
   async #perl(descriptor: number, args: readonly string[]): Promise<void> {
     try {
       const child = spawn('/usr/bin/perl', [shippedFile('deploy/systemd/held-port.pl'), ...args], {

@@ -15,10 +15,9 @@ export interface ConnectOptions {
 }
 
 /**
- * Opens an admin connection for the demo and test fixtures. It never reconnects or resends a command with an
- * unknown outcome, so a REPLICAOF or FAILOVER runs at most once. It uses RESP2, so map replies are flat
- * arrays as in redis-cli. A server that is not up yet, or is loading, is retried every 10 ms until
- * `timeoutMs`.
+ * Opens an admin connection for the demo and test fixtures. It never reconnects or resends a command with an unknown
+ * outcome, so a REPLICAOF or FAILOVER runs at most once. It uses RESP2, so map replies are flat arrays as in redis-cli.
+ * A server that is not up yet, or is loading, is retried every 10 ms until `timeoutMs`.
  */
 export async function connectAdmin(address: RedisAddress, options: ConnectOptions = {}): Promise<Redis> {
   const deadline = performance.now() + (options.timeoutMs ?? 10_000);
@@ -50,8 +49,7 @@ export async function connectOnce(options: Omit<RedisOptions, 'replyMapping'>): 
     retryStrategy: () => null,
     enableReadyCheck: false,
   });
-  // The rejection of connect() says only that the connection was closed; the reason comes as an event before
-  // it.
+  // The rejection of connect() says only that the connection was closed; the reason comes as an event before it.
   let lastError: unknown;
   connection.on('error', (error) => {
     lastError = error;
@@ -65,9 +63,7 @@ export async function connectOnce(options: Omit<RedisOptions, 'replyMapping'>): 
   }
 }
 
-/**
- * Closes the connection. On one that has ended already, ioredis's disconnect() would leave a timer of 2 s.
- */
+/** Closes the connection. On one that has ended already, ioredis's disconnect() would leave a timer of 2 s. */
 export function closeAdmin(connection: Redis): void {
   if (connection.status !== 'end') connection.disconnect();
 }

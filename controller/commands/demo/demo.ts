@@ -58,10 +58,7 @@ export async function runDemo(options: DemoOptions): Promise<StepResult[]> {
   return recount(play, measured);
 }
 
-/**
- * The first step: starts two Redis servers and the controller, and waits until they replicate and the bots
- * run.
- */
+/** The first step: starts two Redis servers and the controller, and waits until they replicate and the bots run. */
 async function converge({ session, narrator, ...options }: DemoOptions): Promise<AbortSignal> {
   const { stage, status } = session;
   narrator.begin(
@@ -95,9 +92,7 @@ function trafficOptions({ address }: Stage): TrafficOptions {
 
 interface MeasuredStep {
   readonly result: StepResult;
-  /**
-   * From the end of the step before to the end of this one: every write and every tick belongs to one step.
-   */
+  /** From the end of the step before to the end of this one: every write and every tick belongs to one step. */
   readonly window: { from: number; to: number };
 }
 
@@ -129,10 +124,7 @@ async function measure(play: Play, played: Played, before: readonly MeasuredStep
   return { result: { ...result, ...(await verifyRdb(status.latest, lostInFailover)) }, window };
 }
 
-/**
- * Verifies the preserved snapshot that status reports, by loading it into a Redis and counting the lost keys
- * in it.
- */
+/** Verifies the preserved snapshot that status reports, by loading it into a Redis and counting the lost keys in it. */
 async function verifyRdb({ lastTransition }: Status, lost: readonly string[]): Promise<Partial<StepResult>> {
   const { preserved, lostBytes } = lastTransition ?? {};
   const file = preserved?.slice(preserved.indexOf(':') + 1);
@@ -144,9 +136,7 @@ async function verifyRdb({ lastTransition }: Status, lost: readonly string[]): P
   };
 }
 
-/**
- * Asks the last primary once more for every acknowledged write of every step: none may have vanished since.
- */
+/** Asks the last primary once more for every acknowledged write of every step: none may have vanished since. */
 async function recount(play: Play, measured: readonly MeasuredStep[]): Promise<StepResult[]> {
   const results: StepResult[] = [];
   const end = await play.traffic.report();

@@ -64,9 +64,7 @@ function reportedTimes({ lastTransition: last }: Status): ReportedTimes {
   };
 }
 
-/**
- * Upper limit for any wait, in ms. It only stops a demo that is stuck, so it allows for a very slow machine.
- */
+/** Upper limit for any wait, in ms. It only stops a demo that is stuck, so it allows for a very slow machine. */
 export const timeoutMs = 120_000;
 const pollMs = 20;
 

@@ -14,10 +14,7 @@ const logLines = 15;
 const stopMs = 5_000;
 const graceMs = 3_000;
 
-/**
- * Owns the demo's folder and every process that has it in its arguments. Always cleans them up, except with
- * --keep.
- */
+/** Owns the demo's folder and every process that has it in its arguments. Always cleans them up, except with --keep. */
 export class Session {
   readonly stage: Stage;
   readonly status: StatusWatch;
@@ -33,10 +30,7 @@ export class Session {
     if (!keep) process.once('exit', this.#killAndDelete);
   }
 
-  /**
-   * Starts the real controller as an operator does, with `understudy run`. The signal is aborted when it
-   * exits.
-   */
+  /** Starts the real controller as an operator does, with `understudy run`. The signal is aborted when it exits. */
   startController(): AbortSignal {
     const log = openSync(this.stage.controllerLog, 'a');
     const run = ['run', '--file', this.stage.groupFile, '--http', String(this.stage.page.port)];

@@ -27,10 +27,7 @@ export interface Stage {
   units(node: NodeName): string;
 }
 
-/**
- * Writes the demo's files and starts nothing. Every process started from them has the folder in its
- * arguments.
- */
+/** Writes the demo's files and starts nothing. Every process started from them has the folder in its arguments. */
 export async function buildStage(): Promise<Stage> {
   const folder = await mkdtemp(resolve(tmpdir(), 'understudy-demo-'));
   const password = randomBytes(16).toString('hex');

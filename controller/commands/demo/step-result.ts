@@ -18,10 +18,7 @@ export interface StepResult {
   readonly keptWrites?: number;
   /** Bytes of the replication stream that the controller counted as lost. Rejoin only. */
   readonly countedLostBytes?: number;
-  /**
-   * false: `countedLostBytes` is a lower bound, because the process that knew the exact count died. Rejoin
-   * only.
-   */
+  /** false: `countedLostBytes` is a lower bound, because the process that knew the exact count died. Rejoin only. */
   readonly countedExactly?: boolean;
   /** The location of the preserved snapshot, as node:path. Rejoin only. */
   readonly preserved?: string;

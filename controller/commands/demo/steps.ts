@@ -134,8 +134,7 @@ async function crash(play: Play, primary: NodeName, standby: NodeName): Promise<
 }
 
 /**
- * Waits for the AOF and the replica: the crash must lose no write of an earlier step, and leave an AOF to
- * restart from.
+ * Waits for the AOF and the replica: the crash must lose no write of an earlier step, and leave an AOF to restart from.
  */
 async function untilDurable(play: Play, primary: Redis): Promise<void> {
   // After a full resync, Redis has no usable AOF until its background rewrite ends.

@@ -4,10 +4,7 @@ import type { Traffic } from './traffic/traffic.ts';
 const acksPerReport = 25;
 const bucketMs = 200;
 
-/**
- * Measures acknowledged writes per second for the demo's sparkline. It asks the writer process only for a
- * count.
- */
+/** Measures acknowledged writes per second for the demo's sparkline. It asks the writer process only for a count. */
 export class WriteMeter {
   readonly #start = monotonicMs();
   readonly #buckets: number[] = [];

@@ -29,16 +29,10 @@ const maxProblems = 3;
 
 const invalid = (message: string): UnderstudyError => new UnderstudyError('GroupInvalid', message);
 
-/**
- * The error for a commit without a trusted signature. A change of the signers can resolve it without a new
- * commit.
- */
+/** The error for a commit without a trusted signature. A change of the signers can resolve it without a new commit. */
 export class UnsignedCommit extends UnderstudyError {}
 
-/**
- * Reads and validates every group of a commit. Throws UnderstudyError, with GroupInvalid if the commit is at
- * fault.
- */
+/** Reads and validates every group of a commit. Throws UnderstudyError, with GroupInvalid if the commit is at fault. */
 export async function groupsOfCommit(
   repository: Repository,
   { otherDefault: _other, ...head }: Head,
@@ -67,10 +61,7 @@ export async function groupsOfCommit(
   return groups;
 }
 
-/**
- * Finds FailoverGroup files under --git-path that the controller does not read, to warn of them. Never
- * rejects.
- */
+/** Finds FailoverGroup files under --git-path that the controller does not read, to warn of them. Never rejects. */
 export async function ignoredInCommit(repository: Repository, commit: string): Promise<IgnoredGroup[]> {
   const { path = '' } = repository.source.place;
   const paths = await repository
@@ -90,10 +81,7 @@ async function filesAt(
   return entries.filter(({ file }) => isGroupFileName(basename(file)));
 }
 
-/**
- * Builds the YAML to store: the file from Git, its origin, and the edits by commands to `live` that still
- * apply.
- */
+/** Builds the YAML to store: the file from Git, its origin, and the edits by commands to `live` that still apply. */
 export function storedCopy({ group, text, origin }: CommittedGroup, live: FailoverGroup | undefined): string {
   const reading = readYaml(text);
   // Use the YAML as written, since `group` also has defaults and derived units.

@@ -56,8 +56,7 @@ export class Credentials {
       const { origin, username } = new URL(this.#source.git);
       await this.#write('login', `${username === '' ? 'username=git\n' : ''}password=${token}`);
       sent.push(token, `${username || 'git'}:${token}`);
-      // For this server only, so that a redirect does not get the token. `#` hides the argument that git
-      // appends.
+      // For this server only, so that a redirect does not get the token. `#` hides the argument that git appends.
       config.push(`credential.${origin}.helper=!cat login #`);
     }
     const env = { GIT_SSH_COMMAND: commandLine(['ssh', ...ssh.flatMap((option) => ['-o', option])]) };
@@ -77,9 +76,8 @@ export class Credentials {
   }
 
   /**
-   * The named repository may have any owner. Only upload-pack opens it, which runs none of its hooks or
-   * commands unless it fetches missing objects. Git does not pass `-c` on to upload-pack, so the setting
-   * needs a file.
+   * The named repository may have any owner. Only upload-pack opens it, which runs none of its hooks or commands unless
+   * it fetches missing objects. Git does not pass `-c` on to upload-pack, so the setting needs a file.
    */
   async #prepareLocalFetch(): Promise<GitSetup> {
     await this.#write('config', '[safe]\ndirectory = *');

@@ -11,18 +11,12 @@ import type { StorePort } from '../../ports/store.ts';
 import { checkPortable } from '../access/database/document-checks.ts';
 import { editGroupFile, underEditLock } from '../access/file/edit-group-file.ts';
 
-/**
- * The store that the groups of a good commit go into. The loop and the commands read it as they do without
- * Git.
- */
+/** The store that the groups of a good commit go into. The loop and the commands read it as they do without Git. */
 export interface Destination {
   readonly store: Pick<StorePort, 'keys' | 'get'>;
   /** Throws UnderstudyError (GroupInvalid) for a group that this store cannot hold. */
   check?(group: FailoverGroup, file: string): void;
-  /**
-   * Replaces a document atomically, without losing a command's concurrent edit. `change` gets '' for a new
-   * group.
-   */
+  /** Replaces a document atomically, without losing a command's concurrent edit. `change` gets '' for a new group. */
   update(name: string, change: (document: string) => string): Promise<void>;
 }
 
@@ -34,8 +28,7 @@ export const folderDestination = (store: FileStore, folder: string): Destination
     if (stats === undefined) return writeDurably(file, change(''));
     const [before, mode] = [await readGroupText(file), stats.mode & 0o644];
     if (!before.includes(originAnnotation)) await writeDurably(`${file}.before-git`, before, mode);
-    // `editGroupFile` would follow a link, or fail to keep another owner such as root. Such a file is
-    // replaced instead.
+    // `editGroupFile` would follow a link, or fail to keep another owner such as root. Such a file is replaced instead.
     if (stats.isFile() && stats.uid === process.getuid?.()) await editGroupFile(file, change);
     else await underEditLock(file, async () => writeDurably(file, change(await readGroupText(file)), mode));
   },

@@ -76,8 +76,7 @@ function firstBranch({ tips, defaultBranch }: Remote): string {
 }
 
 /**
- * Guesses a branch's new name, which Git does not publish. Needs two of three clues: new, same head, default
- * branch.
+ * Guesses a branch's new name, which Git does not publish. Needs two of three clues: new, same head, default branch.
  */
 function guessRename({ tips, defaultBranch }: Remote, last: LastFetch): string {
   const oldNames = new Set(last.names);

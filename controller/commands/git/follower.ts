@@ -40,8 +40,7 @@ const isRejection = (cause: unknown): cause is UnderstudyError =>
   cause instanceof UnderstudyError && cause.code === 'GroupInvalid';
 
 /**
- * The commits that the stored groups came from. A deleted group's is outdated, so it counts only if all are
- * deleted.
+ * The commits that the stored groups came from. A deleted group's is outdated, so it counts only if all are deleted.
  */
 function originsOf(inForce: StoredGroups): Origin[] {
   const all = [...inForce.values()].filter(({ group }) => gitOriginOf(group) !== undefined);
@@ -67,10 +66,7 @@ interface CommitContent {
   readonly warnings: readonly string[];
 }
 
-/**
- * Polls a Git branch, and stores the groups of its newest valid commit. The reconcile loop never waits for
- * it.
- */
+/** Polls a Git branch, and stores the groups of its newest valid commit. The reconcile loop never waits for it. */
 export class GitFollower implements SpecSource {
   readonly #options: FollowerOptions;
   readonly #repository: Repository;
@@ -119,8 +115,7 @@ export class GitFollower implements SpecSource {
   sync(request: SyncRequest): Promise<SyncResult> {
     return this.#syncs.add(async () => {
       let result = await this.#attempt(request);
-      // Check the clone at the first failure or apparent force-push: a damaged one may seem to lack the
-      // applied commit.
+      // Check the clone at the first failure or apparent force-push: a damaged one may seem to lack the applied commit.
       const mayBeDamaged =
         result.kind === 'failed'
           ? this.#state.failure === undefined
@@ -185,9 +180,7 @@ export class GitFollower implements SpecSource {
     }
   }
 
-  /**
-   * Parses a commit's files. Caches a rejection too, except for a signature: the trusted signers may change.
-   */
+  /** Parses a commit's files. Caches a rejection too, except for a signature: the trusted signers may change. */
   #contentOf(head: Head): Promise<CommitContent> {
     const key = `${head.commit} ${head.fixedBranch}`;
     const read = async (): Promise<CommitContent> => ({
@@ -204,8 +197,7 @@ export class GitFollower implements SpecSource {
   #note(result: SyncResult): void {
     if (result.kind === 'failed') {
       const { failure: last = { ...result, count: 0 } } = this.#state;
-      // Ignore durations and temporary names in Git's errors, because each new message would cost a status
-      // write.
+      // Ignore durations and temporary names in Git's errors, because each new message would cost a status write.
       const [before, now] = [last, result].map(({ detail }) => detail.replace(/\w*[\d_]\w*/g, ''));
       this.#state = {
         ...this.#state,

@@ -30,10 +30,7 @@ export const transportOf = (url: string): string =>
 /** Matches invalid branch names; see git-check-ref-format(1). */
 const badBranch = /^$|^[-/.]|[/.]$|\.lock$|\.\.|\/[/.]|@\{|[\p{Cc} ~^:?*[\\]/u;
 
-/**
- * Validates the Git flags, and returns the repository to follow; undefined without --git. Throws
- * UnderstudyError.
- */
+/** Validates the Git flags, and returns the repository to follow; undefined without --git. Throws UnderstudyError. */
 export function checkGitOptions(options: GitOptions): GitSource | undefined {
   const { git: given, gitBranch, gitPath = '', gitInterval = 60 } = options;
   if (given === undefined) return undefined;

@@ -27,10 +27,7 @@ export interface TreeEntry {
 }
 
 export interface Head extends Commit, Pick<Origin, 'fixedBranch'> {
-  /**
-   * The repository's default branch, if it differs from `fixedBranch`, which is followed without
-   * --git-branch.
-   */
+  /** The repository's default branch, if it differs from `fixedBranch`, which is followed without --git-branch. */
   readonly otherDefault?: string;
 }
 
@@ -65,8 +62,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * A bare clone of one branch, so the repository's hooks, filters and links are inert. Only `tidy` may run
- * concurrently.
+ * A bare clone of one branch, so the repository's hooks, filters and links are inert. Only `tidy` may run concurrently.
  */
 export class Repository {
   readonly source: GitSource;
@@ -156,9 +152,7 @@ export class Repository {
     );
   }
 
-  /**
-   * Says why `git verify-commit` rejects the commit. Undefined if it passes, or without --git-signers-from.
-   */
+  /** Says why `git verify-commit` rejects the commit. Undefined if it passes, or without --git-signers-from. */
   async signatureProblem(commit: string): Promise<string | undefined> {
     if (this.source.gitSignersFrom === undefined) return undefined;
     const { code, complaint } = await this.#credentials.during('verify', (setup) =>
@@ -198,9 +192,7 @@ export class Repository {
     return this.#output(['cat-file', 'blob', blob]);
   }
 
-  /**
-   * Deletes the clone and returns true if `git fsck` fails, as after a power loss. The clone is only a cache.
-   */
+  /** Deletes the clone and returns true if `git fsck` fails, as after a power loss. The clone is only a cache. */
   async discardIfDamaged(): Promise<boolean> {
     await this.#stopTidying();
     if ((await this.#git(['fsck', '--progress', '--no-dangling'])).code === 0) return false;
@@ -229,8 +221,7 @@ export class Repository {
   }
 
   /**
-   * Deletes locks and temporary files. Only this object runs git here, so they are stale unless `git gc` is
-   * running.
+   * Deletes locks and temporary files. Only this object runs git here, so they are stale unless `git gc` is running.
    */
   async #removeLeftovers(): Promise<void> {
     const files =

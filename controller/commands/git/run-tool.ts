@@ -35,10 +35,7 @@ function errorSummary(stderr: string): string {
   return terminalText(last.join(' ').slice(0, 400)).replace(/\.$/, '');
 }
 
-/**
- * Runs git or gpg at a low priority and without a terminal. Rejects with UnderstudyError unless it exits by
- * itself.
- */
+/** Runs git or gpg at a low priority and without a terminal. Rejects with UnderstudyError unless it exits by itself. */
 export function runTool(
   program: string,
   args: readonly string[],

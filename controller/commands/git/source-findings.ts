@@ -14,9 +14,7 @@ import { type Finding, Reason } from '../../../reconcilers/reasons.ts';
 import type { StoredGroup } from '../../ports/store.ts';
 import type { GitSource } from './git-options.ts';
 
-/**
- * The result of applying the branch's head. `rewritten`: a force-push has removed the applied commit, `lost`.
- */
+/** The result of applying the branch's head. `rewritten`: a force-push has removed the applied commit, `lost`. */
 export type Verdict =
   | {
       readonly kind: 'applied';
@@ -77,9 +75,7 @@ const verdictReasons: readonly Reason[] = [
   Reason.SourceMissing,
 ];
 
-/**
- * Computes a group's `status.source`, and its findings about Git: rejected commits, failed fetches and drift.
- */
+/** Computes a group's `status.source`, and its findings about Git: rejected commits, failed fetches and drift. */
 export function sourceReport(
   state: SourceState,
   stored: StoredGroup,
@@ -94,10 +90,7 @@ export function sourceReport(
   };
 }
 
-/**
- * Lists the findings of the last sync. Until a fetch succeeds, those in status are kept: a restart resolves
- * none.
- */
+/** Lists the findings of the last sync. Until a fetch succeeds, those in status are kept: a restart resolves none. */
 function sourceFindings(
   { verdict, failure }: SourceState,
   stored: StoredGroup,

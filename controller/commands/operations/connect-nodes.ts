@@ -16,8 +16,7 @@ interface ConnectOptions {
 }
 
 /**
- * Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws
- * UnderstudyError.
+ * Connects to a group's nodes without claiming an epoch, so a running controller is unaffected. Throws UnderstudyError.
  */
 export async function connectNodes(
   source: NodeSource,
@@ -28,8 +27,7 @@ export async function connectNodes(
     group: source.group,
     status: status ?? (await source.record?.())?.status ?? {},
   });
-  // `hasPeers` turns off the check whether the controller shares a node's machine, which a remote command
-  // cannot tell.
+  // `hasPeers` turns off the check whether the controller shares a node's machine, which a remote command cannot tell.
   const options = { secrets, commandTimeoutMs, hasPeers: hasPeers ?? isRemote, stateDir: await stateDir?.() };
   return connectGroups({ ...options, databaseFolder, connectionPrefix: 'understudy-look' })(group, recorded);
 }

@@ -54,9 +54,7 @@ export async function followStatus<T>(
   }
 }
 
-/**
- * Waits up to `seconds` for status to meet the condition, and returns whether it did. Does not handle Ctrl-C.
- */
+/** Waits up to `seconds` for status to meet the condition, and returns whether it did. Does not handle Ctrl-C. */
 export async function untilTrue(
   access: StatusSource,
   seconds: number,
@@ -102,9 +100,7 @@ export async function firstResult<T>(
   }
 }
 
-/**
- * Returns a check that throws if the controller is frozen, and no standby controller has taken over in time.
- */
+/** Returns a check that throws if the controller is frozen, and no standby controller has taken over in time. */
 function freezeCheck(access: StatusSource): () => Promise<void> {
   let checkedAt = performance.now();
   let responsiveAt = checkedAt;

@@ -20,8 +20,7 @@ export interface RequestRefusal {
 export interface MoveRequest {
   readonly to: string;
   /**
-   * Set if the primary has left `to` since it was last requested. Only a failback request for this epoch
-   * moves it back.
+   * Set if the primary has left `to` since it was last requested. Only a failback request for this epoch moves it back.
    */
   readonly failbackEpoch?: number;
 }
@@ -70,8 +69,7 @@ export function whyRefused(view: GroupView, request: MoveRequest): RequestRefusa
   if (view.situation.problem?.reason === Reason.OtherController) return view.situation.problem;
   const inactive = whyInactive(view.document, view.controllerRunning);
   if (inactive !== undefined) return inactive;
-  // If the primary is failing, check only that the target answers. Only the controller knows the primary's
-  // last state.
+  // If the primary is failing, check only that the target answers. Only the controller knows the primary's last state.
   if (view.decision.verdict.analysis !== undefined && view.decision.verdict.analysis.verdict !== 'alive')
     return refusalIfUnreachable(view.situation, request.to);
   return plannersRefusal(withRequest(view.situation, request), request.to);
@@ -92,9 +90,7 @@ export function withRequest(situation: Situation, { to, failbackEpoch }: MoveReq
   };
 }
 
-/**
- * Returns what blocks the move to `to`. A verdict that only waits for a snapshot or a catch-up is no refusal.
- */
+/** Returns what blocks the move to `to`. A verdict that only waits for a snapshot or a catch-up is no refusal. */
 function plannersRefusal(situation: Situation, to: string): Finding | undefined {
   const { verdict, plan } = reconcile(situation);
   if (verdict.change?.to === to) return plan.blocked;

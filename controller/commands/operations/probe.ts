@@ -35,8 +35,7 @@ const unreachableHosts = ({ situation }: GroupView): readonly NodeObservation[] 
   situation.observation.nodes.filter(({ host }) => host.state === 'silent');
 
 /**
- * True if a Redis timed out although status has it as reachable. On a busy machine, this process may be the
- * slow one.
+ * True if a Redis timed out although status has it as reachable. On a busy machine, this process may be the slow one.
  */
 const hasUnconfirmedTimeout = ({ situation, recorded }: GroupView): boolean =>
   situation.observation.nodes.some(
@@ -48,20 +47,14 @@ const isProbablySlow = (view: GroupView): boolean =>
   unreachableHosts(view).some(({ redis }) => redis.state === 'answers') ||
   (view.controllerRunning && hasUnconfirmedTimeout(view));
 
-/**
- * Hosts where this login is probably slow: Redis answers, and `units` in status shows that the controller got
- * in.
- */
+/** Hosts where this login is probably slow: Redis answers, and `units` in status shows that the controller got in. */
 const hostsStillLoggingIn = (view: GroupView): readonly string[] =>
   unreachableHosts(view)
     .filter(({ redis }) => redis.state === 'answers')
     .map(({ name }) => name)
     .filter((name) => view.recorded.nodes?.some((node) => node.name === name && node.units !== undefined));
 
-/**
- * True if this probe timed out on a host that the controller reaches, or seems slow while status is fully
- * healthy.
- */
+/** True if this probe timed out on a host that the controller reaches, or seems slow while status is fully healthy. */
 const contradictsController = (view: GroupView): boolean =>
   view.controllerRunning &&
   (hostsStillLoggingIn(view).length > 0 ||
@@ -182,10 +175,7 @@ export class Prober {
   }
 }
 
-/**
- * The live controllers' addresses, from the node that most are connected to: each keeps a connection to every
- * node.
- */
+/** The live controllers' addresses, from the node that most are connected to: each keeps a connection to every node. */
 export function addressesOf(
   byNode: readonly ControllerConnection[][],
   { nodes }: Observation,
@@ -224,23 +214,17 @@ function downtimeMemory({ currentPrimary, conditions }: Status, wall: Wall): Mem
   return withNodeMemory(emptyMemory, currentPrimary, { redisDownSince: since, hostUnreachableSince: since });
 }
 
-/**
- * Connects, probes and disconnects. It keeps retrying only while the result contradicts the running
- * controller.
- */
+/** Connects, probes and disconnects. It keeps retrying only while the result contradicts the running controller. */
 export const probeOnce = (access: GroupAccess): Promise<GroupView> =>
   probeBeforeChange(access, contradictsController);
 
-/**
- * Connects, probes and disconnects, for a command that is about to change something. Slow nodes are retried.
- */
+/** Connects, probes and disconnects, for a command that is about to change something. Slow nodes are retried. */
 export async function probeBeforeChange(access: GroupAccess, isSlow = isProbablySlow): Promise<GroupView> {
   return whileOpen(await Prober.connect(access), (prober) => prober.probeBeforeChange(isSlow));
 }
 
 /**
- * Thrown when the running controller reaches a node that this process does not. Recorded status is more
- * reliable then.
+ * Thrown when the running controller reaches a node that this process does not. Recorded status is more reliable then.
  */
 export class HiddenNodesError extends UnderstudyError {
   constructor(message: string) {
@@ -262,10 +246,7 @@ export async function reliableProbe(
   return view;
 }
 
-/**
- * Explains which nodes this probe missed although the controller is connected to them. undefined if there are
- * none.
- */
+/** Explains which nodes this probe missed although the controller is connected to them. undefined if there are none. */
 export function whyUnreliable(view: GroupView, isRemote = false): string | undefined {
   if (!isRecordCurrent(view)) return undefined;
   const hidden = (isRemote ? hiddenNodes(view) : hostsStillLoggingIn(view)).join(', ');
@@ -286,8 +267,7 @@ export function whyUnreliable(view: GroupView, isRemote = false): string | undef
 }
 
 /**
- * True if this probe missed a node that the controller reaches. A closed port does not count: it is closed
- * for both.
+ * True if this probe missed a node that the controller reaches. A closed port does not count: it is closed for both.
  */
 export function knowsLessThanController(view: GroupView): boolean {
   const { problem, observation } = view.situation;

@@ -27,9 +27,7 @@ const fieldsOf = (line: string): Fields =>
 const isProgram = ({ flags = '', name = '', user }: Fields): boolean =>
   !/[SM]/.test(flags) && !name.startsWith('understudy') && !isGuardUser(user);
 
-/**
- * Lists the programs in every node's CLIENT LIST, with their systemd service where a node's host knows it.
- */
+/** Lists the programs in every node's CLIENT LIST, with their systemd service where a node's host knows it. */
 export async function connectedClients(nodes: readonly GroupNode[]): Promise<readonly RedisClient[]> {
   const programs = await programsByAddress(nodes);
   const found = await clientsOf(nodes, async (client) => {

@@ -12,19 +12,14 @@ const absenceMessage = ({ controllerAdvice: { absent, start, isStuck } }: GroupA
 export const absenceNote = async (access: GroupAccess): Promise<string | undefined> =>
   (await access.isControllerRunning()) ? undefined : absenceMessage(access);
 
-/**
- * Says why a submitted request has to wait: no controller is expected, or the group is paused. Otherwise
- * undefined.
- */
+/** Says why a submitted request has to wait: no controller is expected, or the group is paused. Otherwise undefined. */
 export async function whyPending(access: GroupAccess): Promise<string | undefined> {
   if (!(await expectsController(access))) return absenceMessage(access);
   if (!access.group.spec.paused) return undefined;
   return `The group is paused, so the controller acts on it when you run: ${operatorCommand(access, 'resume')}`;
 }
 
-/**
- * Says why a command that needs an active controller cannot start: none is running, or the group is paused.
- */
+/** Says why a command that needs an active controller cannot start: none is running, or the group is paused. */
 export async function whyCannotStart(access: GroupAccess): Promise<string | undefined> {
   const isRunning = await access.isControllerRunning();
   const { absent, start, isStuck } = access.controllerAdvice;

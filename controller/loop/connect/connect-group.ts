@@ -36,15 +36,9 @@ export interface ConnectOptions {
   /** After this long (ms), plus a few round trips, the outcome of a Redis command counts as unknown. */
   readonly commandTimeoutMs: number;
   readonly connectionPrefix: string;
-  /**
-   * True if another controller can take over, so it does not matter whether this one runs on a node's
-   * machine.
-   */
+  /** True if another controller can take over, so it does not matter whether this one runs on a node's machine. */
   readonly hasPeers?: boolean | undefined;
-  /**
-   * Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the
-   * database.
-   */
+  /** Where snapshots of nodes without a host are preserved. Absent: where the spec says, or else in the database. */
   readonly stateDir?: string | undefined;
   readonly databaseFolder?: OpenFolder | undefined;
 }
@@ -70,9 +64,7 @@ export function connectGroups(options: ConnectOptions): ConnectGroup {
   };
 }
 
-/**
- * Builds the SSH clients. Their code is loaded only for groups that use it, since it costs time and memory.
- */
+/** Builds the SSH clients. Their code is loaded only for groups that use it, since it costs time and memory. */
 async function sshReach(
   group: FailoverGroup,
   { username, password, tls, membership }: Common,
@@ -97,8 +89,7 @@ async function commonOptions(group: FailoverGroup, status: Status, options: Conn
     ...credentials,
     ...(auth?.username === undefined ? {} : { username: auth.username }),
   };
-  // The password may differ from the secret in white space or a byte order mark. Use the variant that Redis
-  // accepts.
+  // The password may differ from the secret in white space or a byte order mark. Use the variant that Redis accepts.
   const spellings = source === undefined ? [] : spellingsOf(source);
   if (spellings.length < 2) return common;
   const password = await acceptedSpelling(
@@ -163,8 +154,7 @@ async function connectNode(
     presence: presenceAt(redis, address),
     loadedConfig: () => loadedConfig(redis, { username: common.username, isVouchedFor }),
     startRecord: (view) => startRecordOf(spec, { name, redis, membership }, view),
-    // A drill's client must not have a controller's connection name: those connections are killed at a
-    // takeover.
+    // A drill's client must not have a controller's connection name: those connections are killed at a takeover.
     client: () => new OrdinaryClient({ ...address, connectionName: 'drill' }),
     ...dataClients,
     compareWith: async (primary, request) => {

@@ -13,10 +13,7 @@ interface PullOptions extends PlaceOptions {
   readonly isController: boolean;
 }
 
-/**
- * Returns the store for snapshots that the controller pulls over a node's Redis port. Undefined if there is
- * none.
- */
+/** Returns the store for snapshots that the controller pulls over a node's Redis port. Undefined if there is none. */
 export function pulledSnapshots(
   dataClients: Pick<GroupNode, 'direct' | 'bulk'>,
   options: PullOptions,

@@ -14,23 +14,16 @@ import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 import { inOrder } from './outcomes.ts';
 import { openToWrites } from './roles.ts';
 
-/**
- * After this many polls the replica is more than a round trip behind, so it is polled only once a
- * millisecond.
- */
+/** After this many polls the replica is more than a round trip behind, so it is polled only once a millisecond. */
 const maxBusyPolls = 50;
-/**
- * With `holdsWrites`, the longest pause (ms) of the new primary's writes while the old one connects as its
- * replica.
- */
+/** With `holdsWrites`, the longest pause (ms) of the new primary's writes while the old one connects as its replica. */
 const writePauseMs = 3_000;
 
 type Options = Omit<EffectOf<'handOver'>, 'kind' | 'from' | 'to'> & { readonly epoch: number };
 
 /**
  * Swaps the roles of primary `from` and replica `to` without losing a write, by running the commands that
- * `advanceHandOver` chooses. Both connections claim the epoch first: if one node refuses, no writes are
- * paused yet.
+ * `advanceHandOver` chooses. Both connections claim the epoch first: if one node refuses, no writes are paused yet.
  */
 export async function handOver(
   reach: Reach,
@@ -48,8 +41,7 @@ export async function handOver(
   if (claimed.kind !== 'done') return claimed;
   await from.redis.surveyClients?.();
   const outcome = await swapRoles(reach, from, to, options);
-  // `holdsWrites`: writes stay paused, or they would overrun the backlog and force the old primary into a
-  // full resync.
+  // `holdsWrites`: writes stay paused, or they would overrun the backlog and force the old primary into a full resync.
   if (options.holdsWrites !== true) return outcome;
   if (outcome.kind === 'done') await awaitPartialResync(reach, from, outcome.promoted);
   // If this fails, the pause expires.
@@ -58,8 +50,7 @@ export async function handOver(
 }
 
 async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: Options): Promise<Outcome> {
-  // CLIENT PAUSE lasts `budgetMs + linkMs`. The extra time is for our own round trips, so the replica keeps
-  // its budget.
+  // CLIENT PAUSE lasts `budgetMs + linkMs`. The extra time is for our own round trips, so the replica keeps its budget.
   const linkMs = Math.floor(linkAllowanceMs(from) + Math.max(linkAllowanceMs(from), linkAllowanceMs(to)));
   // The demotion must take effect within the pause, so one command timeout of the pause is held in reserve.
   // That timeout follows the link's latency and may grow. `linkMs` is subtracted because the state machine
@@ -90,9 +81,7 @@ async function swapRoles(reach: Reach, from: GroupNode, to: GroupNode, options: 
   };
 }
 
-/**
- * Waits until the old primary has the new one's replication ID, which it adopts when it continues the stream.
- */
+/** Waits until the old primary has the new one's replication ID, which it adopts when it continues the stream. */
 async function awaitPartialResync(
   { clock }: Reach,
   { redis }: GroupNode,

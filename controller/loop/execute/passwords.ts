@@ -30,8 +30,7 @@ export async function setPasswordHash(
   if (changed.kind !== 'done') return changed;
   const saved = await persist(node, epoch);
   const isSkipped = saved.kind === 'done' && saved.detail?.[skippedDetail] !== undefined;
-  // Refuse a new password that neither `persist` nor an aclfile has saved: a restart would lock the
-  // controller out.
+  // Refuse a new password that neither `persist` nor an aclfile has saved: a restart would lock the controller out.
   return isSkipped && isAccepted && !changed.detail?.aclFile
     ? refused(RedisReason.CommandRefused, `it cannot be saved. ${saved.detail?.[unsavedDetail]}`)
     : saved;

@@ -43,9 +43,7 @@ async function currentRecord({ redis, startRecord }: GroupNode): Promise<StartRe
   return view.state === 'answers' ? startRecord(view) : undefined;
 }
 
-/**
- * Updates the start record once the resync guard is off. The controller may be leaving, with no further pass.
- */
+/** Updates the start record once the resync guard is off. The controller may be leaving, with no further pass. */
 export async function recordAfterRelease(node: GroupNode, epoch: number): Promise<Outcome> {
   const record = node.host?.recordStart && (await currentRecord(node));
   if (record !== undefined) await node.host?.recordStart?.(record, epoch);
@@ -64,10 +62,7 @@ async function rewriteConfig(node: GroupNode): Promise<Outcome> {
   return config?.value.mayInclude === false ? done : checkRoleAtStart(node);
 }
 
-/**
- * Turns a dormant write fence on until the next pass. Saved in its dormant form, it would be off after a
- * restart.
- */
+/** Turns a dormant write fence on until the next pass. Saved in its dormant form, it would be off after a restart. */
 async function wakeFence({ redis, host }: GroupNode): Promise<Outcome> {
   // safeguard: saved-fence
   if (host === undefined) return done;
@@ -87,9 +82,8 @@ function notPersisted(outcome: Failure): Outcome {
 }
 
 /**
- * Checks whether the node would start with its new role. CONFIG REWRITE does not change included files, so a
- * replicaof in one of them brings the old role back. The outcome is `done` either way; its detail names such
- * a file.
+ * Checks whether the node would start with its new role. CONFIG REWRITE does not change included files, so a replicaof
+ * in one of them brings the old role back. The outcome is `done` either way; its detail names such a file.
  */
 async function checkRoleAtStart(node: GroupNode): Promise<Outcome> {
   if (node.host?.roleAtStart === undefined) return done;
@@ -111,8 +105,7 @@ interface InspectedConfig extends StartupConfig {
 }
 
 /**
- * Reads how Redis is configured at start, to decide whether CONFIG REWRITE is safe. Undefined for a node
- * without files.
+ * Reads how Redis is configured at start, to decide whether CONFIG REWRITE is safe. Undefined for a node without files.
  */
 export async function startupConfig(node: GroupNode): Promise<Reply<InspectedConfig> | undefined> {
   const reply = await node.loadedConfig?.();

@@ -12,8 +12,7 @@ import type { ReplicationPosition, Reply } from '../../ports/redis-node.ts';
 type Preserve = EffectOf<'preserve'>;
 
 /**
- * The longest time (ms) between a probe and its action. It bounds how far PINGs alone can have moved an
- * offset since.
+ * The longest time (ms) between a probe and its action. It bounds how far PINGs alone can have moved an offset since.
  */
 export const probeAgeMs = 5_000;
 
@@ -34,9 +33,8 @@ export async function preserve(node: GroupNode, action: Preserve, epoch: number)
   const { offset } = position.value;
   if (action.step === 'copy')
     return host === undefined ? noStorage(node) : copy({ node, host, at: position.value }, action, epoch);
-  // A primary's clients would wait, or read old data, until the demotion. Before Redis 7.2 they would not
-  // notice a disconnect after the fork. A `hold` that only extends the pause leaves them alone, and a failure
-  // stops no snapshot.
+  // A primary's clients would wait, or read old data, until the demotion. Before Redis 7.2 they would not notice a
+  // disconnect after the fork. A `hold` that only extends the pause leaves them alone, and a failure stops no snapshot.
   const isExtension = action.step === 'hold' && view.state === 'answers' && isClosedToWrites(view);
   if (position.value.role === 'primary' && !isExtension) await redis.dropClients();
   const started = await startSnapshot(node, action, { epoch, view });
@@ -56,10 +54,7 @@ async function startSnapshot(
   return node.pulled?.pull({ epoch, keep: prune?.keep ?? keepAll, runId, isDisconnected }) ?? noStorage(node);
 }
 
-/**
- * Pauses the node's writes, and has a primary refuse any that get past the pause. Returns its replication
- * position.
- */
+/** Pauses the node's writes, and has a primary refuse any that get past the pause. Returns its replication position. */
 async function blockWrites({ redis }: GroupNode, view: RedisView): Promise<Reply<ReplicationPosition>> {
   // A replica without a link gets no data anyway. Paused, it would not accept any from its next primary (seen
   // on Redis 7.0).

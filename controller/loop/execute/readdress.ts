@@ -36,10 +36,7 @@ interface AddressTrial {
   readonly ms: number;
 }
 
-/**
- * Points a replica at `address`, and waits for its link. If there is none after `ms`, it returns to
- * `fallback`.
- */
+/** Points a replica at `address`, and waits for its link. If there is none after `ms`, it returns to `fallback`. */
 export async function tryAddress(clock: Clock, node: GroupNode, trial: AddressTrial): Promise<Outcome> {
   const { address, fallback, ms } = trial;
   const outcome = await node.redis.follow(address, 'verbatim');

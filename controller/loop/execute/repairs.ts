@@ -32,9 +32,7 @@ export async function reconnectReplica(
   return (await to.redis.dropReplica?.(String(dropped.detail.address))) ?? done;
 }
 
-/**
- * Forces a full resync of `node`, if it still replicates from `to`, and `to` would accept writes without it.
- */
+/** Forces a full resync of `node`, if it still replicates from `to`, and `to` would accept writes without it. */
 export async function resyncReplica(
   node: GroupNode,
   to: GroupNode,
@@ -55,10 +53,7 @@ export async function resyncReplica(
   return outcome ?? refused('NotSupported', 'It cannot force a full resync.');
 }
 
-/**
- * Unblocks a primary's writes, if still blocked. It rechecks the role: a FAILOVER may have promoted another
- * node.
- */
+/** Unblocks a primary's writes, if still blocked. It rechecks the role: a FAILOVER may have promoted another node. */
 export async function resumeWrites(
   { name, redis }: GroupNode,
   { heldBy }: EffectOf<'resumeWrites'>,

@@ -76,10 +76,7 @@ export function recheckAhead(
   return isShared ? nodes.get(next.node)?.redis.observe() : undefined;
 }
 
-/**
- * Rechecks a node that was promoted while syncing: the resync may have replaced its data just before the
- * promotion.
- */
+/** Rechecks a node that was promoted while syncing: the resync may have replaced its data just before the promotion. */
 async function verifyData(node: GroupNode, expected: ExpectedData | undefined): Promise<Outcome> {
   if (expected === undefined) return done;
   const view = await node.redis.observe();
@@ -91,8 +88,7 @@ async function verifyData(node: GroupNode, expected: ExpectedData | undefined): 
 type ExpectedData = NonNullable<EffectOf<'promote'>['expectedData']>;
 
 /**
- * Whether the node still has the data. If it was promoted meanwhile, its new replication ID continues the
- * expected one.
+ * Whether the node still has the data. If it was promoted meanwhile, its new replication ID continues the expected one.
  */
 function stillHasData(view: Extract<RedisView, { state: 'answers' }>, expected: ExpectedData): boolean {
   const { replicationId, previousReplicationId, offset } = view;
@@ -101,9 +97,7 @@ function stillHasData(view: Extract<RedisView, { state: 'answers' }>, expected: 
   return (hasSameId || continuesId) && (offset >= expected.offset || expected.offset === noOffset);
 }
 
-/**
- * Whether the replica heard from its primary in the last second or so: we make primaries ping every second.
- */
+/** Whether the replica heard from its primary in the last second or so: we make primaries ping every second. */
 function hearsItsPrimary(view: RedisView): boolean {
   if (view.state !== 'answers' || view.role !== 'replica' || view.link !== 'up') return false;
   return view.lastIoSeconds !== undefined && view.lastIoSeconds <= 1;
@@ -121,20 +115,15 @@ export async function openToWrites(node: GroupNode, view: RedisView): Promise<Ou
   return isFenced ? node.redis.setConfig(fenceOff) : done;
 }
 
-/**
- * How long (ms) a new primary waits before it saves its role, so that disconnected clients can reconnect
- * first.
- */
+/** How long (ms) a new primary waits before it saves its role, so that disconnected clients can reconnect first. */
 const reconnectMs = 60;
 /**
- * The longer wait (ms) if a failover has just started programs. The save and the next pass would compete for
- * their CPU.
+ * The longer wait (ms) if a failover has just started programs. The save and the next pass would compete for their CPU.
  */
 const programStartMs = 300;
 
 /**
- * Saves the role for the next start. A primary waits first: CONFIG REWRITE blocks all clients for its fsync
- * (3–25 ms).
+ * Saves the role for the next start. A primary waits first: CONFIG REWRITE blocks all clients for its fsync (3–25 ms).
  */
 export async function persistRole(
   reach: Reach,
@@ -152,8 +141,7 @@ export async function persistRole(
 }
 
 /**
- * Makes a node a replica of `to`, which must be a primary unless the plan expects it to be down or not yet
- * promoted.
+ * Makes a node a replica of `to`, which must be a primary unless the plan expects it to be down or not yet promoted.
  */
 export async function repoint(
   node: GroupNode,
@@ -178,8 +166,7 @@ export async function repoint(
     ...(options.unpauseFirst === true ? [() => node.redis.resumeWrites()] : []),
     ...(options.makeReadOnly === true ? [() => node.redis.setConfig({ 'replica-read-only': 'yes' })] : []),
     () => node.redis.follow(to.endpoint),
-    // `closed`: as a second primary, the node was made to refuse writes. That must end before its next
-    // promotion.
+    // `closed`: as a second primary, the node was made to refuse writes. That must end before its next promotion.
     ...(options.closed === true ? [() => node.redis.setConfig(fenceOff)] : []),
     ...(options.wasPrimary ? [() => releaseClients(node)] : []),
   ]);
@@ -192,8 +179,7 @@ export async function repoint(
 }
 
 /**
- * Disconnects a demoted node's clients, which would get READONLY. Always unpauses, since a pause blocks
- * replication.
+ * Disconnects a demoted node's clients, which would get READONLY. Always unpauses, since a pause blocks replication.
  */
 async function releaseClients({ redis }: GroupNode): Promise<Outcome> {
   const dropped = await redis.dropClients('demoted');
@@ -254,15 +240,13 @@ export function applyConfig(
     () => redis.claim(epoch),
     ...(options.replicationLogin ? [() => redis.setReplicationLogin()] : []),
     () => setEach(node, options.settings),
-    // A setting that may soon change again (`mayPass`) is saved only once it has lasted. A transient one
-    // never is.
+    // A setting that may soon change again (`mayPass`) is saved only once it has lasted. A transient one never is.
     ...(options.mayPass === true || options.isTransient === true ? [] : [() => persist(node, epoch)]),
   ]);
 }
 
 /**
- * Runs CONFIG SET. Redis stops at the first invalid value. Each setting is then sent alone, so that the
- * others apply.
+ * Runs CONFIG SET. Redis stops at the first invalid value. Each setting is then sent alone, so that the others apply.
  */
 async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, string>>): Promise<Outcome> {
   const isInvalid = (outcome: Outcome): outcome is Refused =>
@@ -284,10 +268,7 @@ async function setEach({ redis }: GroupNode, settings: Readonly<Record<string, s
   return { ...batchOutcome, message, settings: [...refusals.keys()], startOnly };
 }
 
-/**
- * Sets which replicas may resync from this node. `setGuard` turns that restriction, the resync guard, on or
- * off.
- */
+/** Sets which replicas may resync from this node. `setGuard` turns that restriction, the resync guard, on or off. */
 export function admitReplicas(
   { redis }: GroupNode,
   { replicas, runId }: EffectOf<'admitReplicas'>,
@@ -311,10 +292,7 @@ export function setGuard(
   ]);
 }
 
-/**
- * Points a replica at its primary's host name again: without a controller, a pinned IP address could go
- * stale.
- */
+/** Points a replica at its primary's host name again: without a controller, a pinned IP address could go stale. */
 async function unpin(clock: Clock, node: GroupNode): Promise<Outcome> {
   const view = await node.redis.observe();
   if (!('isPinned' in view)) return done;

@@ -5,9 +5,8 @@ import type { GroupNode, Reach } from '../../ports/group-nodes.ts';
 type StartAction = EffectOf<'startUnits'>;
 
 /**
- * Starts the units (programs) on the primary's node. First it repeats the stop, under this epoch, on every
- * node whose host reported them as stopped: those hosts then refuse an older controller that would start the
- * units again.
+ * Starts the units (programs) on the primary's node. First it repeats the stop, under this epoch, on every node whose
+ * host reported them as stopped: those hosts then refuse an older controller that would start the units again.
  */
 export async function startUnits(
   reach: Reach,
@@ -40,9 +39,8 @@ function wasStoppedInThisPlan(node: string, start: StartAction, done: readonly E
 }
 
 /**
- * Moves the virtual IP: starts its unit on the new primary's host before stopping it on the old one, so no
- * client waits in between. The old primary's clients are disconnected while that host can still close their
- * connections.
+ * Moves the virtual IP: starts its unit on the new primary's host before stopping it on the old one, so no client waits
+ * in between. The old primary's clients are disconnected while that host can still close their connections.
  */
 export async function moveAddress(
   from: GroupNode,

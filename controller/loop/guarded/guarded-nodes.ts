@@ -10,18 +10,14 @@ import { type RedisNodePort, redisReads } from '../../ports/redis-node.ts';
 import { wrapPort } from '../../ports/wrap-port.ts';
 import type { ConnectGroup } from '../pass/connected-groups.ts';
 
-/**
- * A Redis command takes effect within this time (ms), or never: its timeout on the slowest link, and a
- * margin.
- */
+/** A Redis command takes effect within this time (ms), or never: its timeout on the slowest link, and a margin. */
 const commandMs = 1_000 + commandTrips * supportedRoundTripMs;
 /** A command reaches its host within this time (ms). After that the epoch protects the host. */
 const hostCommandMs = 3_000;
 
 /**
- * Wraps a group's connections so that only the leader can change a node. A change is refused with NotLeading
- * unless the leader's lease outlasts the time that it may take to arrive. Probes always run, but then renew
- * no node's lease.
+ * Wraps a group's connections so that only the leader can change a node. A change is refused with NotLeading unless the
+ * leader's lease outlasts the time that it may take to arrive. Probes always run, but then renew no node's lease.
  */
 export function guardedConnect(connect: ConnectGroup, leadership: Leadership): ConnectGroup {
   return async (group, status) => (await connect(group, status)).map((node) => guardedNode(node, leadership));
@@ -76,10 +72,7 @@ function guardedFence(inner: FencePort, leadership: Leadership): FencePort {
     direct: fenceReads,
     intercept: async (send) => refusal() ?? send(),
     replaced: {
-      /**
-       * A power fence checks no epoch and may be slow to send its command, so it must stop when the lease
-       * expires.
-       */
+      /** A power fence checks no epoch and may be slow to send its command, so it must stop when the lease expires. */
       powerOff: async () => refusal() ?? inner.powerOff(() => leadership.leftMs()),
     },
   });

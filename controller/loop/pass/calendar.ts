@@ -3,10 +3,7 @@ import type { LastDue } from '../../../reconcilers/facts/schedule-in-force.ts';
 import { onWall, type Wall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/**
- * Computes when a cron schedule was last due. Cached until the next due time: it is too slow to do for every
- * probe.
- */
+/** Computes when a cron schedule was last due. Cached until the next due time: it is too slow to do for every probe. */
 export class Calendar {
   readonly #clock: Clock;
   #due: (Due & { readonly cacheKey: string }) | undefined;

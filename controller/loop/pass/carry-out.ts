@@ -46,15 +46,13 @@ export type ActionEvent =
     };
 
 /**
- * No further action starts once the probe is this old (ms): after a freeze of this process, anything may have
- * changed.
+ * No further action starts once the probe is this old (ms): after a freeze of this process, anything may have changed.
  */
 const maxProbeAgeMs = 2_000;
 
 /**
- * Runs a pass's actions in order, and returns the updated memory and the failed actions. Skips actions that
- * depend on a failed one. Once the probe is too old, the running action is suspended and the rest is left to
- * the next pass.
+ * Runs a pass's actions in order, and returns the updated memory and the failed actions. Skips actions that depend on a
+ * failed one. Once the probe is too old, the running action is suspended and the rest is left to the next pass.
  */
 export async function carryOut(
   dependencies: ActContext,
@@ -86,8 +84,7 @@ export async function carryOut(
       remaining = later;
       continue;
     }
-    // Never suspend a failover's fence: the old Redis must stop first, and a probe meanwhile could still find
-    // it alive.
+    // Never suspend a failover's fence: the old Redis must stop first, and a probe meanwhile could still find it alive.
     const isFailoverFence = action.kind === 'fence' && !decision.verdict.settled;
     const outcome = await (slow === undefined || isFailoverFence ? work() : slow.run(begun, leftMs, work));
     if (outcome === undefined) return { remembered: noteSent(remembered, action), failed };

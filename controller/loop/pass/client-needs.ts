@@ -14,9 +14,8 @@ const addToViews = (servers: readonly Server[], read: (server: Server) => Promis
   Promise.all(servers.map(async (one) => ({ ...one, view: { ...one.view, ...(await read(one)) } })));
 
 /**
- * Adds the ACL data for the check that a switchover locks out no client: each server's users and, if another
- * node would lock some out, which of them are connected to the primary. Returns `seen` itself unless two
- * servers list their users.
+ * Adds the ACL data for the check that a switchover locks out no client: each server's users and, if another node would
+ * lock some out, which of them are connected to the primary. Returns `seen` itself unless two servers list their users.
  */
 export async function readClientNeeds(nodes: readonly GroupNode[], seen: Observation): Promise<Observation> {
   let servers = seen.nodes.flatMap(({ name, redis: view }): Server[] => {

@@ -50,8 +50,7 @@ export class ConfigFileRoles {
 }
 
 /**
- * How often (ms) the ACL file is read if Redis counts its ACL SAVE calls, which reveals most changes without
- * a read.
+ * How often (ms) the ACL file is read if Redis counts its ACL SAVE calls, which reveals most changes without a read.
  */
 const slowPollMs = 60_000;
 /**
@@ -71,9 +70,8 @@ interface AdmissionCheck {
 }
 
 /**
- * The resync guard admits a replica by enabling its ACL user, in memory only. This finds files in which such
- * a user was saved as enabled, so that its replica could resync unchecked after a restart
- * (docs/design/resync-guard.md).
+ * The resync guard admits a replica by enabling its ACL user, in memory only. This finds files in which such a user was
+ * saved as enabled, so that its replica could resync unchecked after a restart (docs/design/resync-guard.md).
  */
 class SavedAdmissions {
   readonly #checks: Jobs<AdmissionCheck>;
@@ -104,8 +102,7 @@ class SavedAdmissions {
     // files, as ResyncGuardBypassed: overwriting them could destroy edits that Redis has not loaded yet.
     const needsSave = isNew && admitting.some((file) => file === configFile);
     const pollsFast = guard.hidesSaves === true || admitting.length > 0;
-    // Without an ACL file the users are in redis.conf, so share its read: the check is due only if one has
-    // just begun.
+    // Without an ACL file the users are in redis.conf, so share its read: the check is due only if one has just begun.
     const withConfigMs = reading === undefined ? Number.POSITIVE_INFINITY : 0;
     const routineMs = guard.aclFile === undefined ? withConfigMs : slowPollMs;
     job.every(pollsFast ? Math.min(fastPollMs, routineMs) : routineMs, async () => {

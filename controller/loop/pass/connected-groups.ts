@@ -87,8 +87,7 @@ interface Pollers {
 /** A group whose nodes are connected, and its state between passes. */
 export interface ConnectedGroup {
   /**
-   * The document that the connections were made for. `wiring` is its `wiringOf`: a change of that forces a
-   * reconnect.
+   * The document that the connections were made for. `wiring` is its `wiringOf`: a change of that forces a reconnect.
    */
   group: FailoverGroup;
   readonly wiring: string;
@@ -107,9 +106,7 @@ export interface ConnectedGroup {
   /** The cache with which `decideOrSkip` skips the decision while nothing changes. */
   rest?: Rest | undefined;
   failures: number;
-  /**
-   * How many passes in a row were not idle. Too many count as `failures`, which slow the group's passes down.
-   */
+  /** How many passes in a row were not idle. Too many count as `failures`, which slow the group's passes down. */
   busyPasses: number;
   passes: number;
   secretsReadAt: number;
@@ -145,8 +142,7 @@ export class ConnectedGroups {
   }
 
   /**
-   * Connects the group, or reuses its connections (`connected`). On failure, returns the previous ones and
-   * the problem.
+   * Connects the group, or reuses its connections (`connected`). On failure, returns the previous ones and the problem.
    */
   async reach(
     key: string,
@@ -158,8 +154,7 @@ export class ConnectedGroups {
       const problem = unconnectedFinding(cause);
       const existing = this.#connected.get(key);
       if (existing !== undefined) {
-        // The previous spec stays in force, but status answers the new generation, which GitOps tools wait
-        // for.
+        // The previous spec stays in force, but status answers the new generation, which GitOps tools wait for.
         const metadata = { ...existing.group.metadata, generation: stored.group.metadata.generation };
         return { connected: existing, group: { ...existing.group, metadata }, problem };
       }
@@ -203,8 +198,7 @@ export class ConnectedGroups {
   }
 
   /**
-   * For a new group, returns the groups of the same name that already have a primary. They have first claim
-   * on a host.
+   * For a new group, returns the groups of the same name that already have a primary. They have first claim on a host.
    */
   #namesakes(key: string, { group, status }: StoredGroup): (readonly [string, StoredGroup])[] {
     if (status.currentPrimary !== undefined) return [];
@@ -223,8 +217,7 @@ export class ConnectedGroups {
     existing?.loginRetries.note(stored);
     const wiring = existing?.group.spec === group.spec ? existing.wiring : wiringOf(group);
     if (existing?.wiring === wiring) await this.#rereadSecretsIfRefused(existing);
-    // The version is taken before the secrets are read, so that a secret that changes meanwhile is read
-    // again.
+    // The version is taken before the secrets are read, so that a secret that changes meanwhile is read again.
     const secretsVersion = secrets?.version(group) ?? '';
     if (existing?.wiring === wiring && existing.secretsVersion === secretsVersion) {
       existing.group = group;
@@ -284,8 +277,7 @@ export class ConnectedGroups {
         this.#options.onLost(key, node.name);
         connected.logins.noteLost(node, 'redis');
         connected.slow.interrupt();
-        // Make the next probe a full one: a brief probe that finds a link down would be repeated in full
-        // anyway.
+        // Make the next probe a full one: a brief probe that finds a link down would be repeated in full anyway.
         connected.observer.forget();
         for (const { redis } of nodes) redis.expectRoleChange?.();
         this.#options.onNews(key);

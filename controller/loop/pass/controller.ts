@@ -93,14 +93,12 @@ export type ControllerEvent =
 
 const retireAgainMs = 500;
 /**
- * No change needs more passes in a row than this. After that, something is undoing our actions, so the loop
- * slows down.
+ * No change needs more passes in a row than this. After that, something is undoing our actions, so the loop slows down.
  */
 const maxBusyPasses = 20;
 
 /**
- * The main loop. Events and timers enqueue a group's key. Each pass probes the group's nodes once, decides
- * and acts.
+ * The main loop. Events and timers enqueue a group's key. Each pass probes the group's nodes once, decides and acts.
  */
 export class Controller {
   readonly #options: ControllerOptions & GroupClocks;
@@ -177,10 +175,7 @@ export class Controller {
     this.#groups.releaseAll();
   }
 
-  /**
-   * Runs a last pass for each promotion that status lacks. A shutdown may stop this process right after a
-   * handover.
-   */
+  /** Runs a last pass for each promotion that status lacks. A shutdown may stop this process right after a handover. */
   async #recordPromotions(): Promise<void> {
     const { store } = this.#options;
     const unrecorded = store.keys().filter((key) => {
@@ -209,8 +204,7 @@ export class Controller {
     const stored = await this.#claim(key);
     if (stored === 'notClaimed') return;
     if (stored === undefined) return this.#forget(key);
-    // The group was deleted and created again between two passes. The new one must not inherit the aborted
-    // pollers.
+    // The group was deleted and created again between two passes. The new one must not inherit the aborted pollers.
     if (stored.retiring !== true && this.#retirement.hasBegun(key)) this.#release(key);
     this.#trackerOf(key).read(stored.status);
     if (stored.retiring === true) return this.#retire(key, stored);
@@ -218,8 +212,7 @@ export class Controller {
   }
 
   /**
-   * Runs instead of a pass while another controller manages the servers: reports it, and checks whether it
-   * has left.
+   * Runs instead of a pass while another controller manages the servers: reports it, and checks whether it has left.
    */
   async #waitForRival(key: string, stored: StoredGroup): Promise<void> {
     const { connected } = await this.#groups.reach(key, stored);
@@ -235,9 +228,8 @@ export class Controller {
         cause: new UnderstudyError('AlreadyRunning', finding.message),
         findings: stored.status.findings,
       });
-      // If the other controller's pass has overwritten our finding in status, it shares our store. Stop
-      // writing then: while status has that finding, the CLI refuses requests such as a switchover, even to
-      // the other controller.
+      // If the other controller's pass has overwritten our finding in status, it shares our store. Stop writing then:
+      // while status has that finding, the CLI refuses requests such as a switchover, even to the other controller.
       const isStoreShared = ownership.isWaitRecorded && isFromPass(stored.status);
       if (!isStoreShared && (await recordUnconnected(this.#options, stored, finding)))
         ownership.noteWaitRecorded();
@@ -245,10 +237,7 @@ export class Controller {
     this.#queue.addAfter(key, this.#owners.retryMs(stored));
   }
 
-  /**
-   * Runs one reconcile pass with the group's connections (`connected`) and pollers, then schedules the next
-   * one.
-   */
+  /** Runs one reconcile pass with the group's connections (`connected`) and pollers, then schedules the next one. */
   async #manage(key: string, stored: StoredGroup): Promise<void> {
     const { store, clock, commandTimeoutMs, emit, notifier } = this.#options;
     const { connected, group, problem } = await this.#groups.reach(key, stored);
@@ -327,9 +316,8 @@ export class Controller {
       this.#groups.release(key);
       return this.#queue.addAfter(key, this.#owners.retryMs(stored));
     }
-    // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host
-    // answered the previous probe too, and an election or a slow probe of an overloaded host may have used up
-    // most of that lease.
+    // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host answered the
+    // previous probe too, and an election or a slow probe of an overloaded host may have used up most of that lease.
     const mustRenewLease = [...renewals(group.spec, stored.status, memory).keys()].some(
       (name) => nodeMemory(connected.memory, name).hostAnswers !== true,
     );
@@ -374,10 +362,7 @@ export class Controller {
     this.#queue.addAfter(key, Math.min(backoffMs(failures, firstBackoffMs, periodMs), probeAgainInMs));
   }
 
-  /**
-   * Schedules the probe that the planner asks for, or else the routine one at the group's `phase` of the
-   * interval.
-   */
+  /** Schedules the probe that the planner asks for, or else the routine one at the group's `phase` of the interval. */
   #scheduleProbe(
     key: string,
     { phase }: ConnectedGroup,
@@ -387,17 +372,13 @@ export class Controller {
     const [{ count }, { probeMs }] = [this.#groups, this.#options];
     const periodMs = periodOf(count, probeMs);
     const dueInMs = untilPhase(batchedPhase(phase, count), periodMs, this.#timers.now());
-    // Under load the planner's probe may wait, but not past its next timeout (`deadlineInMs`) or the routine
-    // probe.
+    // Under load the planner's probe may wait, but not past its next timeout (`deadlineInMs`) or the routine probe.
     if (probeAgainInMs !== undefined)
       this.#queue.addPoll(key, probeAgainInMs, Math.min(Math.max(probeAgainInMs, deadlineInMs), dueInMs));
     else this.#queue.addRoutine(key, Math.min(periodMs, dueInMs), maxYieldMs(count, probeMs));
   }
 
-  /**
-   * Adds our finalizer, so that the group cannot be deleted unnoticed. That must precede any change on its
-   * nodes.
-   */
+  /** Adds our finalizer, so that the group cannot be deleted unnoticed. That must precede any change on its nodes. */
   async #claim(key: string): Promise<StoredGroup | 'notClaimed' | undefined> {
     const { store, emit } = this.#options;
     if (store.get(key) === undefined) return undefined;
@@ -413,16 +394,12 @@ export class Controller {
     return 'notClaimed';
   }
 
-  /**
-   * Releases a group that is gone. For one that never had a valid document, writes the reason into its
-   * status.
-   */
+  /** Releases a group that is gone. For one that never had a valid document, writes the reason into its status. */
   async #forget(key: string): Promise<void> {
     const { store, clock, emit } = this.#options;
     const rejected = store.rejected(key);
     if (rejected === undefined) {
-      // In a store with `handOver`, the group may have moved to another controller, so its nodes are not
-      // cleaned up.
+      // In a store with `handOver`, the group may have moved to another controller, so its nodes are not cleaned up.
       if (store.handOver === undefined) await this.#retirement.leave(key);
       this.#release(key);
       this.#queue.forget(key);
@@ -500,10 +477,7 @@ function isPasswordRefused({ nodes }: Observation): boolean {
   return nodes.some((node) => node.redis.state === 'unauthorised');
 }
 
-/**
- * True if the primary is not known to be alive, or needs its write fence lifted. Such groups go first in the
- * queue.
- */
+/** True if the primary is not known to be alive, or needs its write fence lifted. Such groups go first in the queue. */
 function isFailing({ verdict: { analysis }, plan, status }: Decision): boolean {
   return (analysis?.verdict ?? 'alive') !== 'alive' || plan.lift !== undefined || awaitsLift(status);
 }

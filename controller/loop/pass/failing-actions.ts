@@ -7,8 +7,7 @@ export const firstBackoffMs = 20;
 export const maxBackoffMs = 5_000;
 
 /**
- * Backs off each failing action alone. Up to a probe interval the whole loop waits; beyond that, the action
- * is skipped.
+ * Backs off each failing action alone. Up to a probe interval the whole loop waits; beyond that, the action is skipped.
  */
 export class FailingActions {
   readonly #probeMs: number;
@@ -25,8 +24,7 @@ export class FailingActions {
   }
 
   /**
-   * Returns the planned actions to skip because they are still in backoff. Forgets actions that are no longer
-   * planned.
+   * Returns the planned actions to skip because they are still in backoff. Forgets actions that are no longer planned.
    */
   backedOff(planned: readonly Action[], now: number): readonly Action[] {
     if (this.#failures.size === 0) return [];
@@ -34,8 +32,7 @@ export class FailingActions {
     this.#failures = new Map([...this.#failures].filter(([id]) => ids.includes(id)));
     return planned.filter((action) => {
       const attempts = this.#failures.get(identityOf(action));
-      // Never skip an action that can stop harm (`urgent`), or that the rest of the plan waits for
-      // (`barrier`).
+      // Never skip an action that can stop harm (`urgent`), or that the rest of the plan waits for (`barrier`).
       if (attempts === undefined || hasTrait(action, 'urgent') || hasTrait(action, 'barrier')) return false;
       const waitMs = backoffMs(attempts.count, firstBackoffMs, maxBackoffMs);
       return waitMs > this.#probeMs && now < attempts.at + waitMs;

@@ -2,10 +2,7 @@ import type { Timers } from '../../ports/clock.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 import type { LeaseOptions } from '../../ports/host.ts';
 
-/**
- * Runs `work` and renews the nodes' leases meanwhile, since an action such as the start of a unit may take
- * long.
- */
+/** Runs `work` and renews the nodes' leases meanwhile, since an action such as the start of a unit may take long. */
 export type KeepLeases = <T>(
   nodes: ReadonlyMap<string, GroupNode>,
   leases: ReadonlyMap<string, LeaseOptions>,
@@ -20,8 +17,7 @@ export function leaseKeeper(everyMs: number, timers: Timers): KeepLeases {
   return async (nodes, leases, work) => {
     const due = new Map(leases);
     const renewals = new Map<string, Promise<void>>();
-    // Omit `holdsFence`, which keeps the watchdog from activating the write fence: nothing probes Redis
-    // meanwhile.
+    // Omit `holdsFence`, which keeps the watchdog from activating the write fence: nothing probes Redis meanwhile.
     const renew = async (name: string, { seconds, epoch }: LeaseOptions): Promise<void> => {
       const view = await nodes.get(name)?.host?.observe({ seconds, epoch });
       if (view?.state !== 'answers') due.delete(name);

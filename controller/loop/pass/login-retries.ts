@@ -19,10 +19,7 @@ export class LoginRetries {
     this.#last = first;
   }
 
-  /**
-   * Call it before each pass. A fence is left out of a change of primary, since a power-off has its own
-   * attempt.
-   */
+  /** Call it before each pass. A fence is left out of a change of primary, since a power-off has its own attempt. */
   note(stored: StoredGroup): void {
     const [last, { nodes, backup }] = [this.#last, stored.group.spec];
     this.#last = stored;

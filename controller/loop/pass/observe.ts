@@ -12,20 +12,17 @@ import type { ConfigFileRoles } from './config-file-roles.ts';
 import type { PathProbes } from './path-probes.ts';
 
 /**
- * How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay
- * the others.
+ * How long (ms) a probe waits for a Redis or host that was unreachable last time, so that it does not delay the others.
  */
 const unreachableGraceMs = 20;
 
 /**
- * Every Nth probe rereads the settings, on all nodes at once so that they can be compared. The others may
- * reuse them.
+ * Every Nth probe rereads the settings, on all nodes at once so that they can be compared. The others may reuse them.
  */
 const fullProbeEvery = 5;
 
 /**
- * A probe is stale if this process was frozen for over `absence` ms, or if it has a timeout and took over
- * `timeout` ms.
+ * A probe is stale if this process was frozen for over `absence` ms, or if it has a timeout and took over `timeout` ms.
  */
 const staleAfterMs = { absence: 1_500, timeout: 5_000 };
 const maxAttempts = 3;
@@ -39,9 +36,7 @@ export class Observer {
   #probeCount = 0;
   readonly #probes = new Map<string, Probe<{ readonly state: string }>>();
 
-  /**
-   * `files` reads each redis.conf, and `paths` tests stalled links. Callers that probe only once omit both.
-   */
+  /** `files` reads each redis.conf, and `paths` tests stalled links. Callers that probe only once omit both. */
   constructor(clock: Clock, files?: ConfigFileRoles, paths?: PathProbes) {
     this.#clock = clock;
     this.#files = files;
@@ -71,8 +66,7 @@ export class Observer {
       );
       const isTimeoutLate = hasTimeout && this.#clock.now() - now > staleAfterMs.timeout;
       const isStale = isTimeoutLate || absentMs(absences, since, Infinity) > staleAfterMs.absence;
-      // After a timeout during a freeze, repeat with the full timeout for every node, not
-      // `unreachableGraceMs`.
+      // After a timeout during a freeze, repeat with the full timeout for every node, not `unreachableGraceMs`.
       if (attempt === 1 && hasTimeout && absentMs(absences, now, Infinity) > 0)
         for (const probe of this.#probes.values()) probe.wasUnreachable = false;
       else if (!isStale || attempt === maxAttempts)
@@ -139,9 +133,8 @@ export class Observer {
 }
 
 /**
- * Marks a node as unusable if an earlier node has the same `run_id`. Two addresses may lead to one server,
- * such as a node's own and a virtual IP. As a replica of the first node, it would replicate from itself and
- * refuse writes.
+ * Marks a node as unusable if an earlier node has the same `run_id`. Two addresses may lead to one server, such as a
+ * node's own and a virtual IP. As a replica of the first node, it would replicate from itself and refuse writes.
  */
 function markDuplicates(nodes: readonly NodeObservation[]): readonly NodeObservation[] {
   return nodes.map((node) => {
@@ -155,9 +148,7 @@ function markDuplicates(nodes: readonly NodeObservation[]): readonly NodeObserva
   });
 }
 
-/**
- * Probes one Redis or host. Only one request runs at a time, and a late answer goes to the next caller too.
- */
+/** Probes one Redis or host. Only one request runs at a time, and a late answer goes to the next caller too. */
 class Probe<T extends { readonly state: string }> {
   wasUnreachable = false;
   /** The last result that was unreachable, with its cause. */

@@ -26,10 +26,7 @@ import { parseRolloutRequest } from '../../../crd/requests/rollout-request.ts';
 import { parseDrains, parseHolds } from '../../../crd/requests/timed-names.ts';
 import type { Overrides } from '../../../reconcilers/facts/situation.ts';
 
-/**
- * Parses the operator's `understudy.dev/*` annotations into requests for the planner. An invalid one is
- * ignored.
- */
+/** Parses the operator's `understudy.dev/*` annotations into requests for the planner. An invalid one is ignored. */
 export function overridesOf(annotations: Readonly<Record<string, string>>): Overrides {
   if (!Object.keys(annotations).some(isOwnAnnotation)) return {};
   const read = <T>(name: string, parse: (text: string) => Parsed<T>): T | undefined => {

@@ -11,17 +11,13 @@ import {
 import type { StoredGroup } from '../../ports/store.ts';
 
 /**
- * Rivals judge us alive by our connections' idle time. We reset it this often, even during a long action or
- * backoff.
+ * Rivals judge us alive by our connections' idle time. We reset it this often, even during a long action or backoff.
  */
 const touchEveryMs = 2_500;
-/**
- * We stop resetting the idle time if a pass is stuck for this long, so that another controller can take over.
- */
+/** We stop resetting the idle time if a pass is stuck for this long, so that another controller can take over. */
 const maxTouchMs = 60_000;
 /**
- * After this long without contact (`#contactAt`), a rival may count us as gone. Redis rounds idle times,
- * hence the 1 s.
+ * After this long without contact (`#contactAt`), a rival may count us as gone. Redis rounds idle times, hence the 1 s.
  */
 const absenceMs = (expiredSeconds - 1) * 1_000;
 /** How often the owner (the controller that manages the servers) checks for other controllers. */
@@ -46,32 +42,26 @@ interface Wait {
   until: number;
   rival?: Rival;
   /**
-   * The rival has stayed active for longer than `expiredSeconds`, so it is not a dead process's leftover
-   * connection.
+   * The rival has stayed active for longer than `expiredSeconds`, so it is not a dead process's leftover connection.
    */
   isConfirmed: boolean;
   isRecorded?: boolean;
 }
 
 /**
- * Keeps two controllers from managing the same Redis servers. Each names its connections, and then looks in
- * CLIENT LIST for those of other controllers ("rivals"), so at least one of two sees the other. That one
- * disconnects and waits. The owner calls `mayAct` in every pass. A waiting controller calls `poll` instead,
- * until the rival is gone.
+ * Keeps two controllers from managing the same Redis servers. Each names its connections, and then looks in CLIENT LIST
+ * for those of other controllers ("rivals"), so at least one of two sees the other. That one disconnects and waits. The
+ * owner calls `mayAct` in every pass. A waiting controller calls `poll` instead, until the rival is gone.
  */
 export class Ownership {
   readonly #timers: Timers;
   readonly #probeMs: number;
   readonly #contactAt = new Map<string, number>();
   readonly #checkedAt = new Map<string, number>();
-  /**
-   * When we first saw each live rival connection, by its address. `#findRival` yields to a newer one that
-   * stays.
-   */
+  /** When we first saw each live rival connection, by its address. `#findRival` yields to a newer one that stays. */
   #newcomers = new Map<string, number>();
   /**
-   * Our last address at each node. The server may still list it after a reconnect, and it must not count as a
-   * rival.
+   * Our last address at each node. The server may still list it after a reconnect, and it must not count as a rival.
    */
   readonly #addresses = new Map<string, string>();
   #wait: Wait | undefined;
@@ -102,8 +92,7 @@ export class Ownership {
   }
 
   /**
-   * False if the pass must not act: we have just connected and got no CLIENT LIST yet, or found a rival and
-   * now wait.
+   * False if the pass must not act: we have just connected and got no CLIENT LIST yet, or found a rival and now wait.
    */
   async mayAct(answering: readonly Node[]): Promise<boolean> {
     this.stop();
@@ -128,10 +117,7 @@ export class Ownership {
     return true;
   }
 
-  /**
-   * Ends the wait if no rival is live. A confirmed rival may only be restarting, so it first gets
-   * `restartGraceMs`.
-   */
+  /** Ends the wait if no rival is live. A confirmed rival may only be restarting, so it first gets `restartGraceMs`. */
   async poll(nodes: readonly Node[]): Promise<void> {
     const wait = this.#wait;
     if (wait === undefined) return;
@@ -140,8 +126,7 @@ export class Ownership {
     const rival = lists.flatMap((list) => list ?? []).find(isLive);
     if (rival !== undefined) {
       wait.rival = rival;
-      // A dead process's connection would have expired by now. The extra second covers the rounding of idle
-      // times.
+      // A dead process's connection would have expired by now. The extra second covers the rounding of idle times.
       wait.isConfirmed ||= now - wait.since > (expiredSeconds + 1) * 1_000;
       if (wait.isConfirmed) wait.until = now + restartGraceMs - rival.idleSeconds * 1_000;
     } else if (wait.isConfirmed && lists.every((list) => list === undefined)) {
@@ -156,8 +141,7 @@ export class Ownership {
   }
 
   /**
-   * Returns the controller to yield to: any live one if we have just connected, otherwise one that connected
-   * before us.
+   * Returns the controller to yield to: any live one if we have just connected, otherwise one that connected before us.
    */
   async #findRival(nodes: readonly Node[], hasJustConnected: boolean): Promise<Rival | undefined> {
     const now = this.#timers.now();
@@ -170,8 +154,7 @@ export class Ownership {
     for (const { node, address } of connections.filter(({ rank }) => rank === 'own'))
       this.#addresses.set(node, address);
     for (const [at, { name }] of nodes.entries()) if (lists[at] !== undefined) this.#checkedAt.set(name, now);
-    // Compare with our addresses at all nodes: if two nodes lead to one server, each lists our other
-    // connection.
+    // Compare with our addresses at all nodes: if two nodes lead to one server, each lists our other connection.
     const ownAddresses = new Set([...previousAddresses, ...this.#addresses.values()]);
     const rivals = connections.filter((one) => isLive(one) && !ownAddresses.has(one.address));
     const firstSeen = ({ address }: Rival): number => this.#newcomers.get(address) ?? now;
@@ -238,8 +221,7 @@ export class GroupOwners {
   }
 
   /**
-   * The delay (ms) until the next `poll`, short if a primary may be unmanaged. Jitter separates two that both
-   * yielded.
+   * The delay (ms) until the next `poll`, short if a primary may be unmanaged. Jitter separates two that both yielded.
    */
   retryMs(stored: StoredGroup): number {
     const isUrgent = stored.status.currentPrimary !== undefined && this.of(stored).rival === undefined;

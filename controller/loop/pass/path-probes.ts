@@ -11,9 +11,8 @@ const freshMs = 1_500;
 const minIntervalMs = 500;
 
 /**
- * Tests whether the host of a replica with a stalled link can open a TCP connection to the primary. If so,
- * the planner reconnects the link (stalled-links.ts). An unreachable primary is not tested, so no test delays
- * a failover.
+ * Tests whether the host of a replica with a stalled link can open a TCP connection to the primary. If so, the planner
+ * reconnects the link (stalled-links.ts). An unreachable primary is not tested, so no test delays a failover.
  */
 export class PathProbes {
   readonly #clock: Clock;
@@ -24,10 +23,7 @@ export class PathProbes {
     this.#probes = new Jobs(lifetime);
   }
 
-  /**
-   * Sets `reachesPrimary` on stalled replicas whose test has just succeeded. Tests the others in the
-   * background.
-   */
+  /** Sets `reachesPrimary` on stalled replicas whose test has just succeeded. Tests the others in the background. */
   take(nodes: readonly GroupNode[], observed: readonly NodeObservation[]): readonly NodeObservation[] {
     return observed.map((seen) => {
       const probe = this.#probes.of(seen.name);

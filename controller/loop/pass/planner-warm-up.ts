@@ -3,23 +3,18 @@ import type { Situation } from '../../../reconcilers/facts/situation.ts';
 import { type Decision, reconcile } from '../../../reconcilers/reconcile.ts';
 import { attempt } from '../../ports/error-code.ts';
 
-/**
- * V8 discards the bytecode of functions that have not run for a while, so the warm-up is repeated this often
- * (ms).
- */
+/** V8 discards the bytecode of functions that have not run for a while, so the warm-up is repeated this often (ms). */
 const intervalMs = 30_000;
 
 /**
- * Keeps the failover code compiled: plans a simulated failover now and then, and discards the plan. V8
- * compiles a function at its first call, which would otherwise happen while clients wait. One warm-up serves
- * all groups.
+ * Keeps the failover code compiled: plans a simulated failover now and then, and discards the plan. V8 compiles a
+ * function at its first call, which would otherwise happen while clients wait. One warm-up serves all groups.
  */
 export class PlannerWarmUp {
   #dueAt = Number.NEGATIVE_INFINITY;
 
   /**
-   * Call after every decision. If a warm-up is due and the group is idle, runs it and returns the simulated
-   * decision.
+   * Call after every decision. If a warm-up is due and the group is idle, runs it and returns the simulated decision.
    */
   after({ verdict, actions, status }: Decision, situation: Situation): Decision | undefined {
     const { now, observation } = situation;

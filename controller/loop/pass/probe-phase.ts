@@ -9,20 +9,14 @@ export function phaseOf(key: string): number {
   return mixBits(hash) / 2 ** 32;
 }
 
-/**
- * The finalizer of MurmurHash3. Without it, keys that differ only in their last letters would get similar
- * phases.
- */
+/** The finalizer of MurmurHash3. Without it, keys that differ only in their last letters would get similar phases. */
 function mixBits(hash: number): number {
   const once = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
   return (twice ^ (twice >>> 16)) >>> 0;
 }
 
-/**
- * Up to this many groups are probed once per period. More would keep the processor busy when one must fail
- * over.
- */
+/** Up to this many groups are probed once per period. More would keep the processor busy when one must fail over. */
 const groupsPerPeriod = 500;
 
 /** The probe interval (ms) for this number of groups: `periodMs`, or up to twice that if there are many. */
@@ -32,16 +26,10 @@ export function periodOf(groups: number, periodMs: number): number {
 
 /** How many groups are probed together. A batch of this size delays a failover by a few ms at most. */
 const batchSize = 10;
-/**
- * The batch size while the CPU is mostly idle. The work queue lets a failed group overtake most of such a
- * batch.
- */
+/** The batch size while the CPU is mostly idle. The work queue lets a failed group overtake most of such a batch. */
 const idleBatchSize = 50;
 
-/**
- * Rounds a phase so that many groups are probed in batches: a wake-up with cold CPU caches costs more than a
- * probe.
- */
+/** Rounds a phase so that many groups are probed in batches: a wake-up with cold CPU caches costs more than a probe. */
 export function batchedPhase(phase: number, groups: number): number {
   const batches = Math.ceil(groups / (groups <= groupsPerPeriod ? idleBatchSize : batchSize));
   return groups <= batchSize ? phase : Math.floor(phase * batches) / batches;
@@ -58,10 +46,7 @@ export function maxYieldMs(groups: number, probeMs: number): number {
 /** A timer may fire early by this part of a period without causing a second probe. */
 const tolerance = 0.1;
 
-/**
- * Returns the time (ms) until the phase next comes, at most 1.1 periods. Skips an occurrence within
- * `tolerance`.
- */
+/** Returns the time (ms) until the phase next comes, at most 1.1 periods. Skips an occurrence within `tolerance`. */
 export function untilPhase(phase: number, periodMs: number, now: number): number {
   const ahead = (phase * periodMs - (now % periodMs) + periodMs) % periodMs;
   return ahead > tolerance * periodMs ? ahead : ahead + periodMs;

@@ -32,8 +32,7 @@ export interface PassDependencies extends ActionDependencies {
   /** Asked after the observation. False: another controller manages these servers, and the pass ends. */
   readonly mayAct?: (observation: Observation) => Promise<boolean>;
   /**
-   * Replaces the planner, to reuse a decision. The model checker, for one, repeats a pass many times and
-   * decides once.
+   * Replaces the planner, to reuse a decision. The model checker, for one, repeats a pass many times and decides once.
    */
   readonly decide?: (situation: Situation) => Decision;
   /** Masks known secrets in status. Absent: only text that looks like a secret is masked. */
@@ -55,18 +54,14 @@ export interface PassResult {
   readonly lookAgainInMs?: number;
 }
 
-/**
- * Observes, decides, records and acts, once. Actions that depend on one that was not done wait for the next
- * pass.
- */
+/** Observes, decides, records and acts, once. Actions that depend on one that was not done wait for the next pass. */
 export async function reconcilePass(
   dependencies: PassDependencies,
   stored: StoredGroup,
   memory: Memory,
 ): Promise<PassResult> {
   const { clock, observer, nodes, emit, slow } = dependencies;
-  // Continue the actions that an earlier pass suspended, if the calls that they were waiting for have
-  // returned.
+  // Continue the actions that an earlier pass suspended, if the calls that they were waiting for have returned.
   const finished = (await slow?.resume(epochOf(stored.status))) ?? [];
   // End the pass here: a finished `record` action may have changed the status that it began with.
   if (finished.length > 0)
@@ -116,12 +111,10 @@ export async function reconcilePass(
   emit({ kind: 'decided', decision, situation });
   redirectClients(nodes, situation, decision);
   if (decision.actions.length === 0) updateStartRecords(nodes, situation);
-  // Status is recorded first, so pass its group ID on now: a new group's servers get resync guard and mark at
-  // once.
+  // Status is recorded first, so pass its group ID on now: a new group's servers get resync guard and mark at once.
   else for (const node of nodes.values()) node.noteRecord?.(decision.status);
   const whileRenewing: KeepLeases = dependencies.keepLeases ?? ((_nodes, _leases, work) => work());
-  // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new
-  // decision.
+  // `leases` were sent with the probe. `kept` are those to renew while the actions run, as of the new decision.
   const kept = renewals(stored.group.spec, decision.status, decision.memory);
   const backedOff = dependencies.failing?.backedOff(decision.actions, probedAt) ?? [];
   const actions = withoutWaiting(decision.actions, [...(slow?.under(decision.epoch) ?? []), ...backedOff]);
@@ -141,9 +134,7 @@ export async function reconcilePass(
   };
 }
 
-/**
- * The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows.
- */
+/** The lease renewals of this probe that hosts accepted. A host refuses one with an older epoch than it knows. */
 function acceptedLeases(
   leases: ReadonlyMap<string, LeaseOptions>,
   { nodes }: Observation,
@@ -155,9 +146,8 @@ function acceptedLeases(
 }
 
 /**
- * Renews the lease of a node before units start there, if this pass's probe did not: a controller that has
- * just started renews nothing with its first probe. If the lease had expired, the node's watchdog would soon
- * stop the new units.
+ * Renews the lease of a node before units start there, if this pass's probe did not: a controller that has just started
+ * renews nothing with its first probe. If the lease had expired, the node's watchdog would soon stop the new units.
  */
 async function renewBeforeStart(
   nodes: ReadonlyMap<string, GroupNode>,
@@ -192,15 +182,11 @@ export function updateStartRecords(nodes: ReadonlyMap<string, GroupNode>, situat
   }
 }
 
-/**
- * How long (s) a promotion is announced to clients. By then StackExchange.Redis has read the roles again by
- * itself.
- */
+/** How long (s) a promotion is announced to clients. By then StackExchange.Redis has read the roles again by itself. */
 const announcedSeconds = 60;
 
 /**
- * Redirects clients to a new primary, in the background. It is driven by status, so the next controller
- * continues it.
+ * Redirects clients to a new primary, in the background. It is driven by status, so the next controller continues it.
  */
 function redirectClients(
   nodes: ReadonlyMap<string, GroupNode>,

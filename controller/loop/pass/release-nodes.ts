@@ -1,7 +1,4 @@
-/**
- * Reverts the controller's changes to Redis: for a deleted group, a removed node, or a paused group at our
- * exit.
- */
+/** Reverts the controller's changes to Redis: for a deleted group, a removed node, or a paused group at our exit. */
 
 import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -37,10 +34,7 @@ export async function probeForRelease(released: ReleasedGroup, now: number): Pro
   return derive({ spec: group.spec, status, generation: 0, overrides: {}, observation, memory, ...clocks });
 }
 
-/**
- * Restores overridden settings: all if `released`, else only temporary ones. Warns of each node that may keep
- * ours.
- */
+/** Restores overridden settings: all if `released`, else only temporary ones. Warns of each node that may keep ours. */
 export async function restoreSettings(
   group: GroupFacts,
   nodes: ReleasedGroup['nodes'],
@@ -70,8 +64,7 @@ export async function restoreSettings(
 }
 
 /**
- * True if the host has the start hook or is unreachable. Call it after lifting the write fence, which must
- * not wait.
+ * True if the host has the start hook or is unreachable. Call it after lifting the write fence, which must not wait.
  */
 async function mayHaveStartHook({ host }: GroupNode): Promise<boolean> {
   if (host === undefined) return false;
@@ -108,8 +101,7 @@ export async function releaseNodes(
 }
 
 /**
- * Restores a removed node's settings, and its ordinary replication user, since no node admits its guard user
- * any more.
+ * Restores a removed node's settings, and its ordinary replication user, since no node admits its guard user any more.
  */
 export async function releaseNode(
   node: GroupNode,

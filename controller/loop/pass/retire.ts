@@ -5,10 +5,7 @@ import { isSameAddress } from '../../../reconcilers/facts/replication/replicatio
 import { mayRun } from '../../../reconcilers/fencing/units-set-up.ts';
 import type { GroupNode } from '../../ports/group-nodes.ts';
 
-/**
- * Removes every host's watchdog, by setting its lease to 0 seconds. Returns the nodes that did not confirm
- * it.
- */
+/** Removes every host's watchdog, by setting its lease to 0 seconds. Returns the nodes that did not confirm it. */
 export async function removeAllWatchdogs(nodes: Iterable<GroupNode>, epoch: number): Promise<string[]> {
   const unconfirmed = await Promise.all(
     [...nodes].map(async ({ name, host }) => {

@@ -18,10 +18,7 @@ interface Options extends Pick<ConnectOptions, 'store' | 'clock'> {
   readonly emit: (event: { kind: 'settingsLeft'; key: string; message: string }) => void;
 }
 
-/**
- * Undoes the controller's changes on the nodes of deleted groups, and of paused groups whose controller
- * exits.
- */
+/** Undoes the controller's changes on the nodes of deleted groups, and of paused groups whose controller exits. */
 export class Retirement {
   readonly #options: Options;
   readonly #groups: ConnectedGroups;
@@ -35,9 +32,8 @@ export class Retirement {
   }
 
   /**
-   * Cleans up a deleted group that has a finalizer. Redis and the units keep running; the watchdogs that
-   * would stop them are removed. Resolves with the nodes that stayed unreachable, or with undefined if the
-   * caller should retry.
+   * Cleans up a deleted group that has a finalizer. Redis and the units keep running; the watchdogs that would stop
+   * them are removed. Resolves with the nodes that stayed unreachable, or with undefined if the caller should retry.
    */
   async retire(key: string, stored: StoredGroup): Promise<readonly string[] | undefined> {
     const { clock } = this.#options;
@@ -47,9 +43,8 @@ export class Retirement {
     const connection = await this.#groups.reach(key, stored).catch(() => undefined);
     const { group, status } = stored;
     const { isWaiting, rival } = this.#owners.of(stored);
-    // If another controller manages the servers, Redis is left alone. So are the watchdogs, unless its group
-    // is known to have another name: hosts keep leases by group name, so the leases could be that
-    // controller's.
+    // If another controller manages the servers, Redis is left alone. So are the watchdogs, unless its group is known
+    // to have another name: hosts keep leases by group name, so the leases could be that controller's.
     if (isWaiting && (rival === undefined || rival.group === group.metadata.name)) return [];
     // A group that never had a primary was never connected, so nothing of ours is on its nodes.
     const managedNodes = status.currentPrimary === undefined ? [] : group.spec.nodes.map(({ name }) => name);
@@ -64,9 +59,8 @@ export class Retirement {
   }
 
   /**
-   * Cleans up a group whose file is gone: it returns to ordinary replication. If another group has its
-   * servers, it was renamed. Then only the watchdogs under the old name are removed, since they would stop
-   * its programs some day.
+   * Cleans up a group whose file is gone: it returns to ordinary replication. If another group has its servers, it was
+   * renamed. Then only the watchdogs under the old name are removed, since they would stop its programs some day.
    */
   async leave(key: string): Promise<void> {
     const { store } = this.#options;
@@ -79,9 +73,8 @@ export class Retirement {
   }
 
   /**
-   * Records each primary's last offset, so the next controller knows what a Redis restart lost. Paused groups
-   * without the start hook return to ordinary replication, since no controller may follow to admit their
-   * replicas.
+   * Records each primary's last offset, so the next controller knows what a Redis restart lost. Paused groups without
+   * the start hook return to ordinary replication, since no controller may follow to admit their replicas.
    */
   async beforeExit(timers: Timers): Promise<void> {
     const { store, clock } = this.#options;

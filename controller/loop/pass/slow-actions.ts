@@ -55,10 +55,7 @@ export class SlowActions {
     this.#running?.suspend();
   }
 
-  /**
-   * Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on
-   * record.
-   */
+  /** Continues the actions whose calls have returned, up to their next slow call. `epoch` is the one on record. */
   async resume(epoch: number): Promise<readonly FinishedAction[]> {
     const ready = this.#suspended.filter(({ isReady }) => isReady);
     this.#suspended = this.#suspended.filter((job) => !ready.includes(job));
@@ -101,8 +98,7 @@ export class SlowActions {
   }
 
   /**
-   * Routes every async method through `wait`, also on returned ports. A proxy, so that no new method can be
-   * forgotten.
+   * Routes every async method through `wait`, also on returned ports. A proxy, so that no new method can be forgotten.
    */
   #wrapPort<Port extends object>(port: Port): Port {
     const wrapResult = (result: unknown): unknown => {
@@ -123,8 +119,7 @@ export class SlowActions {
 const superseded = unknown('A newer epoch began while it waited for an answer.');
 
 /**
- * Runs one action as a coroutine. A turn lasts until it finishes or is suspended; a late reply waits for the
- * next turn.
+ * Runs one action as a coroutine. A turn lasts until it finishes or is suspended; a late reply waits for the next turn.
  */
 class Run {
   readonly begun: StartedAction;

@@ -16,10 +16,7 @@ interface TaskOptions extends Pick<ConnectOptions, 'clock' | 'secrets'> {
   readonly emit: (event: { kind: 'fault'; key: string; cause: unknown }) => void;
 }
 
-/**
- * Creates the runner of the tasks that CLI commands request, such as `doctor`. `onEnd` queues a pass of the
- * group.
- */
+/** Creates the runner of the tasks that CLI commands request, such as `doctor`. `onEnd` queues a pass of the group. */
 export function taskRunnerFor(
   { store, clock, secrets, performTask, specSource, decisions, masker, emit }: TaskOptions,
   groups: ConnectedGroups,
@@ -58,8 +55,7 @@ export function taskRunnerFor(
           runBy: 'controller',
           ...control,
         });
-      // `dismiss` deletes preserved snapshots, so reread the list of those that the controller stores
-      // (`pulled`).
+      // `dismiss` deletes preserved snapshots, so reread the list of those that the controller stores (`pulled`).
       if (task.kind === 'dismiss')
         return work().finally(() => {
           for (const { pulled } of groups.get(key)?.nodes.values() ?? []) void pulled?.refresh?.();

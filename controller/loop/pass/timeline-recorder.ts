@@ -25,8 +25,7 @@ import type { StoredGroup, StorePort } from '../../ports/store.ts';
 import type { PassEvent, PassResult } from './reconcile-pass.ts';
 
 /**
- * The events in one status write. `pending` were noted during passes; `derived` come from comparing old and
- * new status.
+ * The events in one status write. `pending` were noted during passes; `derived` come from comparing old and new status.
  */
 interface Write {
   readonly pending: readonly GroupEvent[];
@@ -36,15 +35,9 @@ interface Write {
 
 /** An event that cannot be written at once waits this long (ms) for another write, and then gets its own. */
 const flushMs = 10_000;
-/**
- * Actions whose success is not an event: they recur at rest, or while the controller waits, and change
- * nothing.
- */
+/** Actions whose success is not an event: they recur at rest, or while the controller waits, and change nothing. */
 const routineActions: readonly Action['kind'][] = ['record', 'rehearse', 'askWhetherOff'];
-/**
- * Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles
- * both.
- */
+/** Failures that are not events: the controller was deposed, or its status was outdated. The next pass settles both. */
 const transientReasons: readonly string[] = [Reason.NotLeading, 'Conflict'];
 
 /**
@@ -56,10 +49,7 @@ export class TimelineRecorder {
   #startEvent: GroupEvent;
   /** Unwritten events that cannot be derived from a change of status, such as the outcomes of actions. */
   #pending: readonly GroupEvent[] = [];
-  /**
-   * Writes with an unknown outcome. Their events stay pending until the stored status shows that one has
-   * succeeded.
-   */
+  /** Writes with an unknown outcome. Their events stay pending until the stored status shows that one has succeeded. */
   #unconfirmed: readonly Write[] = [];
   /** Each action's last reported failure and skipped dependents, so that a repeated failure adds no event. */
   readonly #reportedFailures = new Map<string, string>();

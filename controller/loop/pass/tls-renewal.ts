@@ -6,9 +6,8 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 const trialMs = 1_500;
 
 /**
- * Tries changed TLS secrets before they replace the previous ones, here and in the nodes' watchdogs. If a
- * Redis that still accepts the previous ones cannot be used with them, closes the `renewed` nodes and throws
- * UnderstudyError.
+ * Tries changed TLS secrets before they replace the previous ones, here and in the nodes' watchdogs. If a Redis that
+ * still accepts the previous ones cannot be used with them, closes the `renewed` nodes and throws UnderstudyError.
  */
 export async function refuseBrokenRenewal(
   previous: ReadonlyMap<string, GroupNode>,

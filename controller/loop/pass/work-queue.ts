@@ -1,21 +1,17 @@
 import type { Timers } from '../../ports/clock.ts';
 
-/**
- * Routine work yields for this long (ms) after a failure begins. A longer failure is not waiting for the CPU.
- */
+/** Routine work yields for this long (ms) after a failure begins. A longer failure is not waiting for the CPU. */
 const precedenceMs = 1_000;
 /** How often (ms) routine work that waits for a failure checks whether that is over. */
 const recheckMs = 100;
 /**
- * Up to this many keys poll at the rate that they ask for. More keys share that rate: twice as many poll half
- * as often.
+ * Up to this many keys poll at the rate that they ask for. More keys share that rate: twice as many poll half as often.
  */
 const fullRatePolls = 2;
 
 /**
- * Schedules the passes of groups by key, like controller-runtime's workqueue. A key has one worker at a time,
- * and runs once more if it is added meanwhile. If a key is added several times with a delay, the earliest
- * time counts.
+ * Schedules the passes of groups by key, like controller-runtime's workqueue. A key has one worker at a time, and runs
+ * once more if it is added meanwhile. If a key is added several times with a delay, the earliest time counts.
  */
 export class WorkQueue {
   readonly #work: (key: string) => Promise<void>;
@@ -48,8 +44,7 @@ export class WorkQueue {
   }
 
   /**
-   * Like `addAfter`, for a key that polls for a change. The more such keys, the longer the delay, up to
-   * `maxDelayMs`.
+   * Like `addAfter`, for a key that polls for a change. The more such keys, the longer the delay, up to `maxDelayMs`.
    */
   addPoll(key: string, milliseconds: number, maxDelayMs: number): void {
     if (milliseconds < maxDelayMs) this.#polling.add(key);
@@ -69,10 +64,7 @@ export class WorkQueue {
     this.#setTimer(key, milliseconds, onDue);
   }
 
-  /**
-   * Marks a group that may need a failover or the lift of a write fence, so that it goes first, or clears the
-   * mark.
-   */
+  /** Marks a group that may need a failover or the lift of a write fence, so that it goes first, or clears the mark. */
   setFailing(key: string, isFailing: boolean): void {
     if (!isFailing) this.#failing.delete(key);
     else if (!this.#failing.has(key)) this.#failing.set(key, this.#timing.now());
@@ -133,10 +125,7 @@ export class WorkQueue {
 const batchSize = 16;
 /** Work that takes longer than this (ms) is waiting for a node, and gives up its slot in the batch. */
 const turnMs = 5;
-/**
- * After this many urgent keys an ordinary one gets a turn, since only its probe can show that it is urgent
- * too.
- */
+/** After this many urgent keys an ordinary one gets a turn, since only its probe can show that it is urgent too. */
 const maxUrgentInARow = 3;
 
 /**
@@ -159,8 +148,7 @@ class AdmissionControl {
   }
 
   /**
-   * Begins the key's work now or in its turn. A key that waits already keeps its place, unless it has become
-   * urgent.
+   * Begins the key's work now or in its turn. A key that waits already keeps its place, unless it has become urgent.
    */
   request(key: string, isUrgent: boolean): void {
     if (isUrgent) {
@@ -203,8 +191,7 @@ class AdmissionControl {
   }
 
   /**
-   * Frees slots in the batch. Frees fewer if the timer fired late: the CPU is busy, and more work would delay
-   * replies.
+   * Frees slots in the batch. Frees fewer if the timer fired late: the CPU is busy, and more work would delay replies.
    */
   #nextTurn(since: number): void {
     this.#disarm = undefined;

@@ -1,6 +1,5 @@
-// Encrypts a task's result for the CLI command that requested it, with one-time X25519 keys and AES-GCM. The
-// result travels in status, which many more people can read than run tasks, and may quote journal lines and
-// sinks' responses.
+// Encrypts a task's result for the CLI command that requested it, with one-time X25519 keys and AES-GCM. The result
+// travels in status, which many more people can read than run tasks, and may quote journal lines and sinks' responses.
 import {
   createCipheriv,
   createDecipheriv,

@@ -27,10 +27,7 @@ const backupTimeoutMs = 21_600_000;
 export const timeLimitMs = ({ kind }: Task): number =>
   kind === 'backup' ? backupTimeoutMs : defaultTimeoutMs;
 
-/**
- * Returns an error if running work conflicts with the task. A backup that only has to wait is queued, not
- * refused.
- */
+/** Returns an error if running work conflicts with the task. A backup that only has to wait is queued, not refused. */
 export function refusalOf({ kind }: Task, group: Recorded): UnderstudyError | undefined {
   const conflict = blocker(group, kind, 'refused');
   // For compatibility with 0.2.0, a backup during a restore fails with exit code 1.
@@ -66,10 +63,7 @@ const failure = (message: string): TaskReply => ({ code: 'TaskFailed', message }
 const cancelled = (): UnderstudyError =>
   new UnderstudyError('TaskFailed', 'The controller cancelled the task.');
 
-/**
- * Runs the tasks that CLI commands request by annotation. Each is recorded in status first, so it never runs
- * twice.
- */
+/** Runs the tasks that CLI commands request by annotation. Each is recorded in status first, so it never runs twice. */
 export class TaskRunner {
   readonly #options: RunnerOptions;
   /** By group and ID. */
@@ -79,10 +73,7 @@ export class TaskRunner {
     this.#options = options;
   }
 
-  /**
-   * Starts, cancels and records tasks, and never waits for one. Call it between passes, to avoid write
-   * conflicts.
-   */
+  /** Starts, cancels and records tasks, and never waits for one. Call it between passes, to avoid write conflicts. */
   async sync(key: string): Promise<void> {
     const { store } = this.#options;
     const stored = store.get(key);
@@ -116,8 +107,7 @@ export class TaskRunner {
           status.tasks?.find((one) => one.id === id),
         ),
     );
-    // Keep an uncollected result until its request has certainly expired. Without the result, the task would
-    // run again.
+    // Keep an uncollected result until its request has certainly expired. Without the result, the task would run again.
     const started = runs.filter(
       ({ isStarted, endedAt }) =>
         isStarted && (endedAt === undefined || Math.abs(clock.now() - endedAt) < 2 * taskRequestMs),
@@ -128,10 +118,7 @@ export class TaskRunner {
     return new Map([...started, ...waiting].slice(0, maxTasks).map((run) => [run.entry.id, run]));
   }
 
-  /**
-   * Creates the state of a request. `recorded`: its entry in status, if a previous controller had accepted
-   * it.
-   */
+  /** Creates the state of a request. `recorded`: its entry in status, if a previous controller had accepted it. */
   #runOf(id: string, request: TaskRequest, recorded: TaskStatus | undefined): Run {
     const { clock } = this.#options;
     const run: Run = {
@@ -148,8 +135,7 @@ export class TaskRunner {
   }
 
   /**
-   * Fails a task that other work excludes. Runs before the task is recorded, so a refused one never counts as
-   * running.
+   * Fails a task that other work excludes. Runs before the task is recorded, so a refused one never counts as running.
    */
   #refuseIfExcluded(run: Run, stored: StoredGroup): void {
     const refusal = refusalOf(run.request, {

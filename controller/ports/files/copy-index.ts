@@ -20,9 +20,7 @@ export function parseIndexLine(line: string, folder = ''): HostCopy | undefined 
   };
 }
 
-/**
- * Shortens a long index to its newest and oldest snapshots for a probe's report, and counts the omitted ones.
- */
+/** Shortens a long index to its newest and oldest snapshots for a probe's report, and counts the omitted ones. */
 export function listedCopies(index: readonly HostCopy[]): {
   readonly copies: readonly HostCopy[];
   readonly unlistedCopies?: number;
@@ -32,10 +30,7 @@ export function listedCopies(index: readonly HostCopy[]): {
   return { copies: index.toSpliced(newestListed, unlistedCopies), unlistedCopies };
 }
 
-/**
- * Splits snapshots into kept and surplus. The new one replaces those that it contains; then the newest `keep`
- * stay.
- */
+/** Splits snapshots into kept and surplus. The new one replaces those that it contains; then the newest `keep` stay. */
 export function splitByRetention(
   made: HostCopy,
   older: readonly HostCopy[],

@@ -32,18 +32,14 @@ export function limitConnections(server: Server, maxOpen: number): void {
 }
 
 /**
- * Makes TCP keepalive give up after 15 minutes. A reset is lost in a network gap, and a subscriber that never
- * sends would not learn of it. An older Node always gives up after 10 s, so there the limit alone removes
- * dead connections.
+ * Makes TCP keepalive give up after 15 minutes. A reset is lost in a network gap, and a subscriber that never sends
+ * would not learn of it. An older Node always gives up after 10 s, so there the limit alone removes dead connections.
  */
 function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: number[]): unknown }): void {
   if (socket.setKeepAlive.length > 2) socket.setKeepAlive(true, 60_000, 30_000, 30);
 }
 
-/**
- * Picks the oldest sockets that never sent anything, or else the oldest of the peer with the most
- * connections.
- */
+/** Picks the oldest sockets that never sent anything, or else the oldest of the peer with the most connections. */
 function socketsToEvict(open: ReadonlyMap<Socket, string>, count: number): readonly Socket[] {
   const sockets = [...open.keys()];
   const unused = sockets.filter(({ bytesRead }) => bytesRead === 0);

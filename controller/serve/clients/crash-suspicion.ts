@@ -1,15 +1,11 @@
 import type { Situation } from '../../../reconcilers/facts/situation.ts';
 
 /**
- * A suspicion expires after this long (ms). By then a probe has confirmed the crash, or only our connection
- * was lost.
+ * A suspicion expires after this long (ms). By then a probe has confirmed the crash, or only our connection was lost.
  */
 const expiryMs = 2_000;
 
-/**
- * Tracks nodes that may have just crashed. A client that asks for the primary waits while that node is
- * suspected.
- */
+/** Tracks nodes that may have just crashed. A client that asks for the primary waits while that node is suspected. */
 export class CrashSuspicion {
   /** When (ms) the controller lost its connection, by node. */
   readonly #lostAt = new Map<string, number>();

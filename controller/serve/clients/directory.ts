@@ -59,17 +59,14 @@ export interface WaitLimits {
   readonly maxMs: number;
 }
 
-/**
- * A query first waits this many event loop turns, so that a lost connection that arrived with it is noticed.
- */
+/** A query first waits this many event loop turns, so that a lost connection that arrived with it is noticed. */
 const closingTurns = 4;
 
 /** Time (ms) for clients to reach a new primary before another event makes node-redis start over. */
 export const settleMs = 1_000;
 
 /**
- * Tracks each group's primary and readable replicas for the Sentinel port and the HTTP checks, and emits
- * their changes.
+ * Tracks each group's primary and readable replicas for the Sentinel port and the HTTP checks, and emits their changes.
  */
 export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaChange] }> {
   readonly names: GroupNames;
@@ -100,9 +97,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     else if (event.kind === 'gone' || event.kind === 'retired') this.#entries.delete(key);
   }
 
-  /**
-   * Forgets the last passes. Call it when this process no longer leads, since their observations go stale.
-   */
+  /** Forgets the last passes. Call it when this process no longer leads, since their observations go stale. */
   clear(): void {
     for (const entry of this.#entries.values()) entry.pass = undefined;
   }
@@ -130,8 +125,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   /**
-   * Returns each group's last change of primary, if it lies between these times (ms). After a restart, it
-   * reads status.
+   * Returns each group's last change of primary, if it lies between these times (ms). After a restart, it reads status.
    */
   movesBetween(start: number, end: number): readonly Move[] {
     const { store } = this.#options;
@@ -144,10 +138,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     });
   }
 
-  /**
-   * Waits for the store's first read, so that a controller that has just started does not deny that a group
-   * exists.
-   */
+  /** Waits for the store's first read, so that a controller that has just started does not deny that a group exists. */
   async whenRead(): Promise<void> {
     await this.#options.firstRead;
   }
@@ -174,10 +165,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
     }
   }
 
-  /**
-   * Whether to answer without waiting. A controller that does not know says so at once, since another one may
-   * know.
-   */
+  /** Whether to answer without waiting. A controller that does not know says so at once, since another one may know. */
   #canAnswerNow({ key, primary, isKnown, isInDoubt }: ListedGroup): boolean {
     if (isInDoubt) return false;
     return primary === undefined ? !isKnown : !this.#entry(key).doubt.isSuspected(primary);
@@ -202,8 +190,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   /**
-   * What a follower knows. A probe from before the last change of primary is dropped, since it would undo the
-   * change.
+   * What a follower knows. A probe from before the last change of primary is dropped, since it would undo the change.
    */
   #fromStatus({ key, group, status }: StoredGroup): Knowledge {
     const entry = this.#entry(key);
@@ -238,16 +225,14 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   /**
-   * Wakes waiting queries, and emits the group's changes. A follower calls this when the group changes in its
-   * store.
+   * Wakes waiting queries, and emits the group's changes. A follower calls this when the group changes in its store.
    */
   refresh(key: string): void {
     const group = this.#listedGroup(key);
     if (group === undefined) return;
     const entry = this.#entry(key);
     const status = this.#options.store.get(key)?.status;
-    // After a restart, clients still use the primary that the previous process gave them, even if it is down
-    // now.
+    // After a restart, clients still use the primary that the previous process gave them, even if it is down now.
     const from = entry.announced ?? status?.transition?.from ?? status?.currentPrimary;
     const to = group.primary;
     entry.announced = to ?? from;
@@ -257,8 +242,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
       this.emit('move', { group, from, to });
     }
     if (changedReplicas(group, entry).length === 0) return;
-    // Delay replica events, and restart the delay at a move: a change of primary takes replicas away for a
-    // moment only.
+    // Delay replica events, and restart the delay at a move: a change of primary takes replicas away for a moment only.
     if (from !== to && to !== undefined) entry.replicaTimer?.refresh();
     entry.replicaTimer ??= setTimeout(() => this.#emitReplicas(key, entry), settleMs).unref();
   }
@@ -274,10 +258,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 }
 
-/**
- * The replicas that need an event: those that have data but are in `down`, and those that have none but are
- * not.
- */
+/** The replicas that need an event: those that have data but are in `down`, and those that have none but are not. */
 const changedReplicas = ({ readers }: Routes, { announced, down }: Entry): Routes['readers'] =>
   readers.filter(
     ({ name, hasData, isAnnounced }) => name !== announced && isAnnounced && hasData === down.includes(name),

@@ -14,9 +14,7 @@ const recordedOwner = ({ status }: StoredGroup, name: string): string | undefine
 const ownsName = (one: StoredGroup, name: string): boolean =>
   recordedOwner(one, name) === one.key && namesOf(one).includes(name);
 
-/**
- * Decides which group a name means, on the Sentinel port and in HTTP checks (docs/design/clients.md#names).
- */
+/** Decides which group a name means, on the Sentinel port and in HTTP checks (docs/design/clients.md#names). */
 export class GroupNames {
   readonly #store: Pick<StorePort, 'keys' | 'get'>;
   /** The last recorded owner of each name. It outlasts the groups that recorded it. */

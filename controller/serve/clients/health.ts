@@ -12,9 +12,8 @@ interface CheckInput {
 }
 
 /**
- * A load balancer's health check: returns why the node fails it, or undefined. Anyone may ask, so a reason
- * quotes nothing from Redis or status. Scripts search the response for a role, so a reason names neither a
- * role nor a node.
+ * A load balancer's health check: returns why the node fails it, or undefined. Anyone may ask, so a reason quotes
+ * nothing from Redis or status. Scripts search the response for a role, so a reason names neither a role nor a node.
  */
 type Check = (question: CheckInput) => string | undefined;
 
@@ -94,9 +93,8 @@ function parseBytes(text: string | null): number | undefined {
 }
 
 /**
- * Answers `/GROUP/NODE/primary` and similar checks: 200, or 503 with the reason in a second line. `?no=404`
- * gives 404 instead, which HAProxy can distinguish from a controller that is down. undefined: the URL is not
- * a health check.
+ * Answers `/GROUP/NODE/primary` and similar checks: 200, or 503 with the reason in a second line. `?no=404` gives 404
+ * instead, which HAProxy can distinguish from a controller that is down. undefined: the URL is not a health check.
  */
 export async function healthAnswer(directory: Directory, url: string): Promise<HealthAnswer | undefined> {
   if (!URL.canParse(url, 'http://localhost')) return undefined;

@@ -13,8 +13,7 @@ const retryMs = 30_000;
 type Store = Pick<KubernetesStore, 'lastCheckOf' | 'refreshCheck'>;
 
 /**
- * Refreshes `status.lastCheckTime` of groups whose status does not change, one at a time, while this
- * controller leads.
+ * Refreshes `status.lastCheckTime` of groups whose status does not change, one at a time, while this controller leads.
  */
 export class CheckTimes {
   readonly #store: Store;
@@ -22,10 +21,7 @@ export class CheckTimes {
   readonly #onWritten: (() => void) | undefined;
   /** The groups that wait for their turn, each with the time of the pass that last confirmed its status. */
   readonly #waiting = new Map<string, number>();
-  /**
-   * Delays a group's next refresh after one that failed, or that left no trace because an old CRD drops the
-   * field.
-   */
+  /** Delays a group's next refresh after one that failed, or that left no trace because an old CRD drops the field. */
   readonly #pauses = new Map<string, { readonly from: number; readonly ms: number }>();
   #isBusy = false;
 
@@ -38,8 +34,7 @@ export class CheckTimes {
   note(event: ControllerEvent): void {
     const { key } = event;
     if (event.kind === 'decided') {
-      // Skip a group whose status is about to be written: it is not confirmed, and the two writes would
-      // conflict.
+      // Skip a group whose status is about to be written: it is not confirmed, and the two writes would conflict.
       if (
         this.#isDue(key) &&
         !isWorthWriting(event.situation.status, event.decision.status, event.situation.wall)
@@ -78,7 +73,6 @@ export class CheckTimes {
 }
 
 /**
- * Whether `time` is within `ms` of now, either way: a clock may have been set back, and another leader's may
- * be ahead.
+ * Whether `time` is within `ms` of now, either way: a clock may have been set back, and another leader's may be ahead.
  */
 const isWithin = (time: number, ms: number): boolean => Math.abs(Date.now() - time) < ms;

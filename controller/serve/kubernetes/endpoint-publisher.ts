@@ -37,9 +37,8 @@ const resyncMs = 60_000;
 const maxConcurrentWrites = 8;
 
 /**
- * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published at once;
- * everything else after each pass. A process has one publisher, so its watch cache (`#mirror`) stays warm
- * while it does not lead.
+ * Writes the Services and EndpointSlices that clients in the cluster use. A promotion is published at once; everything
+ * else after each pass. A process has one publisher, so its watch cache (`#mirror`) stays warm while it does not lead.
  */
 export class EndpointPublisher {
   readonly #options: PublisherOptions;
@@ -96,10 +95,7 @@ export class EndpointPublisher {
     return this.#mirror.sliceVersion;
   }
 
-  /**
-   * Returns the problems of the group's Services. Until this leader has checked them, returns those in
-   * status.
-   */
+  /** Returns the problems of the group's Services. Until this leader has checked them, returns those in status. */
   findings({ key, group, status }: StoredGroup): readonly Finding[] {
     if (group.metadata.annotations?.[servicesAnnotation] === 'off') return [];
     if (!this.#isCacheSynced && this.#listRefusal !== undefined)
@@ -180,8 +176,7 @@ export class EndpointPublisher {
   }
 
   /**
-   * Returns a leadership that also ends when the group is deleted, so we do not recreate its
-   * garbage-collected objects.
+   * Returns a leadership that also ends when the group is deleted, so we do not recreate its garbage-collected objects.
    */
   #termFor(key: string, uid: string): Leadership {
     const leadership = this.#leadership;

@@ -14,10 +14,7 @@ interface Reported {
   problem: string;
 }
 
-/**
- * Reasons that get no Kubernetes Event: they would use up the object's burst limit before a failover has
- * ended.
- */
+/** Reasons that get no Kubernetes Event: they would use up the object's burst limit before a failover has ended. */
 const timelineOnly: readonly string[] = [
   Reason.ActionDone,
   Reason.FindingEnded,
@@ -26,8 +23,7 @@ const timelineOnly: readonly string[] = [
 ];
 
 /**
- * Writes Kubernetes Events for timeline entries, and for problems that may never reach status. One instance
- * per term.
+ * Writes Kubernetes Events for timeline entries, and for problems that may never reach status. One instance per term.
  */
 export class GroupEvents {
   readonly #recorder: Pick<EventRecorder, 'record'>;
@@ -54,10 +50,7 @@ export class GroupEvents {
     this.#recorder.record({ namespace, name, uid }, kubeEvent);
   }
 
-  /**
-   * Returns what was reported for a group. It remembers the uid, which the store no longer has after a
-   * deletion.
-   */
+  /** Returns what was reported for a group. It remembers the uid, which the store no longer has after a deletion. */
   #stateOf(key: string): Reported {
     const reported = this.#reported.get(key) ?? { uid: '', problem: '' };
     this.#reported.set(key, reported);

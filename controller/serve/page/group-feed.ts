@@ -54,8 +54,7 @@ export class GroupFeed {
   }
 
   /**
-   * While another controller leads: stores the statuses, and returns the groups open in a browser. Drops
-   * other views.
+   * While another controller leads: stores the statuses, and returns the groups open in a browser. Drops other views.
    */
   mirror(records: ReadonlyMap<string, Status>): readonly string[] {
     this.#mirrored = records;
@@ -74,9 +73,7 @@ export class GroupFeed {
     for (const listener of this.#listeners.keys()) listener(key);
   }
 
-  /**
-   * Calls `listener` with the key of every group that may have changed. Returns a function that unsubscribes.
-   */
+  /** Calls `listener` with the key of every group that may have changed. Returns a function that unsubscribes. */
   listen(listener: (key: string) => void, viewed?: string): () => void {
     this.#listeners.set(listener, viewed);
     return () => void this.#listeners.delete(listener);
@@ -131,8 +128,7 @@ export class GroupFeed {
     const { situation, decision } = groupView;
     const lag = this.#views.get(key)?.lag ?? new LagHistory();
     for (const { name, lagBytes, linkStatus } of decision.status.nodes ?? []) {
-      // Status keeps the last known lag while the primary is away, but the chart shows only what was
-      // measured.
+      // Status keeps the last known lag while the primary is away, but the chart shows only what was measured.
       const measured = name === decision.verdict.current ? 0 : linkStatus === 'up' ? lagBytes : undefined;
       lag.note(name, decision.verdict.settled ? measured : undefined, situation.now);
     }

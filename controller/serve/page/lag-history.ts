@@ -5,10 +5,7 @@ const hourMs = 3_600_000;
 /** Unix time (s) and bytes, which hold until the next point; null: unknown. */
 export type LagPoint = readonly [time: number, bytes: number | null];
 
-/**
- * Records each node's replication lag over the last hour, for the web UI's chart. A constant lag adds no
- * points.
- */
+/** Records each node's replication lag over the last hour, for the web UI's chart. A constant lag adds no points. */
 export class LagHistory {
   readonly #nodes = new Map<string, LagPoint[]>();
 

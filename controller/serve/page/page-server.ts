@@ -185,10 +185,7 @@ function cookieOf({ headers }: IncomingMessage): string | undefined {
   return pairs.find(([name]) => name === cookieName)?.[1];
 }
 
-/**
- * Whether this is a same-origin JSON request. Sec-Fetch-Site also works behind a proxy that rewrites the host
- * name.
- */
+/** Whether this is a same-origin JSON request. Sec-Fetch-Site also works behind a proxy that rewrites the host name. */
 function isSameOriginJson({ headers }: IncomingMessage): boolean {
   const { origin = '', host = '', 'sec-fetch-site': site } = headers;
   const isSameOrigin = site === undefined ? URL.parse(origin)?.host === host : site === 'same-origin';

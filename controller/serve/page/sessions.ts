@@ -13,16 +13,12 @@ export class Sessions {
   readonly #sessions = new Map<string, { readonly until: number; readonly token: Buffer }>();
   #attempts: readonly { readonly at: number; readonly from: string }[] = [];
 
-  /**
-   * `token` reads the expected token. It is called for every check, so that a new token takes effect at once.
-   */
+  /** `token` reads the expected token. It is called for every check, so that a new token takes effect at once. */
   constructor(token: () => Promise<string>) {
     this.#token = token;
   }
 
-  /**
-   * Returns a new session's ID, `wrong` for an invalid token, or `tooMany` if the address is rate-limited.
-   */
+  /** Returns a new session's ID, `wrong` for an invalid token, or `tooMany` if the address is rate-limited. */
   async open(token: string, from: string): Promise<{ readonly id: string } | 'wrong' | 'tooMany'> {
     const now = performance.now();
     this.#attempts = this.#attempts.filter(({ at }) => now - at < rateWindowMs);

@@ -10,10 +10,7 @@ import { type Advice, Reason } from '../../../reconcilers/reasons.ts';
 import type { RecordedStatus } from '../../ports/group-access.ts';
 import type { GroupView, LastRecord } from './group-view.ts';
 
-/**
- * What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only
- * this.
- */
+/** What is wrong with a group. Headline, exit codes, `status`, `doctor`, `rehearse` and the web UI show only this. */
 export interface GroupHealth extends Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> {
   readonly findings: readonly ReportedFinding[];
 }
@@ -33,10 +30,7 @@ export function healthOf(view: GroupView): GroupHealth {
 export const recordedHealth = (record: LastRecord, now: number): GroupHealth =>
   healthFrom(record.status, record.controllerRunning ? [] : [noController(record.controllerAdvice)], now);
 
-/**
- * `unrecorded`: the findings that status cannot hold, because they are about the controller or the store
- * itself.
- */
+/** `unrecorded`: the findings that status cannot hold, because they are about the controller or the store itself. */
 function healthFrom(status: Status, unrecorded: readonly ReportedFinding[], now: number): GroupHealth {
   const conditions = (status.conditions ?? []).map((condition) => {
     const cause = unrecorded.find((one) => one.condition === condition.type);

@@ -8,8 +8,7 @@ import type { ControllerAdvice, KubeChoice } from '../../ports/group-access.ts';
 const restartService = say`To restart it, run: ${runOn(theController, 'systemctl', 'restart', 'understudy')}`;
 
 /**
- * Advice on starting the controller of a group in a file. The service comes first: it outlives the operator's
- * session.
+ * Advice on starting the controller of a group in a file. The service comes first: it outlives the operator's session.
  */
 export const fileAdvice = (path: string): ControllerAdvice => ({
   absent: 'No controller is running on this machine',
@@ -20,10 +19,7 @@ export const fileAdvice = (path: string): ControllerAdvice => ({
   restart: restartService,
 });
 
-/**
- * Like `fileAdvice`, for a group from Git. It suggests no bare `run`, which would stop following the
- * repository.
- */
+/** Like `fileAdvice`, for a group from Git. It suggests no bare `run`, which would stop following the repository. */
 export const gitAdvice = (path: string): ControllerAdvice => ({
   ...fileAdvice(path),
   start: say`Start it again with its --git options. For the service, run: ${runOn(theController, 'systemctl', 'start', 'understudy')}`,

@@ -18,8 +18,7 @@ interface FenceView extends Target {
 }
 
 /**
- * Selects what `fenceSections` needs. Uses the decision's status, which drops stale results of a fence that
- * was edited.
+ * Selects what `fenceSections` needs. Uses the decision's status, which drops stale results of a fence that was edited.
  */
 export const fenceViewOf = ({ decision, controllerRunning, situation }: GroupView): FenceView => ({
   status: decision.status,
@@ -29,8 +28,7 @@ export const fenceViewOf = ({ decision, controllerRunning, situation }: GroupVie
 });
 
 /**
- * Renders the "Fences" section of `status`: each power fence's state and last drill. Findings have a fault's
- * details.
+ * Renders the "Fences" section of `status`: each power fence's state and last drill. Findings have a fault's details.
  */
 export function fenceSections(view: FenceView): Section[] {
   const lines = (view.status.powerFences ?? []).map(

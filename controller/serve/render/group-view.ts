@@ -20,18 +20,12 @@ export const documentsIn =
     return stored && place && { ...place, group: stored.group, commandOptions: stored.commandOptions };
   };
 
-/**
- * A view of a group at one moment: its spec, its recorded status, its probed nodes, and the resulting
- * decision.
- */
+/** A view of a group at one moment: its spec, its recorded status, its probed nodes, and the resulting decision. */
 export interface GroupView extends Pick<RecordedStatus, 'leader' | 'leaderProblem'> {
   readonly document: GroupDocument;
   /** A controller works on this very document. */
   readonly controllerRunning: boolean;
-  /**
-   * The source address (host:port) of each connected controller that manages a group of this name, on any
-   * machine.
-   */
+  /** The source address (host:port) of each connected controller that manages a group of this name, on any machine. */
   readonly controllers: readonly string[];
   /** The status that the controller last wrote. */
   readonly recorded: Status;

@@ -49,10 +49,7 @@ export function nodeCells(groupView: GroupView, node: NodeObservation): readonly
   ];
 }
 
-/**
- * Summarizes a node's programs. "held": stopped by the operator. "waiting": a warm program that awaits a
- * promotion.
- */
+/** Summarizes a node's programs. "held": stopped by the operator. "waiting": a warm program that awaits a promotion. */
 function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Cell {
   const programs = groupView.situation.spec.units.filter(({ name }) => !isAddressUnit(name));
   if (programs.length === 0) return none;
@@ -90,10 +87,7 @@ function hostCell(groupView: GroupView, node: NodeObservation): Cell {
 const isLocal = ({ situation }: GroupView, node: string): boolean =>
   situation.spec.nodes.some(({ name, local }) => name === node && local !== undefined);
 
-/**
- * The cell of a reachable host. `carryingOn`: its lease has run out, but it goes on because a replica is
- * connected.
- */
+/** The cell of a reachable host. `carryingOn`: its lease has run out, but it goes on because a replica is connected. */
 function leaseCell(view: Extract<HostView, { state: 'answers' }>): Cell {
   if (view.lease?.state === 'carryingOn') return { text: 'up, lease not renewed', tone: 'warn' };
   return view.lease?.state === 'expired' ? bad('up, lease expired') : { text: 'up' };

@@ -14,10 +14,7 @@ import { wrap } from './wrap.ts';
 
 const indent = '  ';
 
-/**
- * Renders the output of `understudy plan`: the actions that the controller would take now, and what blocks
- * others.
- */
+/** Renders the output of `understudy plan`: the actions that the controller would take now, and what blocks others. */
 export function planText(view: GroupView, page: Page, postponed: readonly number[] = []): string {
   const { verdict, actions } = view.decision;
   const { analysis, change, decidesInMs } = verdict;

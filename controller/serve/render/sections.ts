@@ -112,8 +112,7 @@ function snapshotLines(
 }
 
 /**
- * Describes the last change of primary, without its timeline. Omits its snapshot, which has a finding while
- * it exists.
+ * Describes the last change of primary, without its timeline. Omits its snapshot, which has a finding while it exists.
  */
 export function lastChangeLines(
   { preserved: _snapshot, ...record }: TransitionRecord,
@@ -266,8 +265,7 @@ function rolloutLines(status: Status, now: number): string[] {
 }
 
 /**
- * True if an unfinished rollout no longer matters: the primary has moved for another reason, or the programs
- * now load.
+ * True if an unfinished rollout no longer matters: the primary has moved for another reason, or the programs now load.
  */
 function isSuperseded({ node, step, completionTime }: RolloutRecord, status: Status): boolean {
   const { history = [], loadedCode = [] } = status;

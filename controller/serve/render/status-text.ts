@@ -25,9 +25,7 @@ const indent = '  ';
 
 const colours = { good: 'green', warn: 'yellow', bad: 'red' } as const;
 
-/**
- * Renders the output of `understudy status`, the most important part first. A pure function of its arguments.
- */
+/** Renders the output of `understudy status`, the most important part first. A pure function of its arguments. */
 export function statusText(view: GroupView, page: Page): string {
   const { document, recorded, situation } = view;
   const { columns, paint } = page;
@@ -56,10 +54,7 @@ export function statusText(view: GroupView, page: Page): string {
   ]);
 }
 
-/**
- * Like `statusText`, from the stored status alone, for a group whose nodes cannot be probed from here. `now`
- * in ms.
- */
+/** Like `statusText`, from the stored status alone, for a group whose nodes cannot be probed from here. `now` in ms. */
 export function recordText(record: LastRecord, now: number, page: Page, why?: string): string {
   const { location, commandOptions, controllerRunning, status } = record;
   const { epoch, currentPrimary, nodes = [] } = status;

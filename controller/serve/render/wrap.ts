@@ -37,10 +37,7 @@ const unwrappedReasons: readonly (string | undefined)[] = [
 export const widthFor = (reason: string | undefined, columns: number): number =>
   unwrappedReasons.includes(reason) ? Number.POSITIVE_INFINITY : columns;
 
-/**
- * Breaks a text at spaces; every line is indented and, where a word or a command allows it, at most `columns`
- * long.
- */
+/** Breaks a text at spaces; every line is indented and, where a word or a command allows it, at most `columns` long. */
 export function wrap(advice: Advice | string, columns: number, indent = ''): string[] {
   const lines: string[] = [];
   const texts = partsOf(advice).map(({ text, isCommand }) => (isCommand ? text.replaceAll(' ', nbsp) : text));

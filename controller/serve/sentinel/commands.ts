@@ -23,8 +23,7 @@ type Handler = (backend: SentinelBackend, client: SentinelClient, args: Args) =>
 const ok: Reply = { plain: 'OK' };
 const error = (message: string): Reply => ({ error: message });
 const noGroup = error('ERR No such master with that name');
-// IDONTKNOW makes a client library ask the next Sentinel. A nil reply would tell it that the group's name is
-// wrong.
+// IDONTKNOW makes a client library ask the next Sentinel. A nil reply would tell it that the group's name is wrong.
 const noPrimary = error(
   'IDONTKNOW This controller knows of no primary that is safe to use. To see why, run on its machine: understudy status',
 );
@@ -35,10 +34,7 @@ const notFound = ({ isComplete }: Directory, denial: Reply): Reply => (isComplet
 const isSamePassword = (one: string, other: string): boolean =>
   timingSafeEqual(Buffer.from(idOf(one)), Buffer.from(idOf(other)));
 
-/**
- * AUTH [user] password. If none is configured, any is accepted, so clients set up for a real Sentinel keep
- * working.
- */
+/** AUTH [user] password. If none is configured, any is accepted, so clients set up for a real Sentinel keep working. */
 const logIn: Handler = async (backend, client, args) => {
   const wanted = await backend.password();
   if (wanted !== undefined && !isSamePassword(args.at(-1) ?? '', wanted))
@@ -77,9 +73,8 @@ export const needsAuth = async (backend: SentinelBackend, client: SentinelClient
   !client.hasPassword && (await backend.password()) !== undefined;
 
 /**
- * Whether INFO reports the group as `odown`: it has no primary, or the primary is unreachable. SENTINEL
- * MASTER does not flag an unreachable primary as down, since clients would then avoid a node that may still
- * work for them.
+ * Whether INFO reports the group as `odown`: it has no primary, or the primary is unreachable. SENTINEL MASTER does not
+ * flag an unreachable primary as down, since clients would then avoid a node that may still work for them.
  */
 const isDown = (directory: Directory, { key, primary, writeObstacle }: ListedGroup): boolean =>
   primary === undefined || (writeObstacle === 'unavailable' && directory.roleOf(key, primary) === 'unknown');
@@ -111,8 +106,7 @@ const info: Handler = async ({ directory, version, peers }) => {
 };
 
 /**
- * How long a query waits for a new primary. Each limit is below a client timeout that docs/clients.md
- * recommends.
+ * How long a query waits for a new primary. Each limit is below a client timeout that docs/clients.md recommends.
  * - `briefMs`, while the old primary can still be named: enough for most failovers, and below phpredis's 1 s.
  * - `maxMs`, while the reply would be an error: below the other clients' 10 s. It is long because Predis
  *   gives up when its last Sentinel returns an error.
@@ -144,9 +138,8 @@ const namedPrimary: Handler = async (backend, _client, [name = '']) => {
 };
 
 /**
- * Answers SENTINEL MASTERS. A group without a primary is listed as down, because redis-py would not retry an
- * error. With no error to avoid, the brief wait is enough. The query names no group, so it waits only if
- * there is just one.
+ * Answers SENTINEL MASTERS. A group without a primary is listed as down, because redis-py would not retry an error.
+ * With no error to avoid, the brief wait is enough. The query names no group, so it waits only if there is just one.
  */
 const allPrimaries: Handler = async (backend) => {
   const [only, second] = backend.directory.groups();

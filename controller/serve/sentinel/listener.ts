@@ -16,8 +16,7 @@ const noTlsError =
   '-ERR This port does not speak TLS. Start the controller with --sentinel-cert-from FILE, or connect without TLS.\r\n';
 
 /**
- * Accepts connections, with TLS if there is a certificate. A client in the wrong mode gets an error, and does
- * not hang.
+ * Accepts connections, with TLS if there is a certificate. A client in the wrong mode gets an error, and does not hang.
  */
 export class Listener {
   readonly #server: Server;

@@ -5,10 +5,7 @@ import type { Endpoint } from '../../ports/redis-node.ts';
 
 const probeMs = 2_000;
 
-/**
- * Other controllers that answer as Sentinels. Clients use every advertised peer, so only reachable ones are
- * listed.
- */
+/** Other controllers that answer as Sentinels. Clients use every advertised peer, so only reachable ones are listed. */
 export class Peers {
   /** The configured peers, without this controller. */
   others: readonly Endpoint[] = [];

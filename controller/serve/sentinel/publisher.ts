@@ -7,30 +7,20 @@ import { moveEvents, type PubSubEvent, replicaEvents } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
 /**
- * Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it
- * reconnects.
+ * Delay (ms) of +switch-master for ioredis: with `failoverDetector` it gives up if that arrives while it reconnects.
  */
 const reconnectMs = 1_500;
-/**
- * The most delays in a row. Together they outlast the longest time that a client's query waits for its
- * answer.
- */
+/** The most delays in a row. Together they outlast the longest time that a client's query waits for its answer. */
 const maxDelays = 7;
 
 /** For how long (ms) a new subscriber gets the last move. */
 const replayMs = { ioredis: 60_000, other: 900_000 };
 
-/**
- * Sends Sentinel's events, such as +switch-master for a move of the primary, to the clients that have
- * subscribed.
- */
+/** Sends Sentinel's events, such as +switch-master for a move of the primary, to the clients that have subscribed. */
 export class Publisher {
   readonly #directory: Directory;
   readonly #clients: ReadonlySet<Connection>;
-  /**
-   * Client IPs connected at the last move, or that learnt of it since. undefined: no move in
-   * `replayMs.ioredis`.
-   */
+  /** Client IPs connected at the last move, or that learnt of it since. undefined: no move in `replayMs.ioredis`. */
   #notifiedHosts: Set<string | undefined> | undefined;
   readonly #notifiedTimer = setTimeout(() => {
     this.#notifiedHosts = undefined;
@@ -51,9 +41,8 @@ export class Publisher {
   }
 
   /**
-   * Sends recent moves to a new subscriber, as Lettuce does not query on reconnect. ioredis resubscribes at
-   * each +switch-master, and would loop. So it gets one only if its host has not learnt of the move
-   * (`#notifiedHosts`).
+   * Sends recent moves to a new subscriber, as Lettuce does not query on reconnect. ioredis resubscribes at each
+   * +switch-master, and would loop. So it gets one only if its host has not learnt of the move (`#notifiedHosts`).
    */
   async replayMoves(client: Connection): Promise<void> {
     const [directory, host, now] = [this.#directory, client.socket.remoteAddress, Date.now()];

@@ -58,10 +58,7 @@ export class SentinelServer {
     return closed;
   }
 
-  /**
-   * At shutdown, closes a connection only when idle: client libraries then reconnect, and report no failed
-   * query.
-   */
+  /** At shutdown, closes a connection only when idle: client libraries then reconnect, and report no failed query. */
   #endIfClosing({ socket, connectedAt, isAnswering }: Connection): void {
     if (this.#isClosing && !isAnswering && performance.now() - connectedAt > graceMs) socket.destroySoon();
   }
@@ -88,8 +85,7 @@ export class SentinelServer {
           return;
         }
         client.isAnswering = true;
-        // `muted` counts the replies that CLIENT REPLY OFF or SKIP still suppresses. Pub/sub replies are
-        // always sent.
+        // `muted` counts the replies that CLIENT REPLY OFF or SKIP still suppresses. Pub/sub replies are always sent.
         for (const reply of await this.#execute(client, args))
           if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
@@ -124,8 +120,7 @@ export class SentinelServer {
     const count = subscriptionCount(client);
     if (change.adds && (count + named.length > maxSubscriptions || channels.some(isTooLong)))
       return [{ error: `ERR at most ${maxSubscriptions} channels of ${maxChannelLength} letters` }];
-    // A new subscriber may have missed a change of primary. publisher.ts replays it, with other rules for
-    // ioredis.
+    // A new subscriber may have missed a change of primary. publisher.ts replays it, with other rules for ioredis.
     client.mayBeIoredis = count === 0 && args.join(' ') === 'subscribe +switch-master';
     if (change.adds && count === 0) void this.#publisher.replayMoves(client);
     return named.map((channel) => {

@@ -30,9 +30,7 @@ interface GaugeSpec {
   readonly of: (pass: LastPass, now: number) => readonly Sample[];
 }
 
-/**
- * A value that is currently unknown. The series stays, so that no alert resolves because its series is gone.
- */
+/** A value that is currently unknown. The series stays, so that no alert resolves because its series is gone. */
 const unknown = Number.NaN;
 const flag = (is: boolean): number => (is ? 1 : 0);
 
@@ -218,9 +216,7 @@ interface OffsetSample {
 /** Above this count, samples are thinned out: a replica may be down for days. */
 const maxSamples = 120;
 
-/**
- * Lag in seconds: the time since the primary passed the replica's offset. Redis itself reports only bytes.
- */
+/** Lag in seconds: the time since the primary passed the replica's offset. Redis itself reports only bytes. */
 export class LagClock {
   #replicationId = '';
   /** The primary's offset over time (ms), oldest first. */

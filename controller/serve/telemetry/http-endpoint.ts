@@ -29,9 +29,7 @@ interface Listening {
   close(): Promise<void>;
 }
 
-/**
- * Serves `/healthz`, `/readyz`, `/metrics` and the web UI. Resolves once it listens; throws UnderstudyError.
- */
+/** Serves `/healthz`, `/readyz`, `/metrics` and the web UI. Resolves once it listens; throws UnderstudyError. */
 export async function serveHttp(
   hostPort: string,
   handlers: HttpHandlers,
@@ -130,8 +128,7 @@ export function isAllowedHost(
   if (isLoopback(name) || isAmong(names)) return true;
   if (isLoopback(listensOn)) return false;
   if (isIP(name) !== 0 || privateName.test(name) || isAmong([listensOn, hostname()])) return true;
-  // Detect a proxy only by what a script cannot forge, so not by X-Forwarded-*. Sec-Fetch-* is sent only over
-  // HTTPS.
+  // Detect a proxy only by what a script cannot forge, so not by X-Forwarded-*. Sec-Fetch-* is sent only over HTTPS.
   const isProxied =
     Number(port) !== socket.localPort || (headers.via ?? headers['sec-fetch-site']) !== undefined;
   return names.length === 0 && (isTls || isProxied);

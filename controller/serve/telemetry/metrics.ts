@@ -106,9 +106,7 @@ export class Metrics {
       this.#forget(event.key);
   }
 
-  /**
-   * Renders /metrics, and yields after each metric: with a thousand groups, all at once would block the loop.
-   */
+  /** Renders /metrics, and yields after each metric: with a thousand groups, all at once would block the loop. */
   async page(): Promise<{ readonly type: string; readonly text: string }> {
     const texts: string[] = [];
     for (const { name } of this.#registry.getMetricsAsArray()) {

@@ -72,10 +72,7 @@ const files = [
 export const sectionsOf = (root: string): Section[] =>
   files.map((path) => parseSection(path, readFileSync(join(root, path), 'utf8')));
 
-/**
- * A remedy's first step as plain text. undefined if it refers to something else, or its command needs
- * arguments.
- */
+/** A remedy's first step as plain text. undefined if it refers to something else, or its command needs arguments. */
 function firstStep(remedy = ''): string | undefined {
   const step = remedy.replace(/(?:[.;] .*|\.)$/, '.');
   return /^(?:None|See|$)|message|`understudy |\]\(/.test(step) ? undefined : step.replaceAll('`', '');

@@ -22,10 +22,7 @@ export function noteFailedCommand(
   return withNodeMemory(memory, action.node, { failedCommands });
 }
 
-/**
- * The error of a command that has just failed twice in a row. It names the host that failed, which may be
- * another.
- */
+/** The error of a command that has just failed twice in a row. It names the host that failed, which may be another. */
 export function lastingError(
   { memory }: NodeFacts,
   kind: (typeof kinds)[number],

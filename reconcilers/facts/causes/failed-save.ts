@@ -9,9 +9,7 @@ import { paragraph, worded } from '../wording.ts';
 export const snapshotCauses =
   'A fork may have failed (memory, or a limit on tasks), or the data directory is full or not writable. The Redis log has the cause.';
 
-/**
- * Explains why a Redis cannot write its snapshot or AOF, and the fix.
- */
+/** Explains why a Redis cannot write its snapshot or AOF, and the fix. */
 export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFacts): Advice {
   const { name, host, data } = node;
   const freeBytes = host.state === 'answers' ? host.freeDiskBytes : undefined;

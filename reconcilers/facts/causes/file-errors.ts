@@ -8,8 +8,7 @@ const remedies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns advice for the errno of a failed file write. `ifDenied`: the caller's advice on who needs which
- * permission.
+ * Returns advice for the errno of a failed file write. `ifDenied`: the caller's advice on who needs which permission.
  */
 export function writeRemedy<T>(errno: string | undefined, ifDenied: T): T | string {
   if (errno === 'EACCES' || errno === 'EPERM') return ifDenied;

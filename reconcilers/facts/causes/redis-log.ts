@@ -7,10 +7,7 @@ import { worded } from '../wording.ts';
 
 export const logSettings: readonly string[] = ['logfile', 'dir'];
 
-/**
- * Returns the path of the node's Redis log file, if there is one. While Redis is down, the path comes from
- * status.
- */
+/** Returns the path of the node's Redis log file, if there is one. While Redis is down, the path comes from status. */
 export function redisLogFile({ data, recorded }: NodeFacts): string | undefined {
   const { logfile, dir } = data?.config ?? {};
   if (logfile === undefined) return recorded?.logFile;

@@ -1,7 +1,4 @@
-/**
- * Explains a replica link that is down because a full resync is pending. Only the primary's INFO shows that
- * wait.
- */
+/** Explains a replica link that is down because a full resync is pending. Only the primary's INFO shows that wait. */
 
 import type { Advice } from '../../reasons.ts';
 import { say } from '../advice.ts';
@@ -35,16 +32,12 @@ export function awaitsResync({ nodes }: GroupFacts, node: NodeFacts, source: Nod
 
 function runningFork({ isSaving, isModuleForking, isAofRewriting }: ServerView): string | undefined {
   if (isSaving === true) return 'a snapshot';
-  // Check the module first: `isAofRewriting` also covers a scheduled rewrite, which waits for the module's
-  // fork.
+  // Check the module first: `isAofRewriting` also covers a scheduled rewrite, which waits for the module's fork.
   if (isModuleForking === true) return "a module's fork";
   return isAofRewriting === true ? 'an AOF rewrite' : undefined;
 }
 
-/**
- * Explains a down link by a pending or aborted full resync. Returns undefined if there is evidence of
- * neither.
- */
+/** Explains a down link by a pending or aborted full resync. Returns undefined if there is evidence of neither. */
 export function whyNoResync(group: GroupFacts, node: NodeFacts, source: NodeFacts): Advice | undefined {
   const { data, name } = source;
   if (data === undefined || !awaitsResync(group, node, source))

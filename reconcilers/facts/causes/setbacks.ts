@@ -63,12 +63,10 @@ function advanceEpisode<T extends Episode>(
 function crashesNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Crashes | undefined {
   const { name, primary, inSyncWith, memory } = node;
   const before = memory.setbacks;
-  // A promotion resets the count of crashes, like that of failed repairs, unless the node is in a crash loop
-  // already.
+  // A promotion resets the count of crashes, like that of failed repairs, unless the node is in a crash loop already.
   const isBeingPromoted = group.status.transition?.to === name && !isRepeated(before?.crashes);
   if (isBeingPromoted || node.isDrained) return undefined;
-  // A new controller continues the episode that status records, or else starts from the number of failed
-  // repairs.
+  // A new controller continues the episode that status records, or else starts from the number of failed repairs.
   const known: Crashes = (before
     ? before.crashes
     : recordedEpisode(group, name, Reason.RedisCrashLooping)) ?? {
@@ -83,10 +81,7 @@ function crashesNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Cr
 const hasRestarted = ({ data, memory }: NodeFacts): boolean =>
   data !== undefined && data.runId !== (memory.run?.runId ?? data.runId);
 
-/**
- * Counts restarts by systemd and by the controller. Without a unit, any unannounced restart counts as a
- * crash.
- */
+/** Counts restarts by systemd and by the controller. Without a unit, any unannounced restart counts as a crash. */
 function newCrashes(node: NodeFacts, before: ProbeValues, { restarts, startedAt }: ProbeValues): number {
   if (restarts === undefined) return Number(!before.isLeaving && hasRestarted(node));
   const isRestartedByUs = before.hasFailed && startedAt !== before.startedAt;
@@ -94,8 +89,7 @@ function newCrashes(node: NodeFacts, before: ProbeValues, { restarts, startedAt 
 }
 
 /**
- * The primary's `sync_full` while only this replica syncs from it. Backups and other replicas raise that
- * counter too.
+ * The primary's `sync_full` while only this replica syncs from it. Backups and other replicas raise that counter too.
  */
 function resyncsServedTo({ nodes }: GroupFacts, { follows, replica, memory }: NodeFacts): number | undefined {
   const source =
@@ -113,8 +107,7 @@ function resyncsNow(group: GroupFacts, node: NodeFacts, probed: ProbeValues): Ep
   const restore = group.status.restores?.open;
   if (restore?.step === 'Load' && restore.to === name) return undefined;
   const known = before ? before.resyncs : recordedEpisode(group, name, Reason.ResyncFailing);
-  // Reset the count after a completed resync, even if the replica is out of sync because it drops writes
-  // again.
+  // Reset the count after a completed resync, even if the replica is out of sync because it drops writes again.
   const hasSucceeded = before !== undefined && node.integrity?.resyncs !== memory.integrity?.resyncs;
   const { count = 0, until } = hasRestarted(node) || hasSucceeded ? {} : (known ?? {});
   const hasBegun = probed.isSyncing && before?.isSyncing !== true;

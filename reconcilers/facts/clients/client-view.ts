@@ -27,19 +27,12 @@ export type Categories = Readonly<Record<string, readonly string[]>>;
 
 /** What a probe knows about a server's clients and their users. */
 export interface ClientView {
-  /**
-   * The server's ACL users, except the `understudy-replica-*` users. undefined if the server does not list
-   * them.
-   */
+  /** The server's ACL users, except the `understudy-replica-*` users. undefined if the server does not list them. */
   readonly users?: AclUsers;
   /**
-   * The users of its connected clients. Read only before a planned move, and only if another node would lock
-   * some out.
+   * The users of its connected clients. Read only before a planned move, and only if another node would lock some out.
    */
   readonly connectedUsers?: readonly string[];
-  /**
-   * Read only before a planned move, and only if the command rules of two users cannot be compared without
-   * them.
-   */
+  /** Read only before a planned move, and only if the command rules of two users cannot be compared without them. */
   readonly categories?: Categories;
 }

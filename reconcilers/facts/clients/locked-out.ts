@@ -17,8 +17,7 @@ export interface UserGap {
 const maxNamedRules = 4;
 
 /**
- * Returns the ACL users of `from` that could not log in on `to`, or could do less there. Empty unless both
- * list users.
+ * Returns the ACL users of `from` that could not log in on `to`, or could do less there. Empty unless both list users.
  */
 export function userGaps(
   from: UsersOfServer,
@@ -40,8 +39,7 @@ export const needsCategories = (from: UsersOfServer, to: UsersOfServer): boolean
   !isSame(userGaps(from, to, 'byText'), userGaps(from, to, 'unknown'));
 
 /**
- * Chooses how to compare command rules. Redis up to 7.0 rewrites them, so their text compares only within a
- * release.
+ * Chooses how to compare command rules. Redis up to 7.0 rewrites them, so their text compares only within a release.
  */
 function comparisonOf(from: UsersOfServer, to: UsersOfServer): CommandComparison {
   if (from.categories !== undefined && to.categories !== undefined) return [from.categories, to.categories];

@@ -11,10 +11,7 @@ import { hasUnitEnded } from '../process-evidence.ts';
 export const dropsConnections = (redis: RedisView | undefined): boolean =>
   redis?.state === 'unusable' && redis.connection === 'dropped';
 
-/**
- * Treats the port as closed (`refused`) if systemd shows Redis stopped or starting, unless Redis itself
- * replied.
- */
+/** Treats the port as closed (`refused`) if systemd shows Redis stopped or starting, unless Redis itself replied. */
 export function withPortOfUnit(node: NodeFacts): NodeFacts {
   const { redis, host } = node;
   if (redis.state !== 'unusable' || redis.connection === undefined || host.state !== 'answers') return node;
@@ -25,10 +22,7 @@ export function withPortOfUnit(node: NodeFacts): NodeFacts {
 /** A replica acknowledges every second, and INFO rounds to whole seconds. */
 const maxAckAgeSeconds = 2;
 
-/**
- * Tracks `hadReplica`, and since when the port drops. A timeout keeps `drops`: a tunnel may close after the
- * probe.
- */
+/** Tracks `hadReplica`, and since when the port drops. A timeout keeps `drops`: a tunnel may close after the probe. */
 export function dropsNow({ redis, data, primary, memory }: NodeFacts, begunAt: number): PortMemory {
   const hadReplica =
     data === undefined ? memory.hadReplica : primary && acknowledging(primary, maxAckAgeSeconds) > 0;

@@ -1,6 +1,5 @@
 /**
- * Detects a Redis that serves its existing clients but rejects new ones: it is at maxclients, or has another
- * password.
+ * Detects a Redis that serves its existing clients but rejects new ones: it is at maxclients, or has another password.
  */
 
 import type { LeaseClosing } from '../../../crd/status.ts';
@@ -10,8 +9,7 @@ import type { RedisView, ServerView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
 
 /**
- * True if Redis rejects the controller. Any unusable reply counts, because with TLS it sends no error at
- * maxclients.
+ * True if Redis rejects the controller. Any unusable reply counts, because with TLS it sends no error at maxclients.
  */
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
@@ -24,9 +22,8 @@ export const clientShare = (view: ServerView): number =>
 export const isAtMaxClients = (view: ServerView): boolean => clientShare(view) >= 1;
 
 /**
- * True if Redis may be running with a dormant (inactive) write fence that nothing will activate. Either it
- * rejects the controller, or it is unreachable and the watchdog has lost the "waker", its connection for
- * activating the fence.
+ * True if Redis may be running with a dormant (inactive) write fence that nothing will activate. Either it rejects the
+ * controller, or it is unreachable and the watchdog has lost the "waker", its connection for activating the fence.
  */
 export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
   if (turnsControllerAway(redis)) return true;
@@ -37,10 +34,7 @@ export function isFenceInDoubt({ redis, host, memory }: NodeFacts): boolean {
 
 export type WatchdogAccess = Pick<NodeMemory, 'turnsAway' | 'stopsRedis'>;
 
-/**
- * Updates what `closingOf` reads. A timeout is no rejection. `hasRejected`: `rejected_connections` grew
- * lately.
- */
+/** Updates what `closingOf` reads. A timeout is no rejection. `hasRejected`: `rejected_connections` grew lately. */
 export function watchdogAccessNow(
   node: NodeFacts,
   nodes: readonly NodeFacts[],
@@ -51,8 +45,7 @@ export function watchdogAccessNow(
     host.state === 'answers'
       ? host.lease?.stopsRedis === true && host.redisUnit !== undefined
       : memory.stopsRedis;
-  // The watchdog logs in with the controller's credentials, and does not stop Redis if another node rejects
-  // them.
+  // The watchdog logs in with the controller's credentials, and does not stop Redis if another node rejects them.
   const stopsRedis = nodes.every((one) => one.redis.state !== 'unauthorised') && canStop;
   if (data !== undefined) return { turnsAway: hasRejected || isAtMaxClients(data), stopsRedis };
   if (redis.state === 'refused') return { turnsAway: false, stopsRedis };
@@ -60,9 +53,8 @@ export function watchdogAccessNow(
 }
 
 /**
- * Says how the watchdog can end the writes of a Redis that may reject its connection: by stopping it, or not
- * at all. A failover then waits longer, or cannot rely on the lease. undefined: Redis accepts connections, so
- * CONFIG SET will do.
+ * Says how the watchdog can end the writes of a Redis that may reject its connection: by stopping it, or not at all. A
+ * failover then waits longer, or cannot rely on the lease. undefined: Redis accepts connections, so CONFIG SET will do.
  */
 export function closingOf(
   { recorded, memory }: NodeFacts,

@@ -1,17 +1,13 @@
 import type { Categories, Rights } from './client-view.ts';
 
 /**
- * How to compare command rules: expanded by both servers' ACL CAT, as text, or not at all (`unknown` reports
- * no gap).
+ * How to compare command rules: expanded by both servers' ACL CAT, as text, or not at all (`unknown` reports no gap).
  */
 export type CommandComparison = readonly [Categories, Categories] | 'byText' | 'unknown';
 
 const usesChannels = /^\+(@(all|pubsub|fast|slow)|[ps]?subscribe|s?publish)$/;
 
-/**
- * Compares two sets of Redis ACL permissions, and returns the rules of `wanted` that `offered` does not
- * grant.
- */
+/** Compares two sets of Redis ACL permissions, and returns the rules of `wanted` that `offered` does not grant. */
 export function missingRights(wanted: Rights, offered: Rights, comparison: CommandComparison): string[] {
   const { databases: allowed } = offered;
   // Ignore the channels of a user without Pub/Sub commands, because Redis 6.2 gives every user all channels.
@@ -37,8 +33,7 @@ function grantsKeys(offered: readonly string[], rule: string): boolean {
 }
 
 /**
- * True if the glob `wide` matches everything that `narrow` does. Both begin with `~` or `&`. Returns false if
- * in doubt.
+ * True if the glob `wide` matches everything that `narrow` does. Both begin with `~` or `&`. Returns false if in doubt.
  */
 function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean {
   if (wide === narrow || wide.slice(1) === '*') return true;
@@ -57,8 +52,7 @@ function covers(wide: string, narrow: string, kind: 'key' | 'channel'): boolean 
 }
 
 /**
- * Returns what `wanted` allows and `offered` does not: the differing rules if compared by text, or else each
- * command.
+ * Returns what `wanted` allows and `offered` does not: the differing rules if compared by text, or else each command.
  */
 function missingCommands(
   wanted: readonly string[],
@@ -76,8 +70,7 @@ function missingCommands(
   const named = [...wanted, ...offered].map((rule) => rule.slice(1)).filter((name) => !name.startsWith('@'));
   const all = [...new Set([...before.keys(), ...after.keys(), ...named])];
   const containers = new Set([...before.keys(), ...after.keys()].map(parentOf));
-  // Ignore a command that one server lacks, or that a release has moved to another category: the ACL is not
-  // at fault.
+  // Ignore a command that one server lacks, or that a release has moved to another category: the ACL is not at fault.
   const isLost = (name: string): boolean =>
     [before, after].every((commands) => mayRun(wanted, name, commands) === true) &&
     mayRun(offered, name, after) === false;

@@ -4,9 +4,8 @@ import { unitFolders } from './unit-folders.ts';
 
 /**
  * untied: a stop of the unit does not reach the container. restarts: the engine starts it by itself. foreign:
- * the unit only uses a container that something else has made. cgroup: the engine puts the slice where no
- * stop finds it. gateless: it cannot wait at the gate, which matters only to a warm program. unknown: one of
- * the first three.
+ * the unit only uses a container that something else has made. cgroup: the engine puts the slice where no stop finds
+ * it. gateless: it cannot wait at the gate, which matters only to a warm program. unknown: one of the first three.
  */
 export const containerFaultKinds = [
   'untied',

@@ -8,10 +8,7 @@ import { isCrashLoop, recoveryMs, type UnitRun } from './unit-run.ts';
 
 const reportThreshold = 2;
 
-/**
- * Counts how often in a row each warm program has exited before it reached its gate. `runs` includes this
- * probe.
- */
+/** Counts how often in a row each warm program has exited before it reached its gate. `runs` includes this probe. */
 export function failedLoadsAfter(
   group: Pick<GroupFacts, 'spec' | 'held' | 'drained' | 'now'>,
   node: NodeFacts,
@@ -37,23 +34,17 @@ export function failedLoadsAfter(
 }
 
 /**
- * Counts exits during loading since the last probe. A unit that is down counts once, since systemd's count
- * may omit it.
+ * Counts exits during loading since the last probe. A unit that is down counts once, since systemd's count may omit it.
  */
 function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { ends }: UnitRun): number {
   const last = unitRuns?.[unit.name];
-  // An exit is no failed load if the controller asked for it (`isAsked`), or the process had reached its gate
-  // (`gate`).
+  // An exit is no failed load if the controller asked for it (`isAsked`), or the process had reached its gate (`gate`).
   if (last === undefined || last.isAsked === true || last.gate !== undefined) return 0;
-  // It was loading if the last probe saw it behind its gate, or the controller started it behind one
-  // (`warmUps`).
+  // It was loading if the last probe saw it behind its gate, or the controller started it behind one (`warmUps`).
   const wasLoading = last.isGated === true || (warmUps !== undefined && warmUps.at >= processSince(last));
   return wasLoading ? Math.max(ends - last.ends, isUnitDown(unit) ? 1 : 0) : 0;
 }
 
-/**
- * The warm programs that keep exiting while they load on this node. They appear in status, and cause a
- * finding.
- */
+/** The warm programs that keep exiting while they load on this node. They appear in status, and cause a finding. */
 export const failedLoads = ({ memory }: NodeFacts): string[] =>
   Object.entries(memory.failedLoads ?? {}).flatMap(([name, count]) => (count >= reportThreshold ? name : []));

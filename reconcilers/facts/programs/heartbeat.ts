@@ -3,8 +3,7 @@ import type { HeartbeatView } from '../observation.ts';
 import { shortHash } from '../short-hash.ts';
 
 /**
- * Tracks a program's heartbeat, to detect a hang. The source is a query, key, file or URL. Times are ms on
- * our clock.
+ * Tracks a program's heartbeat, to detect a hang. The source is a query, key, file or URL. Times are ms on our clock.
  */
 export interface HeartbeatMemory {
   /** A hash of the heartbeat source. When the spec names another source, all of this is dropped. */
@@ -14,27 +13,20 @@ export interface HeartbeatMemory {
   readonly goodAt: number;
   /** The source's replication lag: the last reading may have missed writes of this period. */
   readonly lagMs?: number | undefined;
-  /**
-   * The time of the last heartbeat according to the source. `tookMs` is the uncertainty (ms) of that time.
-   */
+  /** The time of the last heartbeat according to the source. `tookMs` is the uncertainty (ms) of that time. */
   readonly beatAt?: number | undefined;
   readonly tookMs?: number | undefined;
   /**
-   * When `beatAt` last changed, or polling began or resumed. A hang is timed from this, not from `beatAt`: a
-   * wrong clock or time zone may date a healthy heartbeat an hour back, but only a hung program's heartbeat
-   * never changes.
+   * When `beatAt` last changed, or polling began or resumed. A hang is timed from this, not from `beatAt`: a wrong
+   * clock or time zone may date a healthy heartbeat an hour back, but only a hung program's heartbeat never changes.
    */
   readonly movedAt: number;
   /**
-   * Like `movedAt`, but set only by an observed change. `paceMs` is the longest normal interval between
-   * changes so far.
+   * Like `movedAt`, but set only by an observed change. `paceMs` is the longest normal interval between changes so far.
    */
   readonly beatenAt?: number | undefined;
   readonly paceMs?: number | undefined;
-  /**
-   * When the source was last read before the newest heartbeat appeared. That heartbeat was written after this
-   * time.
-   */
+  /** When the source was last read before the newest heartbeat appeared. That heartbeat was written after this time. */
   readonly writtenAfter?: number | undefined;
   /** The source has been read successfully, with or without a heartbeat in it. */
   readonly wasRead?: boolean | undefined;
@@ -47,8 +39,7 @@ export interface HeartbeatMemory {
 }
 
 /**
- * A source that has been unreadable for this fraction of `staleAfterSeconds` is no longer evidence about the
- * program.
+ * A source that has been unreadable for this fraction of `staleAfterSeconds` is no longer evidence about the program.
  */
 const unreadableFraction = 0.5;
 /** Some sources count in whole seconds (ms). */
@@ -64,29 +55,22 @@ export const sourceHash = ({ postgres, redis, file, http }: HeartbeatSpec): stri
   shortHash([postgres, redis, file, http]);
 
 /**
- * Identifies a shared source, whose failure stops all of its heartbeats together. Each file or URL is its own
- * source.
+ * Identifies a shared source, whose failure stops all of its heartbeats together. Each file or URL is its own source.
  */
 export const sharedSource = (unit: string, { postgres, redis }: HeartbeatSpec): string =>
   postgres === undefined ? (redis === undefined ? unit : 'redis') : JSON.stringify(postgres.connectionFrom);
 
-/**
- * The earliest time (ms) that the last heartbeat can be from, if known. It shows if work resumed after an
- * outage.
- */
+/** The earliest time (ms) that the last heartbeat can be from, if known. It shows if work resumed after an outage. */
 export function lastBeatAt(known: HeartbeatMemory, view: HeartbeatView | undefined): number | undefined {
   const { beatAt, movedAt, writtenAfter } = known;
   if (beatAt === undefined) return undefined;
-  // The source's clock is wrong if it dates the heartbeat after we first saw it, or before a reading that
-  // lacked it.
+  // The source's clock is wrong if it dates the heartbeat after we first saw it, or before a reading that lacked it.
   const isClockWrong = beatAt > movedAt + jitterMs || beatAt < (writtenAfter ?? beatAt) - jitterMs;
   if (isClockWrong) return writtenAfter;
   return (view && earliestBeatIn(view)) ?? beatAt - jitterMs;
 }
 
-/**
- * The earliest time (ms) that the heartbeat in one reading can be from. It is new if that is after a start.
- */
+/** The earliest time (ms) that the heartbeat in one reading can be from. It is new if that is after a start. */
 export function earliestBeatIn({ beatAt, readAt, tookMs = 0 }: HeartbeatView): number | undefined {
   if (beatAt === undefined) return undefined;
   // An age of whole seconds suggests that the source rounds, so the heartbeat may be up to a second older.

@@ -4,10 +4,7 @@ import { type InForce, inForce, type Requests } from '../in-force.ts';
 import type { Situation } from '../situation.ts';
 import { programsOf } from './rolling-out.ts';
 
-/**
- * Returns the units that an operator keeps stopped ("held"), with `hold: true` in the spec or with a CLI
- * command.
- */
+/** Returns the units that an operator keeps stopped ("held"), with `hold: true` in the spec or with a CLI command. */
 export const heldUnits = (situation: Requests): InForce[] => {
   const { spec, overrides, status } = situation;
   return spec.units.flatMap(({ name, hold }) => {

@@ -1,7 +1,4 @@
-/**
- * Tracks which version of its files each warm program (preloaded on a standby) has loaded, to detect outdated
- * code.
- */
+/** Tracks which version of its files each warm program (preloaded on a standby) has loaded, to detect outdated code. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
@@ -9,10 +6,7 @@ import { isBehindGate, type UnitView, unitsOn } from '../observation.ts';
 import { instantOf, stamp } from '../time/wall-clock.ts';
 import type { LoadedCode, RehearsalMemory } from './rehearsal.ts';
 
-/**
- * Placeholder that equals no version: the files changed around the start, so the process may have loaded
- * either.
- */
+/** Placeholder that equals no version: the files changed around the start, so the process may have loaded either. */
 const eitherVersion = 'unknown';
 /** Placeholder that matches any process. Status stores no process ID, or each crash would cause a write. */
 const anyProcess = 'any';
@@ -20,10 +14,7 @@ const anyProcess = 'any';
 export const hasTrackedCode = ({ standby, sameFiles = [] }: UnitSpec): boolean =>
   standby === 'Warm' && sameFiles.length > 0;
 
-/**
- * Returns the version of a program's `sameFiles` on a node: their joined hashes. undefined until all are
- * hashed.
- */
+/** Returns the version of a program's `sameFiles` on a node: their joined hashes. undefined until all are hashed. */
 export function versionOf(
   { sameFiles = [] }: UnitSpec,
   known: RehearsalMemory | undefined,
@@ -33,8 +24,7 @@ export function versionOf(
 }
 
 /**
- * Returns the loaded version of each warm program on the node. `rehearsal` has the file hashes, including
- * this probe's.
+ * Returns the loaded version of each warm program on the node. `rehearsal` has the file hashes, including this probe's.
  */
 export function loadedCodeAfter(
   group: GroupFacts,
@@ -79,10 +69,7 @@ interface Probe {
   readonly now: number;
 }
 
-/**
- * Assumes that a new process loaded the current files. Their next hashes confirm that, or give
- * `eitherVersion`.
- */
+/** Assumes that a new process loaded the current files. Their next hashes confirm that, or give `eitherVersion`. */
 function codeAfter(before: LoadedCode | undefined, { files, instance, isHashed, now }: Probe): LoadedCode {
   const since = before?.files === files ? before.since : now;
   if (instance === undefined) return { files, since };

@@ -1,6 +1,4 @@
-/**
- * Finds the warm programs that wait on a standby with older code than their files, and says why one is kept.
- */
+/** Finds the warm programs that wait on a standby with older code than their files, and says why one is kept. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import { isRepairOn } from '../repairs.ts';
@@ -12,10 +10,7 @@ import type { LoadedCode } from './rehearsal.ts';
 import { isLoaded } from './rolling-out.ts';
 import { hasFailedLately } from './unit-failures.ts';
 
-/**
- * Why a waiting program with old code is not restarted. With the first three, it may be the last copy that
- * works.
- */
+/** Why a waiting program with old code is not restarted. With the first three, it may be the last copy that works. */
 export type WhyKept = 'rolloutFailed' | 'failsOnPrimary' | 'checkFailed' | 'turnedOff';
 
 export interface OutdatedProgram {

@@ -23,8 +23,7 @@ export interface FileMemory {
 const maxFormerDigests = 8;
 
 /**
- * The results of a node's rehearsals, which test if programs could run there: `check` units and hashes of
- * `sameFiles`.
+ * The results of a node's rehearsals, which test if programs could run there: `check` units and hashes of `sameFiles`.
  */
 export interface RehearsalMemory {
   readonly checks: Readonly<Record<string, CheckMemory>>;
@@ -35,9 +34,7 @@ export interface RehearsalMemory {
   readonly problem?: string | undefined;
 }
 
-/**
- * The version (joined hashes) of `sameFiles` that a warm program has loaded, or would load if it started now.
- */
+/** The version (joined hashes) of `sameFiles` that a warm program has loaded, or would load if it started now. */
 export interface LoadedCode {
   readonly files: string;
   /** Since when (ms) it has had that version. */

@@ -19,20 +19,14 @@ export function rolloutAt(
   return open?.step === step && open.node === node ? open : undefined;
 }
 
-/**
- * The group's units without the virtual IP, and without timers, whose jobs load the current code for each
- * run.
- */
+/** The group's units without the virtual IP, and without timers, whose jobs load the current code for each run. */
 export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
   units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
 
 export const warmUnitsOf = ({ units }: FailoverGroupSpec): UnitSpec[] =>
   units.filter(({ standby }) => standby === 'Warm');
 
-/**
- * Returns the names of the programs on the node that fail `isWanted`: all of them while its host is
- * unreachable.
- */
+/** Returns the names of the programs on the node that fail `isWanted`: all of them while its host is unreachable. */
 export function programsExcept(
   { spec }: GroupFacts,
   { host }: NodeFacts,
@@ -59,10 +53,7 @@ export function hasAbortedRollout({ status, wall }: GroupFacts, node: string): b
   return instantOf(wall, lastTransition?.startTime ?? last.startTime) <= instantOf(wall, last.completionTime);
 }
 
-/**
- * A host's report that arrives this soon after the checks were started may have been requested before their
- * start.
- */
+/** A host's report that arrives this soon after the checks were started may have been requested before their start. */
 const inFlightMs = 3_000;
 
 /** due: the checks have to be started. pending: no result of that run is known yet. */

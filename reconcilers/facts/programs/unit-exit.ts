@@ -1,9 +1,6 @@
 import { isUnitDown, type UnitView } from '../observation.ts';
 
-/**
- * How a program exited. A `quick` exit has no error, but comes within `quickExitMs` and counts toward a crash
- * loop.
- */
+/** How a program exited. A `quick` exit has no error, but comes within `quickExitMs` and counts toward a crash loop. */
 export type Exit = 'clean' | 'quick' | 'crash';
 
 /** What earlier probes have shown of a program's run, as needed to classify its exit. */
@@ -19,10 +16,7 @@ export interface EndingRun {
    * NRestarts stays.
    */
   readonly isGated?: boolean;
-  /**
-   * Set once the process waits at its gate, until that opens. `leftAt`: when (ms) it went on despite the shut
-   * gate.
-   */
+  /** Set once the process waits at its gate, until that opens. `leftAt`: when (ms) it went on despite the shut gate. */
   readonly gate?: { readonly leftAt?: number };
 }
 
@@ -38,17 +32,13 @@ export const awaitsRestart = ({ state, result, endedSeconds }: UnitView): boolea
 export const isBetweenRuns = (unit: UnitView): boolean =>
   isUnitDown(unit) || awaitsRestart(unit) || unit.isQueued === true;
 
-/**
- * The result of the last exit. systemd forgets it at the next start, so the host's own record is the
- * fallback.
- */
+/** The result of the last exit. systemd forgets it at the next start, so the host's own record is the fallback. */
 export const resultOfExit = ({ result, lastExit }: UnitView): string =>
   result === 'success' ? (lastExit?.result ?? result) : result;
 
 /**
- * Whether the run ended without an error, by systemd's Result=. `timeout` is clean if the program was
- * running, as only RuntimeMaxSec= causes that. `start-limit-hit` also follows good runs, so the last exit's
- * own result decides.
+ * Whether the run ended without an error, by systemd's Result=. `timeout` is clean if the program was running, as only
+ * RuntimeMaxSec= causes that. `start-limit-hit` also follows good runs, so the last exit's own result decides.
  */
 export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
   const result = resultOfExit(unit);
@@ -57,8 +47,7 @@ export function isCleanResult(run: EndingRun, unit: UnitView): boolean {
 }
 
 /**
- * Classifies the last of `count` exits since the previous probe. Any exit before a program reaches its gate
- * is a crash.
+ * Classifies the last of `count` exits since the previous probe. Any exit before a program reaches its gate is a crash.
  */
 export function exitOf(run: EndingRun, unit: UnitView, count: number, now: number): Exit {
   const wasLoading = run.isGated === true && run.gate === undefined;
@@ -68,8 +57,7 @@ export function exitOf(run: EndingRun, unit: UnitView, count: number, now: numbe
 }
 
 /**
- * The length of the last run. Unless the host reports it, the time since the start is divided among the
- * `count` runs.
+ * The length of the last run. Unless the host reports it, the time since the start is divided among the `count` runs.
  */
 function runDurationMs(run: EndingRun, unit: UnitView, count: number, now: number): number {
   if (unit.lastExit?.ranSeconds !== undefined) return unit.lastExit.ranSeconds * 1000;

@@ -17,17 +17,13 @@ export const recoveredMs = 600_000;
 const minFailingMs = 15_000;
 const maxFailedStarts = 3;
 /**
- * The limit for a warm program that is stopped, not failed. It is higher, as the controller itself stops such
- * programs.
+ * The limit for a warm program that is stopped, not failed. It is higher, as the controller itself stops such programs.
  */
 const maxFailedWarmUps = 5;
 /** A failed start is retried within this time (ms), so an older start has succeeded. */
 export const retriedWithinMs = 120_000;
 
-/**
- * Records when each program was first and last unable to run here, until it recovers. `runs` includes this
- * probe.
- */
+/** Records when each program was first and last unable to run here, until it recovers. `runs` includes this probe. */
 export function failuresAfter(
   group: Pick<GroupFacts, 'spec' | 'held' | 'now'>,
   node: NodeFacts,
@@ -48,8 +44,7 @@ export function failuresAfter(
 }
 
 /**
- * True if the unit is missing, crash-loops, or repeatedly fails to preload or start. False before
- * `node install` ran.
+ * True if the unit is missing, crash-loops, or repeatedly fails to preload or start. False before `node install` ran.
  */
 function cannotRun(
   { memory: { unitStarts: starts, warmUps } }: NodeFacts,
@@ -106,10 +101,7 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
     .map(([name, failure]) => ({ name, ...failure }));
 }
 
-/**
- * Whether a unit keeps crashing. A single probe cannot show that: it may find the unit starting, running or
- * failed.
- */
+/** Whether a unit keeps crashing. A single probe cannot show that: it may find the unit starting, running or failed. */
 export function isCrashLooping({ memory }: NodeFacts, unit: string): boolean {
   return isCrashLoop(memory.unitRuns?.[unit]);
 }

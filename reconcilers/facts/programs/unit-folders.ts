@@ -1,6 +1,4 @@
-/**
- * Where the controller keeps the state and logs of a local node's units: below the folder of the unit files.
- */
+/** Where the controller keeps the state and logs of a local node's units: below the folder of the unit files. */
 export const unitFolders = (directory: string) =>
   ({
     own: `${directory}/.understudy`,

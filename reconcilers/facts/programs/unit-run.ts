@@ -15,19 +15,13 @@ import {
  * - crash: adds to `crashes`, and resets `quickExits` and `upSince`.
  * - quick: adds to `quickExits`, and resets `upSince`.
  * - clean: resets both counts but not `upSince`, so the program counts as up across its runs.
- * The sum of the two counts shows a crash loop. Both are also reset when the program stays up, or stops on
- * request. Between an exit without an error and its next run, a program is "resting": it does not run, but
- * that is no fault.
+ * The sum of the two counts shows a crash loop. Both are also reset when the program stays up, or stops on request.
+ * Between an exit without an error and its next run, a program is "resting": it does not run, but that is no fault.
  */
 export interface UnitRun extends EndingRun {
-  /**
-   * The unit's `exitCount` at the last probe. systemd resets it when a person or the controller starts the
-   * unit.
-   */
+  /** The unit's `exitCount` at the last probe. systemd resets it when a person or the controller starts the unit. */
   readonly ends: number;
-  /**
-   * How many times in a row it has crashed, without staying up long enough in between to count as recovered.
-   */
+  /** How many times in a row it has crashed, without staying up long enough in between to count as recovered. */
   readonly crashes: number;
   /** How often in a row it has exited without an error, but at once. */
   readonly quickExits?: number;
@@ -67,8 +61,7 @@ const maxLoopRunMs = 3_600_000;
 /** Upper limit for extending the time that a program must stay up after a crash: see `provedAt`. */
 const maxTrialMs = 120_000;
 /**
- * A program that is still down this long (ms) after a clean exit stops resting: the controller should have
- * started it.
+ * A program that is still down this long (ms) after a clean exit stops resting: the controller should have started it.
  */
 const restartedWithinMs = 5_000;
 
@@ -76,10 +69,7 @@ interface Runs {
   readonly unitRuns?: Readonly<Record<string, UnitRun>> | undefined;
 }
 
-/**
- * Updates the record with one probe at `now` (ms): first the tally of exits, then the state of the current
- * process.
- */
+/** Updates the record with one probe at `now` (ms): first the tally of exits, then the state of the current process. */
 export function runAfter(before: UnitRun | undefined, probed: UnitView, now: number): UnitRun {
   const unit = withoutLeftovers(probed);
   const isStopAsked = before?.isAsked === true && !isUp(unit);
@@ -89,8 +79,7 @@ export function runAfter(before: UnitRun | undefined, probed: UnitView, now: num
       : countExits(before, unit, now);
   const sameRun = before !== undefined && isSameProcess(before, unit) ? before : undefined;
   const seen = seenAs(unit, sameRun);
-  // A rest is timed from when the unit is down, and ends if no start follows. A wait for RestartSec= is never
-  // overdue.
+  // A rest is timed from when the unit is down, and ends if no start follows. A wait for RestartSec= is never overdue.
   const restingSince = (before?.seen === 'down' ? before.restingSince : undefined) ?? now;
   const isOverdue = (isUnitDown(unit) || unit.isQueued === true) && now - restingSince >= restartedWithinMs;
   const rests = !isStopAsked && !isOverdue && qualifiesAsResting(before, tally, unit);
@@ -123,8 +112,7 @@ const isSameProcess = (before: UnitRun, unit: UnitView): boolean =>
   exitCount(unit) === before.ends && (unit.mainPid ?? before.mainPid) === (before.mainPid ?? unit.mainPid);
 
 /**
- * Remembers that the process has waited at its shut gate. An empty `gate` means that it still waits: no
- * `leftAt` yet.
+ * Remembers that the process has waited at its shut gate. An empty `gate` means that it still waits: no `leftAt` yet.
  */
 function gateOf(before: UnitRun | undefined, { gate }: UnitView, now: number): Pick<UnitRun, 'gate'> {
   if (gate === 'waiting') return { gate: {} };
@@ -178,10 +166,7 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
 }
 
-/**
- * Whether the program is only between two runs: it exited by itself without an error, and has no unrecovered
- * crash.
- */
+/** Whether the program is only between two runs: it exited by itself without an error, and has no unrecovered crash. */
 function qualifiesAsResting(before: UnitRun | undefined, after: UnitRun, unit: UnitView): boolean {
   if (unit.state === 'running' || unit.state === 'unknownUnit' || after.crashes > 0 || isCrashLoop(after))
     return false;
@@ -207,10 +192,7 @@ function qualifiesAsResting(before: UnitRun | undefined, after: UnitRun, unit: U
 export const isResting = ({ unitRuns }: Runs, unit: string): boolean =>
   unitRuns?.[unit]?.restingSince !== undefined;
 
-/**
- * Updates the record after the controller starts the unit or opens its gate. Only a resting unit keeps its
- * counts.
- */
+/** Updates the record after the controller starts the unit or opens its gate. Only a resting unit keeps its counts. */
 export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun {
   if (before?.isGated === true)
     return {
@@ -259,9 +241,8 @@ export function isCrashLoop(run: UnitRun | undefined): boolean {
 }
 
 /**
- * When (ms) a unit passes its trial after a switchover. 0 if it notifies systemd of readiness, which is proof
- * enough. Example: a program crashes after 16 s of loading. Its next trial lasts at least 20 s, even if
- * `trialSeconds` is less.
+ * When (ms) a unit passes its trial after a switchover. 0 if it notifies systemd of readiness, which is proof enough.
+ * Example: a program crashes after 16 s of loading. Its next trial lasts at least 20 s, even if `trialSeconds` is less.
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
   if (unit.notifiesReady === true) return 0;

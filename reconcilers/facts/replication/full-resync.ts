@@ -16,10 +16,7 @@ export const maxResyncs = 3;
  */
 export type ResyncObstacle = 'cannotLoad' | 'causeRemains' | 'primaryDisk' | 'notAllowed';
 
-/**
- * Returns what forbids a full resync of a faulty replica (second argument) from its primary (third), if
- * anything.
- */
+/** Returns what forbids a full resync of a faulty replica (second argument) from its primary (third), if anything. */
 export function resyncObstacle(
   { spec }: Group,
   { data, integrity }: NodeFacts,
@@ -39,8 +36,7 @@ export function resyncObstacle(
 }
 
 /**
- * Returns the faulty replicas that are about to be resynced. A live link shows that the primary lets them
- * replicate.
+ * Returns the faulty replicas that are about to be resynced. A live link shows that the primary lets them replicate.
  */
 export const awaitingResync = (group: Group, primary: NodeFacts): NodeFacts[] =>
   group.nodes.filter(

@@ -1,41 +1,31 @@
 /**
- * Chooses the group's ID, or "mark". Each Redis carries it in `masterauth`, to be told from servers of other
- * groups.
+ * Chooses the group's ID, or "mark". Each Redis carries it in `masterauth`, to be told from servers of other groups.
  */
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 
 /**
- * Whether the node supports the mark. An older script neither starts Redis with it, nor removes it in a
- * `take-over`.
+ * Whether the node supports the mark. An older script neither starts Redis with it, nor removes it in a `take-over`.
  */
 const canCarryMark = ({ data, host, spec }: NodeFacts): boolean =>
   data?.guard?.canCarryMark === true &&
   (spec?.ssh === undefined || (host.state === 'answers' && host.keepsMark === true));
 
-/**
- * Returns the ID that all nodes carry, if the group seems to have lost its status and moved to other
- * addresses.
- */
+/** Returns the ID that all nodes carry, if the group seems to have lost its status and moved to other addresses. */
 export function markOfMovedNodes({
   status,
   nodes,
 }: Pick<GroupFacts, 'status' | 'nodes'>): string | undefined {
-  // The mark also has a hash of the node's address. A server at another one is foreign: `silent`, but with
-  // its ID.
+  // The mark also has a hash of the node's address. A server at another one is foreign: `silent`, but with its ID.
   if (status.groupId !== undefined || !nodes.some(({ redis }) => 'isForeign' in redis)) return undefined;
   const ids = nodes.map(({ redis, data }) => (redis.state === 'silent' ? redis : data?.guard)?.groupId);
   return new Set(ids).size === 1 ? ids[0] : undefined;
 }
 
-/**
- * Returns the `status.groupId` to record, if there is none yet: the ID that the servers carry, or else a new
- * one.
- */
+/** Returns the `status.groupId` to record, if there is none yet: the ID that the servers carry, or else a new one. */
 export function groupIdOnRecord({ status, nodes, overrides }: GroupFacts): Pick<Status, 'groupId'> {
   const movedId = markOfMovedNodes({ status, nodes });
-  // A clone looks like a moved group. So require the `accept-mark` annotation, or one node at its old
-  // address.
+  // A clone looks like a moved group. So require the `accept-mark` annotation, or one node at its old address.
   if (movedId !== undefined && (overrides.acceptedMark === movedId || nodes.some(({ data }) => data)))
     return { groupId: movedId };
   const primary = nodes.find(({ name }) => name === status.currentPrimary);

@@ -1,6 +1,5 @@
 /**
- * Detects a replica that lacks data although its offset is current: it has rejected replicated writes, or
- * lost keys.
+ * Detects a replica that lacks data although its offset is current: it has rejected replicated writes, or lost keys.
  */
 import type { Integrity, ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { NodeStatus } from '../../../crd/status.ts';
@@ -30,9 +29,8 @@ function evictionsOf({ role, evictedKeys, evictsAsReplica }: ServerView): Evicti
 }
 
 /**
- * Returns the eviction fields for status, from which a new controller tells old evictions from new ones. A
- * primary or a faulty replica may evict all the time, so status gets only its role (`evictedAs`), not a
- * counter that keeps changing.
+ * Returns the eviction fields for status, from which a new controller tells old evictions from new ones. A primary or a
+ * faulty replica may evict all the time, so status gets only its role (`evictedAs`), not a counter that keeps changing.
  */
 function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'> {
   const { evictedKeys = 0, evictedAs, evictsAsReplica } = known;
@@ -45,10 +43,7 @@ function evictionsOnRecord(known: Evictions): Omit<Evictions, 'evictsAsReplica'>
 export type KnownIntegrity = Integrity &
   Evictions & {
     readonly server?: ServerRecord | undefined;
-    /**
-     * The first offset in the faulty replica's backlog when it was last linked. A full resync starts a new
-     * backlog.
-     */
+    /** The first offset in the faulty replica's backlog when it was last linked. A full resync starts a new backlog. */
     readonly backlogStart?: number | undefined;
     /**
      * The primary's replication ID, if the replica can get it only by a full resync. Having it later proves
@@ -67,9 +62,8 @@ interface Probe {
 }
 
 /**
- * Updates a node's fault and counters with one probe. Returns undefined while there is nothing to remember. A
- * fault outlasts a restart: that resets the counters, but a partial resync does not bring the dropped writes
- * back.
+ * Updates a node's fault and counters with one probe. Returns undefined while there is nothing to remember. A fault
+ * outlasts a restart: that resets the counters, but a partial resync does not bring the dropped writes back.
  */
 export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe): KnownIntegrity | undefined {
   const { data } = probe;
@@ -80,8 +74,7 @@ export function integrityAfter(before: KnownIntegrity | undefined, probe: Probe)
 }
 
 /**
- * A restart loses the last counters unread. So a server that could have dropped its primary's writes is
- * `Unverified`.
+ * A restart loses the last counters unread. So a server that could have dropped its primary's writes is `Unverified`.
  */
 function afterRestart(
   before: KnownIntegrity | undefined,
@@ -96,9 +89,8 @@ function afterRestart(
 }
 
 /**
- * Decides the fault: `RejectedWrites` if a replica's `unexpected_error_replies` has grown, or else what
- * `keyFaultOf` says. A full resync clears any fault, so a faulty replica's record also keeps the values that
- * `wasResynced` compares.
+ * Decides the fault: `RejectedWrites` if a replica's `unexpected_error_replies` has grown, or else what `keyFaultOf`
+ * says. A full resync clears any fault, so a faulty replica's record also keeps the values that `wasResynced` compares.
  */
 function faultAfter(
   before: KnownIntegrity | undefined,
@@ -111,8 +103,7 @@ function faultAfter(
   const evictions = evictionsOf(data);
   const isTracked = before !== undefined || evictions.evictedKeys !== undefined;
   if (data.role === 'primary') {
-    // The recorded primary is the reference, so it has no fault. Its counter also grows by errors sent to
-    // replicas.
+    // The recorded primary is the reference, so it has no fault. Its counter also grows by errors sent to replicas.
     if (isRecordedPrimary && (isTracked || errorReplies > 0)) return { runId, errorReplies, ...evictions };
     return before?.runId === runId && before.evictedAs !== 'replica' ? { ...before, ...evictions } : before;
   }
@@ -141,8 +132,7 @@ function withoutEvictions(known: KnownIntegrity): KnownIntegrity {
 }
 
 /**
- * Sets or clears `MissingKeys`. Equal key counts do not clear an eviction: a write may have recreated part of
- * a key.
+ * Sets or clears `MissingKeys`. Equal key counts do not clear an eviction: a write may have recreated part of a key.
  */
 function keyFaultOf(
   known: Integrity['fault'],
@@ -161,8 +151,7 @@ function keyFaultOf(
 type KeyCount = Pick<ServerView, 'persistentKeys'>;
 
 /**
- * Compares two servers at one offset. Keys with a TTL are left out, since a server drops expired ones when it
- * loads.
+ * Compares two servers at one offset. Keys with a TTL are left out, since a server drops expired ones when it loads.
  */
 export const lacksKeys = ({ persistentKeys: own }: KeyCount, { persistentKeys: all }: KeyCount): boolean =>
   own !== undefined && all !== undefined && own < all;
@@ -183,10 +172,9 @@ function resyncTargetId(replica: ReplicaView, source: PrimaryView | undefined): 
 }
 
 /**
- * True if the replica has completed a full resync. Either it has reached `resyncsTo`, or the primary's
- * `sync_full` has grown and the replica has a new backlog. `sync_full` alone is no proof, as other replicas
- * and backups raise it too. The backlog counts as new if its start has moved before it is full. Once it is
- * full, every write moves its start.
+ * True if the replica has completed a full resync. Either it has reached `resyncsTo`, or the primary's `sync_full` has
+ * grown and the replica has a new backlog. `sync_full` alone is no proof, as other replicas and backups raise it too.
+ * The backlog counts as new if its start has moved before it is full. Once it is full, every write moves its start.
  */
 function wasResynced(
   { link, backlogStart, resyncsTo }: KnownIntegrity,
@@ -203,10 +191,7 @@ function wasResynced(
 
 type Recorded = Pick<NodeStatus, 'integrity' | 'server'>;
 
-/**
- * The part that status stores. The counter of a faulty replica may grow with every write, so it is not
- * updated.
- */
+/** The part that status stores. The counter of a faulty replica may grow with every write, so it is not updated. */
 export function integrityOnRecord(
   known: KnownIntegrity | undefined,
   recorded: Integrity | undefined,

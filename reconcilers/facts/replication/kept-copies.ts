@@ -1,7 +1,4 @@
-/**
- * Lists preserved snapshots ("copies"): RDB files of diverged data, saved before a full resync would
- * overwrite it.
- */
+/** Lists preserved snapshots ("copies"): RDB files of diverged data, saved before a full resync would overwrite it. */
 import type { PreservedSnapshot } from '../../../crd/status.ts';
 import { withFields } from '../../fields.ts';
 import { hasReached, type Position } from '../../lineage/compare.ts';
@@ -24,10 +21,7 @@ const clockSlackMs = 60_000;
 const madeAt = ({ time }: HostCopy, wall: Wall): number =>
   time === undefined ? 0 : offWall(wall, Date.parse(time)) - clockSlackMs;
 
-/**
- * Returns the snapshots in the host's index, newest first. Without an index: the last one that the host
- * reported.
- */
+/** Returns the snapshots in the host's index, newest first. Without an index: the last one that the host reported. */
 function copiesOnHost(
   { name, memory: { preserved: own }, host }: NodeFacts,
   epoch: number,
@@ -81,10 +75,7 @@ const isReplicaWithin = (view: ServerView, position: Position): boolean =>
 /** A probe may first see a primary refuse writes up to this long (ms) after its data was saved. */
 const closingMs = 5_000;
 
-/**
- * If the primary with this server's replication ID is closed, returns its offset at closing and its IDs
- * since.
- */
+/** If the primary with this server's replication ID is closed, returns its offset at closing and its IDs since. */
 export function closedData(
   nodes: readonly NodeFacts[],
   { replicationId }: ServerView,
@@ -92,9 +83,7 @@ export function closedData(
   return nodes.find(({ primary }) => primary?.replicationId === replicationId)?.memory.closed;
 }
 
-/**
- * Returns a preserved snapshot, on any node, with all of this server's data. A resync then needs no new one.
- */
+/** Returns a preserved snapshot, on any node, with all of this server's data. A resync then needs no new one. */
 export function copyHolding(
   group: Group & Pick<GroupFacts, 'status'>,
   view: ServerView,
@@ -122,14 +111,12 @@ export const keptId = ({ node, path }: Place): string =>
   `${node}/${path.slice(path.lastIndexOf('/') + 1).replace(/\.rdb$/, '')}`;
 
 /**
- * True if the entry is no snapshot, but a folder of files that a pod's Redis could not load (the chart's
- * damaged.sh).
+ * True if the entry is no snapshot, but a folder of files that a pod's Redis could not load (the chart's damaged.sh).
  */
 export const isDamagedFiles = ({ path }: Pick<Place, 'path'>): boolean => /^volume:.*-damaged$/.test(path);
 
 /**
- * Names where a snapshot is stored, for messages. A prefix of the path, such as `backups:`, gives the kind of
- * store.
+ * Names where a snapshot is stored, for messages. A prefix of the path, such as `backups:`, gives the kind of store.
  */
 export function placeOf({
   node,
@@ -144,10 +131,7 @@ export function placeOf({
 export const isSameSnapshot = (one: Place, other: Place): boolean =>
   one.node === other.node && one.path === other.path;
 
-/**
- * The preserved snapshots of all nodes, newest first. Those of an unreachable host stay as they were
- * recorded.
- */
+/** The preserved snapshots of all nodes, newest first. Those of an unreachable host stay as they were recorded. */
 export function preservedCopies({ nodes, status, wall }: GroupFacts): PreservedSnapshot[] {
   const folders = nodes.flatMap((node): Folder[] => [
     {
@@ -168,10 +152,7 @@ interface Folder extends Pick<PreservedSnapshot, 'onController'> {
   readonly disk: SnapshotDisk | undefined;
 }
 
-/**
- * Updates the recorded list with one folder's contents: adds new snapshots, and drops those that were
- * deleted.
- */
+/** Updates the recorded list with one folder's contents: adds new snapshots, and drops those that were deleted. */
 function withFolder(known: readonly PreservedSnapshot[], folder: Folder): PreservedSnapshot[] {
   const { node, found, disk, onController } = folder;
   const place = { node: node.name, ...(onController && { onController }) };
@@ -180,8 +161,7 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
     found.map(({ path, bytes, epoch }) => ({ ...place, path, bytes, epoch })),
   );
   const own = all.filter((snapshot) => snapshot.node === node.name && snapshot.onController === onController);
-  // A host without an index reports no deletions. A new snapshot implies that it deleted those marked
-  // `pruning`.
+  // A host without an index reports no deletions. A new snapshot implies that it deleted those marked `pruning`.
   const remaining =
     disk?.copies === undefined
       ? own
@@ -195,18 +175,13 @@ function withFolder(known: readonly PreservedSnapshot[], folder: Folder): Preser
   });
 }
 
-/**
- * True if a copy that was planned for this folder may still finish, and then delete the snapshots marked
- * `pruning`.
- */
+/** True if a copy that was planned for this folder may still finish, and then delete the snapshots marked `pruning`. */
 function mayPrune({ disk, node }: Folder): boolean {
   if (disk?.copies === undefined) return true;
   return disk.copying === undefined ? node.memory.preserving !== undefined : disk.copying.state === 'running';
 }
 
-/**
- * Inserts each snapshot that status lacks after the next newer one of its host, or first if there is none.
- */
+/** Inserts each snapshot that status lacks after the next newer one of its host, or first if there is none. */
 function mergeSnapshots(
   known: readonly PreservedSnapshot[],
   found: readonly PreservedSnapshot[],

@@ -15,18 +15,12 @@ import {
 } from './replication-addresses.ts';
 import { admittedBy } from './resync-guard.ts';
 
-/**
- * How many IP addresses status keeps per node. A replica that was away may still use an earlier one of its
- * primary.
- */
+/** How many IP addresses status keeps per node. A replica that was away may still use an earlier one of its primary. */
 const maxRecordedIps = 8;
 /** How long (ms) a pinned address may fail before the replica gets the name again. */
 const pinTimeoutMs = 5_000;
 
-/**
- * Returns the IP to pin, which is the controller's for the primary, if a replica resolves alike and none
- * differs.
- */
+/** Returns the IP to pin, which is the controller's for the primary, if a replica resolves alike and none differs. */
 export function sharedIp(
   { nodes = [] }: Status,
   { primary, replica = '' }: Readonly<Record<'primary' | 'replica', string | undefined>>,
@@ -80,8 +74,7 @@ export function nextRecordedAddress(group: GroupFacts, node: NodeFacts): Address
 }
 
 /**
- * Whether the pinned IP keeps failing. If it once worked and is still the primary's, the network is at fault
- * instead.
+ * Whether the pinned IP keeps failing. If it once worked and is still the primary's, the network is at fault instead.
  */
 export function hasWrongPin(group: GroupFacts, node: NodeFacts): boolean {
   const { replica, memory, recorded } = node;

@@ -9,17 +9,13 @@ import { observedMs } from '../time/observed-time.ts';
 export const journalOf = (host: HostView): Journal | undefined =>
   host.state === 'answers' ? host.journal : undefined;
 
-/**
- * Adds `loaded` and `tookOver` to a probe. They tell which writes a node has after a restart or a manual
- * promotion.
- */
+/** Adds `loaded` and `tookOver` to a probe. They tell which writes a node has after a restart or a manual promotion. */
 export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemory = {}): NodeObservation {
   const { redis, host } = probe;
   if (redis.state !== 'answers') return probe;
   const journal = journalOf(host) ?? [];
-  // `loaded` is the position of the files that Redis started with. For a primary, it is known only while the
-  // write fence shows it closed since its start. A demotion resets that fence, but first checks that no write
-  // was accepted.
+  // `loaded` is the position of the files that Redis started with. For a primary, it is known only while the write
+  // fence shows it closed since its start. A demotion resets that fence, but first checks that no write was accepted.
   const isDemoted = demotedFor !== undefined && run?.runId === redis.runId && redis.role === 'replica';
   const knownLoaded = isDemoted && run.replicationId === redis.replicationId ? run.loaded : undefined;
   const loaded = knownLoaded ?? loadedBy(redis, isClosedSinceStart(redis), journal);
@@ -33,15 +29,11 @@ export function withOrigin(probe: NodeObservation, { run, demotedFor }: NodeMemo
 /** How long after Redis's first reply its host may still be writing the start to the journal. */
 const journalWaitMs = 2_000;
 /**
- * A longer wait for a busy host. It applies only after a clean stop, while the primary accepts writes without
- * the node.
+ * A longer wait for a busy host. It applies only after a clean stop, while the primary accepts writes without the node.
  */
 const longJournalWaitMs = 15_000;
 
-/**
- * True while it is worth waiting for the journal's entry on this start of Redis, which tells what data it
- * loaded.
- */
+/** True while it is worth waiting for the journal's entry on this start of Redis, which tells what data it loaded. */
 export function isStartPending(group: GroupFacts, node: NodeFacts): boolean {
   const { host, data, follows, memory } = node;
   const journal = journalOf(host);

@@ -5,9 +5,7 @@ import { isClosedToWrites } from '../closed-to-writes.ts';
 import type { NodeObservation, RedisView } from '../observation.ts';
 import { asSentence } from '../wording.ts';
 
-/**
- * The progress of saving a node's diverged data before a resync overwrites it. A new controller starts over.
- */
+/** The progress of saving a node's diverged data before a resync overwrites it. A new controller starts over. */
 export interface Preserving {
   /**
    * paused: the node refuses writes, and another save has to end first. saving: Redis writes its snapshot.
@@ -41,8 +39,7 @@ export function asFailedCopy(before: Preserving, message: string, now: number): 
 }
 
 /**
- * The data of a "closed" primary (one that refuses all writes), and the replication IDs that it has had while
- * closed.
+ * The data of a "closed" primary (one that refuses all writes), and the replication IDs that it has had while closed.
  */
 export interface ClosedData {
   readonly runId: string;
@@ -53,9 +50,8 @@ export interface ClosedData {
 }
 
 /**
- * Tracks the data of a primary that refuses all writes, so that a snapshot of it stays recognizable. Redis
- * takes a new, unrelated replication ID when its first replica connects. No write came in between, so both
- * IDs name the same data.
+ * Tracks the data of a primary that refuses all writes, so that a snapshot of it stays recognizable. Redis takes a new,
+ * unrelated replication ID when its first replica connects. No write came in between, so both IDs name the same data.
  */
 export function closedNow(
   before: ClosedData | undefined,
@@ -75,18 +71,14 @@ export function closedNow(
     : { runId, ids: [replicationId], offset, at: now };
 }
 
-/**
- * Marks the copy as failed if this probe shows that. The host copies in the background, so no action reports
- * it.
- */
+/** Marks the copy as failed if this probe shows that. The host copies in the background, so no action reports it. */
 export function preservingAfterProbe(
   before: Preserving | undefined,
   { host, pulled }: Pick<NodeObservation, 'host' | 'pulled'>,
   now: number,
 ): Preserving | undefined {
   if (before?.step !== 'copying') return before;
-  // Fetching the data over the Redis port may change the node's replication ID, so do not match that snapshot
-  // by ID.
+  // Fetching the data over the Redis port may change the node's replication ID, so do not match that snapshot by ID.
   if (host.state === 'none' && pulled?.copying?.state === 'failed')
     return asFailedCopy(before, pulled.copying.message ?? 'The snapshot was not pulled.', now);
   if (host.state !== 'answers') return before;

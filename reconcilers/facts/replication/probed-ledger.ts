@@ -12,8 +12,7 @@ import { copyHolding } from './kept-copies.ts';
 import { journalOf } from './node-journal.ts';
 
 /**
- * Updates the ledger with this probe. The ledger records each replication ID, and how it descends from
- * earlier ones.
+ * Updates the ledger with this probe. The ledger records each replication ID, and how it descends from earlier ones.
  */
 export function withProbedLedger(group: GroupFacts): GroupFacts {
   const before = ledgerOf(group);
@@ -35,16 +34,10 @@ export function withProbedLedger(group: GroupFacts): GroupFacts {
   return ledger === group.memory.ledger ? group : { ...group, memory: { ...group.memory, ledger } };
 }
 
-/**
- * After this long (ms), the AOF sizes in status count as too old (`isOld`) to compare with those after a
- * restart.
- */
+/** After this long (ms), the AOF sizes in status count as too old (`isOld`) to compare with those after a restart. */
 const maxRecordAgeMs = 600_000;
 
-/**
- * Estimates from status which data the node last had, so that a new controller can notice a restart that lost
- * some.
- */
+/** Estimates from status which data the node last had, so that a new controller can notice a restart that lost some. */
 function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRestart | undefined {
   const { primaryLastSeen: seen, currentPrimary } = status;
   if (seen === undefined || seen.replicationId !== status.primaryReplicationId) return undefined;
@@ -58,8 +51,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
   const isOld = now - instantOf(wall, seen.time) > maxRecordAgeMs;
   if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
-  // Give up if nothing in status shows that any replica ever had data of this primary: its offset would be a
-  // guess.
+  // Give up if nothing in status shows that any replica ever had data of this primary: its offset would be a guess.
   if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
     return undefined;
   const offset = file?.offset ?? replicatedOffset(seen);
@@ -76,16 +68,14 @@ const hadReplica = ({ nodes = [] }: Status, { syncedOffset = 0 }: LastSeen): boo
   syncedOffset > 0 || nodes.some(({ inSync }) => inSync === true);
 
 /**
- * Returns the primary's last offset that replicas can have. If none was in sync, that is the end of its
- * previous ID.
+ * Returns the primary's last offset that replicas can have. If none was in sync, that is the end of its previous ID.
  */
 export const replicatedOffset = ({ syncedOffset, previousEndOffset, offset }: LastSeen): number =>
   syncedOffset ?? (previousEndOffset === undefined ? offset : previousEndOffset - 1);
 
 /**
- * Returns the position of the node's furthest replica, among those whose data the node may lack and no
- * preserved snapshot holds. If the node restarts with less data, and no probe saw it before, lost writes are
- * counted from there.
+ * Returns the position of the node's furthest replica, among those whose data the node may lack and no preserved
+ * snapshot holds. If the node restarts with less data, and no probe saw it before, lost writes are counted from there.
  */
 function onReplica(group: GroupFacts, { name, primary }: NodeFacts): LastSeen | undefined {
   const positions = group.nodes.flatMap(({ replica, follows, memory }) => {

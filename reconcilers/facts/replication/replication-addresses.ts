@@ -65,9 +65,7 @@ function hasSpecWorked(group: GroupFacts, node: NodeFacts, source: NodeFacts): b
     : isSameAddress(working, source.spec?.redis);
 }
 
-/**
- * Whether the controller reaches it at a loopback address that is not its own: a published port or a tunnel.
- */
+/** Whether the controller reaches it at a loopback address that is not its own: a published port or a tunnel. */
 const isForwarded = ({ data, spec }: NodeFacts): boolean =>
   isLocal(data?.ip ?? spec?.redis.host ?? '') && !isLocal(data?.ownAddress?.host ?? '::1');
 
@@ -127,8 +125,7 @@ function alternatives(group: GroupFacts, node: NodeFacts, source: NodeFacts): Ad
   const kept = known.filter((address) => !isTaken(address));
   const working = workingAddress(group, node, source);
   if (working !== undefined) return [working, ...kept];
-  // A guess may lead to another server. Only the resync guard's login keeps the replica from copying that
-  // one.
+  // A guess may lead to another server. Only the resync guard's login keeps the replica from copying that one.
   if (!isGuarded(node)) return kept;
   const guess = known.length === 0 ? guessedAddress(group, node, source) : known.some(isTaken) && own;
   return guess ? [guess, ...kept] : kept;
@@ -140,8 +137,7 @@ function guessedAddress(group: GroupFacts, node: NodeFacts, source: NodeFacts): 
   const own = source.data?.ownAddress;
   const upstream = nodes.find(({ name }) => name === source.follows);
   if (upstream !== undefined && otherWorkingAddress(group, source, upstream) !== undefined) {
-    // It does not use the spec's address itself. Its primary lists it under its address in the network that
-    // they share.
+    // It does not use the spec's address itself. Its primary lists it under its address in the network that they share.
     const listed = upstream.primary?.replicas.filter(({ port }) => port !== 0) ?? [];
     const [only] = listed.length === 1 && nodes.length === 2 ? listed : [];
     return only === undefined ? own : { host: only.host, port: only.port };

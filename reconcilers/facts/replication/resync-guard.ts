@@ -5,19 +5,12 @@
  */
 export interface GuardView {
   /**
-   * The node replicates as its guard user, so it can connect only to servers that have enabled ("admitted")
-   * that user.
+   * The node replicates as its guard user, so it can connect only to servers that have enabled ("admitted") that user.
    */
   readonly isOn: boolean;
-  /**
-   * The nodes that may replicate from this server. Absent: the controller is not allowed to manage ACL users
-   * here.
-   */
+  /** The nodes that may replicate from this server. Absent: the controller is not allowed to manage ACL users here. */
   readonly admitted?: readonly string[];
-  /**
-   * Whether the controller would put the group's ID into this server's `masterauth`, and the ID that is there
-   * now.
-   */
+  /** Whether the controller would put the group's ID into this server's `masterauth`, and the ID that is there now. */
   readonly canCarryMark?: boolean;
   readonly groupId?: string;
   /** A guard user is missing, or its passwords or permissions differ from what the controller sets. */
@@ -30,14 +23,9 @@ export interface GuardView {
   readonly aclFile?: string;
   /** Its `aclfile` may have a guard user enabled, and ACL SAVE could not overwrite it. */
   readonly hasAclSaveFailed?: boolean;
-  /**
-   * Redis 6.2 does not count CONFIG REWRITE, ACL SAVE or ACL LOAD, so only its files can show what they did.
-   */
+  /** Redis 6.2 does not count CONFIG REWRITE, ACL SAVE or ACL LOAD, so only its files can show what they did. */
   readonly hidesSaves?: boolean;
-  /**
-   * The files in which its host has found an enabled guard user. Absent: there are none, or no host was
-   * asked.
-   */
+  /** The files in which its host has found an enabled guard user. Absent: there are none, or no host was asked. */
   readonly admittingFiles?: readonly string[] | 'pending' | 'unreadable';
 }
 
@@ -51,9 +39,6 @@ export const isGuarded = ({ data }: Guarded): boolean => data?.guard?.isOn === t
 
 export const admittedBy = ({ data }: Guarded): readonly string[] => data?.guard?.admitted ?? [];
 
-/**
- * True if the node is reachable, but the controller may not manage its ACL users, and so cannot admit a
- * replica.
- */
+/** True if the node is reachable, but the controller may not manage its ACL users, and so cannot admit a replica. */
 export const cannotAdmit = ({ data }: Guarded): boolean =>
   data !== undefined && data.guard?.admitted === undefined;

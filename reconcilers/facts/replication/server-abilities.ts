@@ -1,7 +1,4 @@
-/**
- * Compares versions, modules and commands, to decide whether a replica can apply everything that its primary
- * sends.
- */
+/** Compares versions, modules and commands, to decide whether a replica can apply everything that its primary sends. */
 import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { ServerView } from '../observation.ts';
 
@@ -20,8 +17,7 @@ export function serverOf(data: ServerView): ServerRecord | undefined {
 }
 
 /**
- * Parses 'Redis 7.2.4' as release 7.002 of Redis. The patch level is ignored, since it adds no command and no
- * format.
+ * Parses 'Redis 7.2.4' as release 7.002 of Redis. The patch level is ignored, since it adds no command and no format.
  */
 export function releaseOf(version = ''): { readonly server: string; readonly release: number } | undefined {
   const [, server, major, minor] = /^(\w+) (\d+)\.(\d+)/.exec(version) ?? [];
@@ -46,18 +42,12 @@ export function missingModules({ modules = [] }: Abilities, reference: Abilities
 export const mayNotLoad = (replica: Abilities, primary: Abilities): boolean =>
   isOlder(replica, primary) || missingModules(replica, primary).length > 0;
 
-/**
- * Whether `rename-command` has left `replica` a lower COMMAND COUNT. The counts of different versions say
- * nothing.
- */
+/** Whether `rename-command` has left `replica` a lower COMMAND COUNT. The counts of different versions say nothing. */
 export const lacksCommands = (replica: Abilities, primary: Abilities): boolean =>
   replica.version === primary.version &&
   (replica.commands ?? Number.POSITIVE_INFINITY) < (primary.commands ?? 0);
 
-/**
- * Whether `replica` could evict keys or reject writes. If so, its data counts as `Unverified` after it
- * restarts.
- */
+/** Whether `replica` could evict keys or reject writes. If so, its data counts as `Unverified` after it restarts. */
 export const mayDropWrites = (replica: ServerRecord, primary: Abilities): boolean =>
   replica.evicts === true || mayNotLoad(replica, primary) || lacksCommands(replica, primary);
 

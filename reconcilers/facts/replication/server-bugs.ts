@@ -1,6 +1,4 @@
-/**
- * Recognizes Redis and Valkey bugs that look like other faults (docs/troubleshooting.md#bugs-of-the-servers).
- */
+/** Recognizes Redis and Valkey bugs that look like other faults (docs/troubleshooting.md#bugs-of-the-servers). */
 import type { ServerRecord } from '../../../crd/status/integrity-status.ts';
 import type { ServerView } from '../observation.ts';
 
@@ -21,8 +19,7 @@ export const hasDualChannelBug = (
   /^Valkey 9\.(0\.\d+|1\.0)$/.test(replica.version ?? '');
 
 /**
- * True if a VADD with CAS could crash the server: its callback ignores CLIENT PAUSE. No probe shows if
- * clients use it.
+ * True if a VADD with CAS could crash the server: its callback ignores CLIENT PAUSE. No probe shows if clients use it.
  */
 export const mayCrashInPause = (server: ServerRecord | undefined): boolean =>
   server?.modules?.includes('vectorset') === true && server.version.startsWith('Redis 8.');

@@ -1,7 +1,4 @@
-/**
- * Decides whether a preserved snapshot (diverged data, saved before a resync) has data that the primary
- * lacks.
- */
+/** Decides whether a preserved snapshot (diverged data, saved before a resync) has data that the primary lacks. */
 
 import type { PreservedSnapshot, SnapshotComparison, Status, TransitionRecord } from '../../../crd/status.ts';
 import { compare, extraBytesOf } from '../../lineage/compare.ts';
@@ -18,8 +15,7 @@ import { isDamagedFiles, isSameSnapshot, preservedCopies } from './kept-copies.t
 import { journalOf } from './node-journal.ts';
 
 /**
- * A new snapshot is "pending" (not reported) while it awaits its comparison, up to this time and this many
- * failures.
+ * A new snapshot is "pending" (not reported) while it awaits its comparison, up to this time and this many failures.
  */
 const maxPendingMs = 300_000;
 const maxFailures = 3;
@@ -49,8 +45,7 @@ export function comparedSnapshots(group: GroupFacts): PreservedSnapshot[] {
     const compared = {
       ...snapshot,
       ...(comparison && { comparison }),
-      // `precaution` says that no write is known to be lost, so keys that differ do not count in
-      // `holdsLostWrites`.
+      // `precaution` says that no write is known to be lost, so keys that differ do not count in `holdsLostWrites`.
       ...((isOfCrashedStandby(group, snapshot) || isOfLosslessChange(status, snapshot)) && {
         precaution: true,
       }),
@@ -100,17 +95,11 @@ export function lastRestoreAt({
   return Math.max(0, ...times.filter((time) => time <= now));
 }
 
-/**
- * True if the snapshot has no final result yet, or a restore has changed the primary's keys since the
- * comparison.
- */
+/** True if the snapshot has no final result yet, or a restore has changed the primary's keys since the comparison. */
 export const needsComparison = (snapshot: PreservedSnapshot, restoredAt: number, wall: Wall): boolean =>
   !isFinal(snapshot) || instantOf(wall, snapshot.comparison?.time ?? '') < restoredAt;
 
-/**
- * Whether the result is final. `Redundant` is not: unless the snapshot is deleted at once, it is compared
- * again.
- */
+/** Whether the result is final. `Redundant` is not: unless the snapshot is deleted at once, it is compared again. */
 const isFinal = ({ path, comparison }: PreservedSnapshot): boolean =>
   isDamagedFiles({ path }) || (comparison !== undefined && comparison.result !== 'Redundant');
 
@@ -120,10 +109,7 @@ export const isPending = ({ pendingUntil }: PreservedSnapshot): boolean => pendi
 export const hasNothingToRestore = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.result === 'PrimaryHasMore' || comparison?.result === 'Redundant';
 
-/**
- * Returns the snapshots that are pending in the first status, and still listed but no longer pending in the
- * second.
- */
+/** Returns the snapshots that are pending in the first status, and still listed but no longer pending in the second. */
 export const settledSnapshots = (
   { preserved: known = [] }: Status,
   { preserved = [] }: Status,
@@ -132,10 +118,7 @@ export const settledSnapshots = (
     (one) => !isPending(one) && known.some((old) => isPending(old) && isSameSnapshot(old, one)),
   );
 
-/**
- * Removes a pending snapshot from the record of a change of primary before it is announced: it may yet be
- * deleted.
- */
+/** Removes a pending snapshot from the record of a change of primary before it is announced: it may yet be deleted. */
 export function withoutPendingSnapshot(
   record: TransitionRecord,
   { preserved = [] }: Status,
@@ -144,10 +127,7 @@ export function withoutPendingSnapshot(
   return preserved.some((one) => isPending(one) && place === `${one.node}:${one.path}`) ? rest : record;
 }
 
-/**
- * Whether this probe shows the replication positions of the primary and the snapshot, on which the result
- * depends.
- */
+/** Whether this probe shows the replication positions of the primary and the snapshot, on which the result depends. */
 const canJudge = (group: GroupFacts, { node, onController }: PreservedSnapshot): boolean =>
   primaryOf(group) !== undefined && (onController === true || nodeOf(group, node).host.state === 'answers');
 
@@ -174,9 +154,8 @@ function resultOf(
   // Never call a reported snapshot redundant: status has promised that it stays until it is dismissed.
   if (!isPending(snapshot)) return 'PrimaryHasMore';
   if (!content.hasPrimaryMore) return 'Redundant';
-  // The primary has extra keys. They are new writes, unless it lost their deletion, which only this snapshot
-  // would show. So keep the snapshot if the primary has run no write since its start, or if it may have lost
-  // writes.
+  // The primary has extra keys. They are new writes, unless it lost their deletion, which only this snapshot would
+  // show. So keep the snapshot if the primary has run no write since its start, or if it may have lost writes.
   const mayLackWrites =
     content.isPrimaryUnchanged ||
     mayBeFromOlderFile(group, content) ||
@@ -204,8 +183,7 @@ function indexEntryOf(group: GroupFacts, { node, path }: PreservedSnapshot): Hos
 }
 
 /**
- * True if the snapshot has only the files of a standby that was replicating from the current primary when it
- * crashed.
+ * True if the snapshot has only the files of a standby that was replicating from the current primary when it crashed.
  */
 function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId } = indexEntryOf(group, snapshot) ?? {};
@@ -221,8 +199,7 @@ function isOfCrashedStandby(group: GroupFacts, snapshot: PreservedSnapshot): boo
 const maxLosslessLagSeconds = 2;
 
 /**
- * True for a snapshot of an old primary whose standby kept up to the end. Keys then differ by later writes of
- * clients.
+ * True for a snapshot of an old primary whose standby kept up to the end. Keys then differ by later writes of clients.
  */
 function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedSnapshot): boolean {
   const record = history.find(({ preserved }) => preserved === `${node}:${path}`);
@@ -237,15 +214,11 @@ function isOfLosslessChange({ history = [] }: Status, { node, path }: PreservedS
 export const isLargerDataSet = ({ comparison }: PreservedSnapshot): boolean =>
   comparison?.primaryKeys !== undefined;
 
-/**
- * True if the snapshot may be the only copy of some writes. That alone decides the severity of its finding.
- */
+/** True if the snapshot may be the only copy of some writes. That alone decides the severity of its finding. */
 export const holdsLostWrites = (snapshot: PreservedSnapshot): boolean =>
   isLargerDataSet(snapshot) || !(snapshot.precaution === true || hasNothingToRestore(snapshot));
 
-/**
- * True if the snapshot's replication ID and offset prove that it has writes which the primary never received.
- */
+/** True if the snapshot's replication ID and offset prove that it has writes which the primary never received. */
 function isAheadOfPrimary(group: GroupFacts, snapshot: PreservedSnapshot): boolean {
   const { replicationId, offset = 0 } = indexEntryOf(group, snapshot) ?? {};
   const primary = primaryOf(group);
@@ -257,15 +230,13 @@ function mayHaveLost(record: TransitionRecord): boolean {
   const { kind, lostBytes, lostKeys, lostBytesExact, lostBytesKnown, unreplicatedSeconds } = record;
   if (lostBytes === undefined) return kind === 'Failover' || lostKeys !== undefined;
   if (lostBytes > 0 || lostKeys !== undefined) return true;
-  // An inexact 0 may hide a loss, except from an earlier release (no `lostBytesKnown`), which recorded a
-  // maximum.
+  // An inexact 0 may hide a loss, except from an earlier release (no `lostBytesKnown`), which recorded a maximum.
   return lostBytesKnown === true && lostBytesExact !== true && unreplicatedSeconds !== 0;
 }
 
 /**
- * True if the snapshot may belong to a change of primary that may have lost writes. A change that names no
- * snapshot counts if it is no older than this one, or if it is the latest change and moved the primary off
- * the snapshot's node.
+ * True if the snapshot may belong to a change of primary that may have lost writes. A change that names no snapshot
+ * counts if it is no older than this one, or if it is the latest change and moved the primary off the snapshot's node.
  */
 function hasLossOnRecord({ history = [] }: Status, { node, path, epoch }: PreservedSnapshot): boolean {
   return history.some((record, at) => {

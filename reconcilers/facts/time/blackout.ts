@@ -1,6 +1,5 @@
 /**
- * Tracks blackouts, in which no Redis is reachable. They count against no single node: the network may have
- * been down.
+ * Tracks blackouts, in which no Redis is reachable. They count against no single node: the network may have been down.
  */
 
 import type { GroupFacts } from '../group-facts.ts';
@@ -8,8 +7,7 @@ import type { Blackout } from '../memory.ts';
 import { observedMs } from './observed-time.ts';
 
 /**
- * Time for nodes to return after a blackout: switch ports come up one by one, and a connect is retried only
- * after 1 s.
+ * Time for nodes to return after a blackout: switch ports come up one by one, and a connect is retried only after 1 s.
  */
 const maxGraceMs = 3_000;
 

@@ -1,6 +1,5 @@
 /**
- * A period (ms) in which the controller did not run: it was stopped, its machine suspended, or its event loop
- * stalled.
+ * A period (ms) in which the controller did not run: it was stopped, its machine suspended, or its event loop stalled.
  */
 export interface Absence {
   readonly from: number;
@@ -20,9 +19,8 @@ export function absentMs(absences: Observer['absences'], from: number, to: numbe
 }
 
 /**
- * Returns how long (ms) the controller has run since `since`. Timeouts that blame a node or a program use
- * this, because those may have been paused along with the controller. A lease does not: it expires in real
- * time.
+ * Returns how long (ms) the controller has run since `since`. Timeouts that blame a node or a program use this, because
+ * those may have been paused along with the controller. A lease does not: it expires in real time.
  */
 export function observedMs({ now, absences }: Observer, since: number): number {
   return now - since - absentMs(absences, since, now);

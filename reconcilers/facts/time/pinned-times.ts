@@ -1,15 +1,9 @@
 import { type Clocks, instantOf, type Pin, roundingMs, type Wall } from './wall-clock.ts';
 
-/**
- * Timestamps are found by their field names. Each dates a past event, unless it is a deadline, which may lie
- * ahead.
- */
+/** Timestamps are found by their field names. Each dates a past event, unless it is a deadline, which may lie ahead. */
 export const timeFields = /(?:time|since|until|^lastStep)$/i;
 const deadlineFields = /(?:until|^retryTime)$/i;
-/**
- * A longer gap between two future-dated events is shortened to this (ms), because it may be a step of the
- * clock.
- */
+/** A longer gap between two future-dated events is shortened to this (ms), because it may be a step of the clock. */
 const maxGapMs = 3_600_000;
 
 interface RecordedTime {
@@ -46,10 +40,9 @@ export function wallAfter(
 }
 
 /**
- * Handles past events that a wrong clock has dated in the future. The latest is pinned to `now`, and the
- * others keep their distance from it, but none moves before the last correctly dated event. A deadline that
- * follows such an event may come from the same clock, so it keeps the length that it had at that event,
- * counted from `now`.
+ * Handles past events that a wrong clock has dated in the future. The latest is pinned to `now`, and the others keep
+ * their distance from it, but none moves before the last correctly dated event. A deadline that follows such an event
+ * may come from the same clock, so it keeps the length that it had at that event, counted from `now`.
  * Example: at 12:00, status has events dated 15:00 and 15:10, and a deadline of 15:15. The events are pinned
  * to 11:50 and 12:00, and the deadline to 12:05.
  */

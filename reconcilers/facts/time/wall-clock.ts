@@ -1,31 +1,25 @@
 import { isoTime, wholeSecond } from '../iso-time.ts';
 
 /**
- * Converts between the wall clock, which may step, and the monotonic clock of `now`. An "instant" (ms) and
- * every duration are on the monotonic clock. A "time" (RFC 3339) is what the wall clock showed when it was
- * written.
+ * Converts between the wall clock, which may step, and the monotonic clock of `now`. An "instant" (ms) and every
+ * duration are on the monotonic clock. A "time" (RFC 3339) is what the wall clock showed when it was written.
  */
 export interface Wall {
   /** How far (ms) the wall clock is ahead of `now`. */
   readonly aheadMs: number;
   /**
-   * The instants of recorded times that `aheadMs` would convert wrongly: written before a step, or dated in
-   * the future.
+   * The instants of recorded times that `aheadMs` would convert wrongly: written before a step, or dated in the future.
    */
   readonly pinned: Readonly<Record<string, Pin>>;
 }
 
 export interface Pin {
   readonly instant: number;
-  /**
-   * The time was dated in the future, so `instant` is only the latest at which the event can have happened.
-   */
+  /** The time was dated in the future, so `instant` is only the latest at which the event can have happened. */
   readonly isAssumed?: true;
 }
 
-/**
- * The `Wall` to use if the two clocks have always agreed, or if `now` is itself a reading of the wall clock.
- */
+/** The `Wall` to use if the two clocks have always agreed, or if `now` is itself a reading of the wall clock. */
 export const agreedWall: Wall = { aheadMs: 0, pinned: {} };
 
 export interface Clocks {
@@ -55,9 +49,7 @@ export const instantOf = (wall: Wall, time: string): number =>
 export const restamp = (wall: Wall, time: string): string =>
   wall.pinned[time] === undefined ? time : stamp(wall, instantOf(wall, time));
 
-/**
- * A recorded time may lie this far (ms) in the future with a correct clock, because `stampSecond` rounds up.
- */
+/** A recorded time may lie this far (ms) in the future with a correct clock, because `stampSecond` rounds up. */
 export const roundingMs = 1_000;
 
 /** Whether a time, taken as it is written, lies after this reading (ms) of the wall clock. */
@@ -71,8 +63,7 @@ export function isInFuture({ now, wall }: Clocks, time: string): boolean {
 }
 
 /**
- * Like `instantOf`, but a future-dated event counts as long ago, so that it starts no cooldown and bounds no
- * data loss.
+ * Like `instantOf`, but a future-dated event counts as long ago, so that it starts no cooldown and bounds no data loss.
  */
 export const pastInstantOf = (clocks: Clocks, time: string): number =>
   isInFuture(clocks, time) ? Number.NEGATIVE_INFINITY : instantOf(clocks.wall, time);

@@ -1,6 +1,5 @@
 /**
- * Restarts warm programs (preloaded on a standby, waiting to be released) whose files have changed since they
- * started.
+ * Restarts warm programs (preloaded on a standby, waiting to be released) whose files have changed since they started.
  */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { RepairPlan } from '../../action.ts';
@@ -9,18 +8,12 @@ import { outdatedPrograms } from '../../facts/programs/outdated-code.ts';
 import { mayRepair, recentRepair } from '../../facts/repairs.ts';
 import { mayStart } from '../../requests/exclusions.ts';
 
-/**
- * After one restart, the next waits until the files have not changed for this long (ms): some change all the
- * time.
- */
+/** After one restart, the next waits until the files have not changed for this long (ms): some change all the time. */
 const settledMs = 60_000;
 
-/**
- * Stops the outdated programs on the standbys. warm-standby.ts then starts them again, like any that is down.
- */
+/** Stops the outdated programs on the standbys. warm-standby.ts then starts them again, like any that is down. */
 export function outdatedRestarts(group: GroupFacts, primary: NodeFacts): RepairPlan {
-  // Not during a switchover's `trialSeconds`, for example: the primary may still move back to the waiting
-  // programs.
+  // Not during a switchover's `trialSeconds`, for example: the primary may still move back to the waiting programs.
   const standbys = mayStart(group, 'restartOutdated') ? othersThan(group.nodes, primary) : [];
   const repairs = standbys
     .filter((node) => !node.isDrained && !node.isLeaving)

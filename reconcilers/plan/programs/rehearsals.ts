@@ -13,9 +13,7 @@ const minIntervalMs = 60_000;
 /** How long (ms) to wait for a host to report a check that we started, before starting it again. */
 const reportDelayMs = 120_000;
 
-/**
- * Plans rehearsals: runs of a program's `check` unit, which show whether a standby could run that program.
- */
+/** Plans rehearsals: runs of a program's `check` unit, which show whether a standby could run that program. */
 export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
   const { nodes, spec, status, now } = group;
   const actions: EffectOf<'rehearse'>[] = [];
@@ -29,8 +27,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
     const rollout = rolloutAt(status, 'Check', node.name);
     const units: string[] = [];
     for (const { unit, check, since } of unitsWithCheck) {
-      // On the primary, run a check only if its program hangs or fails, or if the check itself has failed
-      // there.
+      // On the primary, run a check only if its program hangs or fails, or if the check itself has failed there.
       const isHealthy = since === undefined && !failedChecks(group, node).includes(check);
       if (node.name === primary.name && isHealthy) continue;
       const trigger =
@@ -46,8 +43,7 @@ export function rehearsals(group: GroupFacts, primary: NodeFacts): RepairPlan {
 }
 
 /**
- * Returns `due` after `checkEverySeconds`, a file change or a problem of the program, and `retry` after a
- * failed check.
+ * Returns `due` after `checkEverySeconds`, a file change or a problem of the program, and `retry` after a failed check.
  */
 function checkTrigger(
   { memory }: NodeFacts,

@@ -1,6 +1,4 @@
-/**
- * Keeps the group's programs (systemd units) running only on the primary's node, and reports when that fails.
- */
+/** Keeps the group's programs (systemd units) running only on the primary's node, and reports when that fails. */
 
 import { forCount } from '../../../crd/plural.ts';
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
@@ -41,8 +39,7 @@ export function stopElsewhere({ nodes, now, wall }: GroupFacts, keep: NodeFacts)
 }
 
 /**
- * Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is
- * undecided.
+ * Stops units that run on several nodes at once, so that each runs only once. Done even while the primary is undecided.
  */
 export function stopDuplicates(nodes: readonly NodeFacts[], keep: string): Effect[] {
   const runningUnits = new Set(nodes.find(({ name }) => name === keep)?.activeUnits ?? []);
@@ -88,16 +85,14 @@ export function startUnitsOn(
   // systemd starts nothing on a host that is shutting down.
   if (units.length === 0 || node.isLeaving) return { actions: [], ...blocked };
   const stopping = stops.map((stop) => stop.node);
-  // A unit must never run twice, so every other node must be proved stopped or fenced first
-  // (fencing/proofs.ts).
+  // A unit must never run twice, so every other node must be proved stopped or fenced first (fencing/proofs.ts).
   const { proofs, unproved } = proofsElsewhere(group, node, stopping);
   const stopWait = firstAmong(unproved, (other) => stillStopping(other, group));
   if (stopWait !== undefined) return { actions: [], blocked: stopWait };
   if (unproved.length > 0) return { actions: [], blocked: missingProofFinding(group, unproved) };
   const starts = node.memory.unitStarts;
   const retryInMs = backoffLeftMs(starts, group.now);
-  // Back off after a start that did not last. A resting unit is only between two normal runs, and need not
-  // wait.
+  // Back off after a start that did not last. A resting unit is only between two normal runs, and need not wait.
   const delayed = retryInMs > 0 ? units.filter((unit) => !isResting(node.memory, unit)) : [];
   const due = units.filter((unit) => !delayed.includes(unit));
   const actions = inBatches(group, due).flatMap((batch): Effect[] => {
@@ -110,8 +105,7 @@ export function startUnitsOn(
 }
 
 /**
- * Puts programs whose failure caused a switchover in a last batch: a host may refuse a whole batch because of
- * one unit.
+ * Puts programs whose failure caused a switchover in a last batch: a host may refuse a whole batch because of one unit.
  */
 function inBatches({ status: { hungUnits = [] } }: GroupFacts, units: readonly string[]): string[][] {
   const isSuspect = (unit: string): boolean => hungUnits.some(({ name, moved }) => name === unit && moved);
@@ -194,9 +188,7 @@ export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView)
   return loop ?? (result === 'watchdog' ? endedByWatchdog(node, name) : undefined);
 }
 
-/**
- * Reports why the units do not all run on the primary's `node` and only there. Returns undefined if they do.
- */
+/** Reports why the units do not all run on the primary's `node` and only there. Returns undefined if they do. */
 export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { name, host } = node;
 
@@ -268,8 +260,7 @@ const withStoppedUnits = (node: NodeFacts): NodeFacts => {
 };
 
 /**
- * Splits the facts between the virtual IP's unit, if any, and the programs, so the IP need not wait for them
- * to stop.
+ * Splits the facts between the virtual IP's unit, if any, and the programs, so the IP need not wait for them to stop.
  */
 export function addressAndPrograms(
   group: GroupFacts,

@@ -15,8 +15,7 @@ export const isOrAre = (units: readonly unknown[]): string => forCount(units.len
 const killGraceMs = 5_000;
 
 /**
- * Returns a "still stopping" finding if the node has active units, and all are stopping within their
- * TimeoutStopSec.
+ * Returns a "still stopping" finding if the node has active units, and all are stopping within their TimeoutStopSec.
  */
 export function stillStopping(node: NodeFacts, { now, wall }: Clocks): Finding | undefined {
   const { name, host, activeUnits: active = [] } = node;
@@ -60,10 +59,7 @@ export const unitAction = <Kind extends Effect['kind']>(
 ): { kind: Kind; node: string; units: string[] }[] =>
   units.length === 0 ? [] : [{ kind, node: name, units: units.map((unit) => unit.name) }];
 
-/**
- * Returns the time (ms) by which the host will have killed a stopping unit, or 0 if it is not known to be
- * stopping.
- */
+/** Returns the time (ms) by which the host will have killed a stopping unit, or 0 if it is not known to be stopping. */
 function killDeadline({ memory }: NodeFacts, { name, state, stopSeconds }: UnitView): number {
   const since = memory.unitRuns?.[name]?.stoppingSince;
   if (state !== 'stopping' || stopSeconds === undefined || since === undefined) return 0;

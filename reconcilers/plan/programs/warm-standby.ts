@@ -1,7 +1,4 @@
-/**
- * Preloads the programs with `standby: Warm` on each standby, where they wait at a gate until the node is
- * promoted.
- */
+/** Preloads the programs with `standby: Warm` on each standby, where they wait at a gate until the node is promoted. */
 import type { UnitSpec } from '../../../crd/failover-group.ts';
 import type { Effect } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
@@ -26,10 +23,7 @@ const gateGraceMs = 5_000;
 
 type Group = Pick<GroupFacts, 'nodes' | 'spec' | 'status' | 'held' | 'drained' | 'now'>;
 
-/**
- * Starts warm programs (`warmUp`). Stops those that run past their gate (`shutOut`) or are unwanted
- * (`beginStop`).
- */
+/** Starts warm programs (`warmUp`). Stops those that run past their gate (`shutOut`) or are unwanted (`beginStop`). */
 export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
   return othersThan(group.nodes, primary).flatMap((node) => {
     const units = unitsOn(node.host);
@@ -48,8 +42,7 @@ export function warmStandbys(group: Group, primary: NodeFacts): Effect[] {
 }
 
 /**
- * Prepends a stop of the waiting programs if `rotation` revokes the old password, which they read when they
- * started.
+ * Prepends a stop of the waiting programs if `rotation` revokes the old password, which they read when they started.
  */
 export function withWaitingRestarted(
   group: Group,
@@ -61,8 +54,7 @@ export function withWaitingRestarted(
   const stops = othersThan(group.nodes, primary).flatMap((node) =>
     unitAction('beginStop', node, unitsOn(node.host).filter(isWaiting)),
   );
-  // A waiting program may not have logged in yet. Stop first: a controller that died in between would forget
-  // the stop.
+  // A waiting program may not have logged in yet. Stop first: a controller that died in between would forget the stop.
   return [...stops, ...rotation];
 }
 
@@ -87,15 +79,12 @@ const canWarmUp = (unit: UnitView): boolean =>
   unit.runsOnce !== true &&
   isUnitDown(withoutLeftovers(unit));
 
-/**
- * Whether the program has had time to load but does not wait at its gate, so it may be working on a standby.
- */
+/** Whether the program has had time to load but does not wait at its gate, so it may be working on a standby. */
 function ignoresItsGate(group: Group, { memory }: NodeFacts, { name, state, gate }: UnitView): boolean {
   if (gate !== 'closed' || state !== 'running') return false;
   const { startupSeconds = defaultStartupSeconds } = specOf(group, name)?.heartbeat ?? {};
   const run = memory.unitRuns?.[name];
-  // A process that was seen at its gate gets `gateGraceMs` from when it left. Any other gets
-  // `startupSeconds`.
+  // A process that was seen at its gate gets `gateGraceMs` from when it left. Any other gets `startupSeconds`.
   if (run?.gate !== undefined) return observedMs(group, run.gate.leftAt ?? group.now) > gateGraceMs;
   const since = run === undefined ? group.now : processSince(run);
   return observedMs(group, since) > startupSeconds * 1000;

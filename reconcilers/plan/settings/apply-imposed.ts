@@ -1,8 +1,7 @@
 /**
- * Records, sets and restores the Redis settings that the controller changes for its own needs
- * (imposed-settings.ts). A lasting value ends when the node is released from its group, and a temporary one
- * once it is no longer wanted. Status first records the user's original value: in `earlierSettings`, or as
- * `earlier` in a `TemporaryValue`.
+ * Records, sets and restores the Redis settings that the controller changes for its own needs (imposed-settings.ts). A
+ * lasting value ends when the node is released from its group, and a temporary one once it is no longer wanted. Status
+ * first records the user's original value: in `earlierSettings`, or as `earlier` in a `TemporaryValue`.
  */
 import type { Status } from '../../../crd/status.ts';
 import type { Effect, RepairPlan } from '../../action.ts';
@@ -54,15 +53,12 @@ function repairsOf({ node, name }: Pick<TemporaryValue, 'node' | 'name'>): Repai
 const mayBegin = (group: GroupFacts, one: TemporaryValue): boolean =>
   repairsOf(one).every((repair) => mayRepair(group, repair));
 
-/**
- * Returns status with the current value of each setting that the plan will override. Status is written first.
- */
+/** Returns status with the current value of each setting that the plan will override. Status is written first. */
 export function withEarlierSettings(group: GroupFacts): Status {
   let { status } = group;
   for (const { node } of status.internal?.earlierSettings ?? [])
     if (nodeOf(group, node).spec === undefined) status = withEarlier(status, node, {});
-  // A server shows the user's own values only until a controller, of this release or an older one, configures
-  // it.
+  // A server shows the user's own values only until a controller, of this release or an older one, configures it.
   for (const node of group.nodes)
     if (node.data !== undefined && !isManaged(node) && !isOfEarlierRelease(node.data.config))
       status = withEarlier(status, node.name, userValues(status, node));
@@ -84,10 +80,7 @@ export function withEarlierSettings(group: GroupFacts): Status {
   return withTemporaryValues(status, records);
 }
 
-/**
- * Returns the user's own values of the settings that we override. A value of ours never replaces a recorded
- * one.
- */
+/** Returns the user's own values of the settings that we override. A value of ours never replaces a recorded one. */
 function userValues(status: Status, node: NodeFacts): Record<string, string> {
   const values = { ...earlierSettingsOn(status, node.name) };
   for (const row of restorable) {
@@ -98,10 +91,7 @@ function userValues(status: Status, node: NodeFacts): Record<string, string> {
   return values;
 }
 
-/**
- * True if Understudy set this `min-replicas-to-write`. Of our values, 1 (`fenced`) is one that a user may
- * also set.
- */
+/** True if Understudy set this `min-replicas-to-write`. Of our values, 1 (`fenced`) is one that a user may also set. */
 function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value: string): boolean {
   const fence = fenceNamed(value);
   // The Redis chart sets 1 on every pod, and a node without a host counts as a pod. Older releases set 1 on
@@ -110,9 +100,8 @@ function isOurFence({ currentPrimary }: Status, { name, host }: NodeFacts, value
 }
 
 /**
- * Returns the user's values to restore on a node: for temporary values that have ended, or for all once the
- * node is `released` from its group. Skips values that somebody else has set. An unreachable node is assumed
- * to have ours.
+ * Returns the user's values to restore on a node: for temporary values that have ended, or for all once the node is
+ * `released` from its group. Skips values that somebody else has set. An unreachable node is assumed to have ours.
  */
 export function restoredSettings(
   group: GroupFacts,
@@ -131,17 +120,14 @@ export function restoredSettings(
     const shown = settings[name] ?? (node.data === undefined ? lasting : liveValue(node, name));
     if (shown === undefined || !isOurValue(row, shown)) continue;
     if (row.isDefaultFor !== undefined && Object.hasOwn(group.spec.redis.config, name)) continue;
-    // If no original is recorded, our value (`lasting`) stays. The write fence goes off: no controller would
-    // lift it.
+    // If no original is recorded, our value (`lasting`) stays. The write fence goes off: no controller would lift it.
     const value = safeValue(group, node, name, recorded?.[name] ?? lasting ?? fenceValues.off);
     if (value !== undefined && value !== shown) settings[name] = value;
   }
   return settings;
 }
 
-/**
- * Returns the value to restore, which is `original` unless that would do harm. undefined: our value stays.
- */
+/** Returns the value to restore, which is `original` unless that would do harm. undefined: our value stays. */
 function safeValue(group: GroupFacts, node: NodeFacts, name: string, original: string): string | undefined {
   const { primary, replica } = node;
   // Without our value, a Redis 7 replica whose disk is failing would exit.
@@ -152,14 +138,12 @@ function safeValue(group: GroupFacts, node: NodeFacts, name: string, original: s
     group.spec.nodes.every((one) => one.name === node.name || nodeOf(group, one.name).replica !== undefined);
   // A second primary keeps its write fence, so that it does not become writable.
   if (hasWriteFence(primary) && !isTruePrimary) return undefined;
-  // If the user's own fence needs more replicas than acknowledge now, it would refuse all writes. Turn it off
-  // instead.
+  // If the user's own fence needs more replicas than acknowledge now, it would refuse all writes. Turn it off instead.
   return name === fenceSetting && acknowledging(primary, 1) < Number(original) ? fenceValues.off : original;
 }
 
 /**
- * Plans CONFIG SET for the temporary values that are wanted, without saving them, and reverts those that no
- * longer are.
+ * Plans CONFIG SET for the temporary values that are wanted, without saving them, and reverts those that no longer are.
  */
 export function temporaryChanges(group: GroupFacts): RepairPlan {
   const values = temporaryValues(group.status);

@@ -1,6 +1,4 @@
-/**
- * Tracks which nodes have a role or setting that is not yet saved for their next start, and plans to save it.
- */
+/** Tracks which nodes have a role or setting that is not yet saved for their next start, and plans to save it. */
 import type { Action, Effect, Outcome } from '../../action.ts';
 import { backoffMs } from '../../backoff.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -14,14 +12,10 @@ import {
 import { withFields } from '../../fields.ts';
 import { hasTrait } from '../action-order.ts';
 
-/**
- * True if the action changes a setting that must then be saved to the config file. A controller may die in
- * between.
- */
+/** True if the action changes a setting that must then be saved to the config file. A controller may die in between. */
 const needsSave = (action: Action) =>
   (hasTrait(action, 'setsConfig') && !('isTransient' in action)) ||
-  // A previous primary needs no tracking here: status shows its demotion as unfinished until its file is
-  // written.
+  // A previous primary needs no tracking here: status shows its demotion as unfinished until its file is written.
   (action.kind === 'repoint' /* safeguard: persist-repoint */ && !action.wasPrimary);
 
 /**
@@ -35,10 +29,7 @@ const defersSave = (action: Action) =>
 const savesFile = (action: Action) =>
   !defersSave(action) && (needsSave(action) || action.kind === 'persistRole' || action.kind === 'repoint');
 
-/**
- * Lets `setGuard` skip its CONFIG REWRITE if a later action on that node does one. Each blocks Redis for an
- * fsync.
- */
+/** Lets `setGuard` skip its CONFIG REWRITE if a later action on that node does one. Each blocks Redis for an fsync. */
 export function withSharedRewrites(actions: readonly Effect[]): Effect[] {
   return actions.map((action, at) =>
     action.kind === 'setGuard' &&
@@ -53,16 +44,14 @@ export function unsavedNodes({ status, nodes }: GroupFacts, planned: readonly Ef
   const stillUnsaved = (status.configNotSaved ?? []).filter((unsaved) =>
     nodes.some(({ name, memory }) => name === unsaved && memory.saved !== true),
   );
-  // List a node before anything is set. No probe could detect a missed save, since CONFIG GET shows only
-  // memory.
+  // List a node before anything is set. No probe could detect a missed save, since CONFIG GET shows only memory.
   const changing = planned.flatMap((action) => (needsSave(action) && 'node' in action ? [action.node] : []));
   const unwritten = nodes.flatMap(({ name, memory }) => (memory.saved === false ? [name] : []));
   return [...new Set([...stillUnsaved, ...changing, ...unwritten])].sort();
 }
 
 /**
- * How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for
- * an fsync.
+ * How long (ms) a setting that may soon change must last before CONFIG REWRITE, which blocks the server for an fsync.
  */
 const settleMs = 30_000;
 
@@ -72,8 +61,7 @@ export function isUnsettled({ memory }: NodeFacts, now: number): boolean {
 }
 
 /**
- * Plans the config file writes that a dead controller or a failed rewrite left undone, unless `planned`
- * covers them.
+ * Plans the config file writes that a dead controller or a failed rewrite left undone, unless `planned` covers them.
  */
 export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Effect[] {
   const { nodes, now, status } = group;
@@ -85,8 +73,7 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
     // Save the file of a second primary only once it is a replica.
     (node.primary === undefined || node.name === status.currentPrimary) &&
     !isInBackoff(group, node) &&
-    // Save a new role at once, as the node may die. Do not delay a retry either: only success clears the
-    // finding.
+    // Save a new role at once, as the node may die. Do not delay a retry either: only success clears the finding.
     (node.memory.isRoleWritten === false || node.memory.unwritable !== undefined || !isUnsettled(node, now));
   return unsaved
     .filter((name) => nodes.some((node) => node.name === name && isDue(node)))
@@ -96,8 +83,7 @@ export function unsavedWrites(group: GroupFacts, planned: readonly Effect[]): Ef
 /** Longest wait (ms) before the next try, when a server could not write its file. */
 const maxBackoffMs = 300_000;
 /**
- * The maximum (ms) if the host saves the role instead. That blocks no client, and mostly fails while the host
- * is away.
+ * The maximum (ms) if the host saves the role instead. That blocks no client, and mostly fails while the host is away.
  */
 const maxHookBackoffMs = 10_000;
 
@@ -112,14 +98,11 @@ function isInBackoff({ spec, now }: GroupFacts, { memory, host }: NodeFacts): bo
   return now < unwritable.at + backoffMs(unwritable.count + 1, 1000, maxMs);
 }
 
-/**
- * Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why.
- */
+/** Key in the detail of an outcome: the action took effect, but is not in the config file. The value says why. */
 export const unsavedDetail = 'unsaved';
 
 /**
- * Accompanies `unsavedDetail` if an included config file gives the node another role. The value is that
- * file's path.
+ * Accompanies `unsavedDetail` if an included config file gives the node another role. The value is that file's path.
  */
 export const includedDetail = 'includedFile';
 

@@ -16,14 +16,9 @@ export const declarationKinds = [
 /** The `place` of a command-line option. Every other `place` is a file. */
 export const commandLine = '-';
 
-/**
- * A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check.
- */
+/** A directive that Redis reads at start-up. Kind `unread` stands for a place that the host could not check. */
 export interface Declaration {
-  /**
-   * `enabled` or `disabled` gives the ACL state of a resync guard's `user`. The node script of 0.2.0 omits
-   * both.
-   */
+  /** `enabled` or `disabled` gives the ACL state of a resync guard's `user`. The node script of 0.2.0 omits both. */
   readonly kind: (typeof declarationKinds)[number];
   readonly name: string;
   readonly place: string;
@@ -47,8 +42,7 @@ export interface LoadedConfig {
 export interface StartupConfig {
   readonly loaded: LoadedConfig;
   /**
-   * What the host found in the config files. undefined: there is no host, it is unreachable, or its script is
-   * too old.
+   * What the host found in the config files. undefined: there is no host, it is unreachable, or its script is too old.
    */
   readonly declared: readonly Declaration[] | undefined;
 }
@@ -58,9 +52,7 @@ export const placeName = ({ place }: Declaration): string =>
 
 export const mustBeUnique = ({ kind }: Declaration): boolean => kind === 'user' || kind === 'loadmodule';
 
-/**
- * The command line cannot be read through Redis, and a Compose file does not show what an image adds to it.
- */
+/** The command line cannot be read through Redis, and a Compose file does not show what an image adds to it. */
 export const modulesInFileOnly =
   "An image's entry point, such as that of redis:8, adds modules to the command line. Bypass it, and give each module a loadmodule line in the config file.";
 

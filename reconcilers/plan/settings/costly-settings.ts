@@ -1,7 +1,6 @@
 /**
- * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory`
- * below the memory in use. An edit of that value is applied once, whatever it costs. Without an edit,
- * `isCostAcceptable` decides.
+ * Withholds a value of `spec.redis.config` that would cost keys, persistence or writes, such as a `maxmemory` below the
+ * memory in use. An edit of that value is applied once, whatever it costs. Without an edit, `isCostAcceptable` decides.
  */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -22,8 +21,7 @@ const mayBeNewGeneration = ({ status, generation }: Group): boolean =>
   (status.observedGeneration ?? generation) !== generation || status.internal?.isSpecPending === true;
 
 /**
- * Returns the node's fields in `status.settings`. `edit` is present while an edited value has yet to reach
- * the node.
+ * Returns the node's fields in `status.settings`. `edit` is present while an edited value has yet to reach the node.
  */
 export function editOnRecord(
   group: Group,
@@ -37,9 +35,8 @@ export function editOnRecord(
   const nodeEntry = entries.find((one) => one.node === node);
   // Status keeps the spec's value as `wanted`, so a different value in the spec now shows an edit.
   const last = nodeEntry ?? entries[0];
-  // A setting that returns to the spec (`leftOver`) counts as edited. Without any entry, only a new
-  // generation does, so a new group or a lost status shows no edit. Nor does an entry of an earlier release,
-  // which lacks `wanted`.
+  // A setting that returns to the spec (`leftOver`) counts as edited. Without any entry, only a new generation does, so
+  // a new group or a lost status shows no edit. Nor does an entry of an earlier release, which lacks `wanted`.
   const isEdited =
     last === undefined
       ? mayBeNewGeneration(group)
@@ -54,8 +51,7 @@ export function editOnRecord(
   if (edit === undefined) return { wanted };
   if (shown === undefined) return { wanted, edit };
   const { replaces = shown } = edit;
-  // `replaces` is the node's value at the time of the edit. The edit ends once it is applied, or somebody
-  // changes that.
+  // `replaces` is the node's value at the time of the edit. The edit ends once it is applied, or somebody changes that.
   const hasEnded = replaces !== shown || canonical(shown) === canonical(wanted);
   return hasEnded ? { wanted } : { wanted, edit: { ...edit, replaces } };
 }
@@ -89,8 +85,7 @@ function isCostAcceptable(
 ): boolean {
   const { data } = node;
   switch (kind) {
-    // Allow the primary's value in a cache: that is always full, and its replica holds no more than the
-    // primary does.
+    // Allow the primary's value in a cache: that is always full, and its replica holds no more than the primary does.
     case 'memory':
       return (
         primaryHasIt &&
@@ -133,8 +128,7 @@ export function pendingEditCosts(group: Group): SettingCost[] {
 }
 
 /**
- * Returns the value for the next start. `appendonly` stays `no` until an AOF is complete, or Redis would
- * start empty.
+ * Returns the value for the next start. `appendonly` stays `no` until an AOF is complete, or Redis would start empty.
  */
 const valueToSave = (view: ServerView, name: string): string | undefined =>
   name === 'appendonly' && !view.aofBaseBytes && (view.isAofRewriting || view.isAofRewriteFailing)
@@ -142,8 +136,7 @@ const valueToSave = (view: ServerView, name: string): string | undefined =>
     : view.config[name];
 
 /**
- * Returns the server's values of costly settings that differ from the spec. They are saved, so a restart
- * keeps them.
+ * Returns the server's values of costly settings that differ from the spec. They are saved, so a restart keeps them.
  */
 export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (readonly [string, string])[] {
   return costlySettings(spec).flatMap(([name, wanted]) => {
@@ -153,10 +146,7 @@ export function deviatingSettings(spec: FailoverGroupSpec, view: ServerView): (r
   });
 }
 
-/**
- * True if a restart might revert a costly setting that somebody else has changed. Its config is then saved
- * again.
- */
+/** True if a restart might revert a costly setting that somebody else has changed. Its config is then saved again. */
 export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   const { data, memory } = node;
   const before = memory.previousView;
@@ -165,8 +155,7 @@ export function hasUnsavedSetting(group: Group, node: NodeFacts): boolean {
   return costlySettings(group.spec).some(([name]) => {
     const [was, is] = [valueToSave(before, name), valueToSave(data, name)];
     const accepted = memory.acceptedConfig?.[name];
-    // `shown` is unset until the first probe after our own CONFIG SET, so this probe shows the controller's
-    // change.
+    // `shown` is unset until the first probe after our own CONFIG SET, so this probe shows the controller's change.
     const isOurs = accepted !== undefined && accepted.shown === undefined;
     return was !== undefined && was !== is && !isOurs;
   });

@@ -1,7 +1,4 @@
-/**
- * Records in status the user's Redis settings that the controller has overridden, so that they can be
- * restored.
- */
+/** Records in status the user's Redis settings that the controller has overridden, so that they can be restored. */
 
 import type { Status } from '../../../crd/status.ts';
 import { withInternal } from '../../facts/internal.ts';
@@ -11,9 +8,7 @@ import { withFields } from '../../fields.ts';
 export const backlogSize = 'repl-backlog-size';
 export const bufferLimit = 'client-output-buffer-limit';
 
-/**
- * A setting that is overridden for a while on one node: `earlier` is the user's value, and `value` is ours.
- */
+/** A setting that is overridden for a while on one node: `earlier` is the user's value, and `value` is ours. */
 export type TemporaryValue = NonNullable<NonNullable<Status['internal']>['temporarySettings']>[number];
 
 export const earlierSettingsOn = ({ internal }: Status, name: string): Record<string, string> | undefined =>
@@ -27,10 +22,7 @@ export function withEarlier(status: Status, node: string, values: Record<string,
   });
 }
 
-/**
- * Returns the temporary values. Their copies in the legacy fields win, as releases up to 0.3.0 update only
- * those.
- */
+/** Returns the temporary values. Their copies in the legacy fields win, as releases up to 0.3.0 update only those. */
 export function temporaryValues({ internal, raisedBuffer, raisedBacklogs = [] }: Status): TemporaryValue[] {
   const fromLegacy = (
     name: string,

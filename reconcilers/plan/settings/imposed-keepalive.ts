@@ -1,7 +1,4 @@
-/**
- * Reverts the `tcp-keepalive 3` that earlier releases set on every node
- * (docs/design/settings.md#tcp-keepalive).
- */
+/** Reverts the `tcp-keepalive 3` that earlier releases set on every node (docs/design/settings.md#tcp-keepalive). */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 
@@ -23,8 +20,7 @@ export const isOfEarlierRelease = (config: Readonly<Record<string, string>>): bo
   legacyValues.every(([name, value]) => config[name] === value);
 
 /**
- * Returns the setting that restores the keepalive of the node's config file (`ownKeepalive`), or else Redis's
- * default.
+ * Returns the setting that restores the keepalive of the node's config file (`ownKeepalive`), or else Redis's default.
  */
 export function withoutOldKeepalive(spec: FailoverGroupSpec, node: NodeFacts): Record<string, string> {
   const { data, ownKeepalive = defaultKeepalive } = node;

@@ -1,6 +1,5 @@
 /**
- * Lists everything that the controller changes in a user's Redis. The planner, `setup` and the manual read
- * this table.
+ * Lists everything that the controller changes in a user's Redis. The planner, `setup` and the manual read this table.
  */
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { RepairKind } from '../../../crd/spec/repair-spec.ts';
@@ -23,17 +22,11 @@ interface TemporaryRule {
 export interface ImposedSetting {
   readonly name: string;
   readonly why: string;
-  /**
-   * Where the user's previous value is kept: in that list in status (earlier-settings.ts), or in the node's
-   * file.
-   */
+  /** Where the user's previous value is kept: in that list in status (earlier-settings.ts), or in the node's file. */
   readonly kept: 'earlierSettings' | 'temporarySettings' | 'settings' | 'configFile' | 'nowhere';
   /** The value that every node has for as long as the group is managed. */
   readonly lasting?: string;
-  /**
-   * Makes `lasting` a mere default: it applies only if this returns true, and `spec.redis.config` wins over
-   * it.
-   */
+  /** Makes `lasting` a mere default: it applies only if this returns true, and `spec.redis.config` wins over it. */
   readonly isDefaultFor?: (spec: FailoverGroupSpec) => boolean;
   /** Other values that Understudy may set, besides `lasting`. */
   readonly others?: readonly string[];
@@ -171,9 +164,7 @@ export const imposedSettings: readonly ImposedSetting[] = [
   },
 ];
 
-/**
- * The settings that change for as long as the group is managed, and get their earlier value back afterwards.
- */
+/** The settings that change for as long as the group is managed, and get their earlier value back afterwards. */
 export const restorable: readonly ImposedSetting[] = imposedSettings.filter(
   ({ kept }) => kept === 'earlierSettings',
 );
@@ -188,10 +179,7 @@ export const forcedSettings: Readonly<Record<string, string>> = lastingValues(
   imposedSettings.filter(({ isDefaultFor }) => isDefaultFor === undefined),
 );
 
-/**
- * True if a controller has configured this server, as its unusual `repl-backlog-ttl` shows, whatever status
- * says.
- */
+/** True if a controller has configured this server, as its unusual `repl-backlog-ttl` shows, whatever status says. */
 export const isManaged = ({ data }: NodeFacts): boolean =>
   data?.config[backlogTtl] === forcedSettings[backlogTtl];
 

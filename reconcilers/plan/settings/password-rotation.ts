@@ -1,8 +1,7 @@
 /**
- * Changes the Redis password without downtime, in two phases. In the first (`status.newPassword`), every node
- * accepts the new password before the secret changes, so that no crash locks the controller out. The second
- * (`status.passwordRotation`) follows the change of the secret: replicas switch passwords, and the old one is
- * revoked.
+ * Changes the Redis password without downtime, in two phases. In the first (`status.newPassword`), every node accepts
+ * the new password before the secret changes, so that no crash locks the controller out. The second
+ * (`status.passwordRotation`) follows the change of the secret: replicas switch passwords, and the old one is revoked.
  */
 import type { NewPassword } from '../../../crd/requests/password-request.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -15,19 +14,14 @@ import { blocker, mayStart, works } from '../../requests/exclusions.ts';
 
 const stepTimeoutMs = 20_000;
 
-/**
- * Returns the node's reply to the current step. It is only in memory: a new controller harmlessly asks again.
- */
+/** Returns the node's reply to the current step. It is only in memory: a new controller harmlessly asks again. */
 function replyOf({ memory: { newPassword: reply } }: NodeFacts, { hash, step }: NewPassword) {
   return reply?.hash === hash && reply.isAccepted === (step === 'Adding') ? reply : undefined;
 }
 
 const isRunning = ({ step }: NewPassword): boolean => step === 'Adding' || step === 'Removing';
 
-/**
- * Advances `status.newPassword`: Adding, Added, InUse. A failure or a cancellation leads to Removing, then
- * Removed.
- */
+/** Advances `status.newPassword`: Adding, Added, InUse. A failure or a cancellation leads to Removing, then Removed. */
 export function withNewPassword(group: GroupFacts): Status {
   const { status, overrides, now, wall } = group;
   const { newPassword: known, ...rest } = status;
@@ -68,8 +62,7 @@ function nextStep(group: GroupFacts, known: NewPassword): Partial<NewPassword> |
   if (step === 'Removing') return pending === undefined || hasTimedOut ? { step: 'Removed' } : undefined;
   if (overrides.newPassword?.hash === hash && overrides.newPassword.isCancelled)
     return { step: 'Removing', message: 'The request was cancelled.' };
-  // Only a cancellation removes an added password: the secret may have changed where the controller cannot
-  // see it yet.
+  // Only a cancellation removes an added password: the secret may have changed where the controller cannot see it yet.
   if (step === 'Added') return undefined;
   for (const node of nodes) {
     const refusal = replyOf(node, known)?.refusal;
@@ -104,15 +97,13 @@ const isAdopted = (nodes: Nodes): boolean =>
   nodes.every(({ data }) => data?.password !== undefined && data.replicationLogin === 'right');
 
 /**
- * Computes `status.passwordRotation`, which lasts from the first node seen with the old password until none
- * accepts it. So even a controller without the old password knows of it. Passwords that we never had are left
- * to the operator.
+ * Computes `status.passwordRotation`, which lasts from the first node seen with the old password until none accepts it.
+ * So even a controller without the old password knows of it. Passwords that we never had are left to the operator.
  */
 export function passwordRotation(group: GroupFacts): Status['passwordRotation'] {
   const { status, nodes, now, wall } = group;
   const rotation = status.passwordRotation;
-  // A node may return with a password that the primary has revoked. No client uses it, so it gets no grace
-  // period.
+  // A node may return with a password that the primary has revoked. No client uses it, so it gets no grace period.
   const isRevoked = nodes.some(
     ({ name, data }) => name === status.currentPrimary && data?.password === 'only',
   );
@@ -132,8 +123,7 @@ const isOldPasswordGone = (nodes: Nodes): boolean =>
   nodes.every((node) => node.data !== undefined && !hasExtraPassword(node));
 
 /**
- * Disconnects clients after `rotate-password --finish`, so that any with the old password fails now, not in a
- * failover.
+ * Disconnects clients after `rotate-password --finish`, so that any with the old password fails now, not in a failover.
  */
 function disconnects({ nodes, status, overrides }: GroupFacts): Effect[] {
   const rotation = status.passwordRotation?.startTime;
@@ -154,10 +144,7 @@ function isRevokeDue(group: GroupFacts): boolean {
   );
 }
 
-/**
- * Plans the next stage of a rotation, in an order in which replication never uses a password that its peer
- * refuses.
- */
+/** Plans the next stage of a rotation, in an order in which replication never uses a password that its peer refuses. */
 export function rotationActions(group: GroupFacts): Effect[] {
   const { nodes, status } = group;
   const rotate = (stage: 'accept' | 'retire') => (node: NodeFacts) =>
@@ -166,8 +153,7 @@ export function rotationActions(group: GroupFacts): Effect[] {
   // First every reachable node accepts both passwords. Then redis-config.ts updates `masterauth`.
   if (outdatedNodes.length > 0) return outdatedNodes.map(rotate('accept'));
   if (isOldPasswordGone(nodes)) return disconnects(group);
-  // Revoke the old password once every `masterauth` is new, and `keepFormerSeconds` has passed since
-  // (`formerUntil`).
+  // Revoke the old password once every `masterauth` is new, and `keepFormerSeconds` has passed since (`formerUntil`).
   if (status.passwordRotation === undefined || !isAdopted(nodes) || !isRevokeDue(group)) return [];
   return mayStart(group, 'revokePassword') ? nodes.filter(hasExtraPassword).map(rotate('retire')) : [];
 }

@@ -1,7 +1,4 @@
-/**
- * Decides when and how far to raise `repl-backlog-size`, so that a switchover or a restore needs no full
- * resync.
- */
+/** Decides when and how far to raise `repl-backlog-size`, so that a switchover or a restore needs no full resync. */
 
 import type { Status } from '../../../crd/status.ts';
 import type { EffectOf } from '../../action.ts';
@@ -33,10 +30,7 @@ function raisedSize(node: NodeFacts, wantedBytes: number): string | undefined {
   return bytes > backlogOf(node) ? String(bytes) : undefined;
 }
 
-/**
- * Records a raised backlog for `to`, in the status that opens a switchover. The handover itself sets the
- * size.
- */
+/** Records a raised backlog for `to`, in the status that opens a switchover. The handover itself sets the size. */
 export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
   const [{ status }, value] = [group, raisedSize(to, bytesWrittenIn(group, 2 * reconnectSeconds))];
   if (value === undefined || temporaryOn(status, to.name, backlogSize) !== undefined) return status;
@@ -45,8 +39,7 @@ export function withBacklogFor(group: GroupFacts, to: NodeFacts): Status {
 }
 
 /**
- * Returns the handover's backlog size. If it could wrap before the old primary connects, writes stay paused
- * meanwhile.
+ * Returns the handover's backlog size. If it could wrap before the old primary connects, writes stay paused meanwhile.
  */
 export function streamOptions(
   group: GroupFacts,
@@ -59,9 +52,7 @@ export function streamOptions(
   };
 }
 
-/**
- * True for the target of a switchover, until every other node has its replication ID or `graceMs` has passed.
- */
+/** True for the target of a switchover, until every other node has its replication ID or `graceMs` has passed. */
 function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFacts): boolean {
   const { transition: open, lastTransition: last } = status;
   const isTarget = open?.to === node.name && isPlanned(open);
@@ -73,10 +64,7 @@ function isForSwitchover({ status, nodes, now, wall }: GroupFacts, node: NodeFac
   );
 }
 
-/**
- * Returns the primary that a large restore has yet to back up. That backup reads later writes from the
- * backlog.
- */
+/** Returns the primary that a large restore has yet to back up. That backup reads later writes from the backlog. */
 function backupSource({ status }: GroupFacts): string | undefined {
   const open = status.restores?.open;
   return open !== undefined && open.before === undefined && isLarge(open.bytes)
@@ -87,10 +75,7 @@ function backupSource({ status }: GroupFacts): string | undefined {
 export const isBacklogNeeded = (group: GroupFacts, node: NodeFacts): boolean =>
   backupSource(group) === node.name || isForSwitchover(group, node);
 
-/**
- * Returns the backlog size for a full restore only. The size for a switchover is recorded by
- * `withBacklogFor`.
- */
+/** Returns the backlog size for a full restore only. The size for a switchover is recorded by `withBacklogFor`. */
 export const restoreBacklog = (group: GroupFacts, node: NodeFacts): string | undefined =>
   backupSource(group) === node.name
     ? raisedSize(node, (group.status.restores?.open?.bytes ?? 0) / 4)

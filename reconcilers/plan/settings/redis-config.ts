@@ -1,7 +1,4 @@
-/**
- * Keeps each node's Redis settings equal to `spec.redis.config` plus the controller's own, and tracks
- * refusals.
- */
+/** Keeps each node's Redis settings equal to `spec.redis.config` plus the controller's own, and tracks refusals. */
 
 import type { FailoverGroupSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -34,19 +31,14 @@ export const comparedSettings: readonly string[] = [
   'maxclients',
 ];
 
-/**
- * Returns the settings that every node should have. The controller's own are set first, and win over the
- * spec's.
- */
+/** Returns the settings that every node should have. The controller's own are set first, and win over the spec's. */
 export function wantedEverywhere(spec: FailoverGroupSpec): Record<string, string> {
   const defaults = lastingValues(imposedSettings.filter(({ isDefaultFor }) => isDefaultFor?.(spec)));
   // safeguard: imposed-settings
   return { ...forcedSettings, ...defaults, ...spec.redis.config, ...forcedSettings };
 }
 
-/**
- * Returns the names of all settings that the controller sets or compares. A probe reads them with CONFIG GET.
- */
+/** Returns the names of all settings that the controller sets or compares. A probe reads them with CONFIG GET. */
 export function managedSettings(spec: FailoverGroupSpec, { settings = [] }: Status = {}): string[] {
   const names = [...Object.keys(wantedEverywhere(spec)), ...settings.map(({ name }) => name)];
   const listens = spec.address === undefined ? [] : ['bind'];
@@ -92,10 +84,7 @@ const isSame = (shown: string, wanted: string): boolean =>
 /** Settings that CONFIG GET shows in another form than they were set in. */
 const reformatted: readonly string[] = ['notify-keyspace-events', bufferLimit];
 
-/**
- * Returns the wanted settings that a server has, for its next start. A refused one is left to its config
- * file.
- */
+/** Returns the wanted settings that a server has, for its next start. A refused one is left to its config file. */
 export function appliedSettings(
   spec: FailoverGroupSpec,
   config: Readonly<Record<string, string>>,
@@ -109,10 +98,7 @@ export function appliedSettings(
   });
 }
 
-/**
- * Plans CONFIG SET for each setting that differs. `lift`, if given, already turns off
- * `min-replicas-to-write`.
- */
+/** Plans CONFIG SET for each setting that differs. `lift`, if given, already turns off `min-replicas-to-write`. */
 export function configActions(
   group: GroupFacts,
   primary: NodeFacts,
@@ -132,12 +118,10 @@ export function configActions(
     if (data === undefined || changesRole(name)) return [];
     const fence =
       isLifted && name === primary.name ? {} : { [fenceSetting]: wantedFence(node, primary, isReplaceable) };
-    // `old` undoes an earlier release's `tcp-keepalive`. Its first spread sets that before
-    // `repl-backlog-ttl`, by which such a node is recognised, so an interrupted change is repeated. The
-    // second makes `old` win over `everywhere`.
+    // `old` undoes an earlier release's `tcp-keepalive`. Its first spread sets that before `repl-backlog-ttl`, by which
+    // such a node is recognised, so an interrupted change is repeated. The second makes `old` win over `everywhere`.
     const old = withoutOldKeepalive(spec, node);
-    // Skip temporary settings, values that would cost keys, persistence or writes, and the lag of a dormant
-    // fence.
+    // Skip temporary settings, values that would cost keys, persistence or writes, and the lag of a dormant fence.
     const wanted = Object.entries({ ...fence, ...old, ...everywhere, ...old }).filter(
       ([key]) =>
         temporaryOn(group.status, name, key) === undefined &&
@@ -151,8 +135,7 @@ export function configActions(
     const mayPass =
       !replicationLogin &&
       name === primary.name &&
-      // `mayPass` postpones CONFIG REWRITE. If no standby can take over, the fence will not return soon, so
-      // save now.
+      // `mayPass` postpones CONFIG REWRITE. If no standby can take over, the fence will not return soon, so save now.
       isReplaceable &&
       mayRevert(node, settings, now);
     return [{ kind: 'applyConfig', node: name, settings, replicationLogin, ...(mayPass ? { mayPass } : {}) }];
@@ -168,18 +151,13 @@ function isToBeSet(node: NodeFacts, setting: string, wanted: string, now: number
   return setting === fenceSetting || accepted?.wanted !== wanted || accepted.shown !== shown;
 }
 
-/**
- * True if only `min-replicas-to-write` changes, and may soon change back because a stalled standby may
- * recover.
- */
+/** True if only `min-replicas-to-write` changes, and may soon change back because a stalled standby may recover. */
 function mayRevert(primary: NodeFacts, settings: Readonly<Record<string, string>>, now: number): boolean {
   if (Object.keys(settings).some((name) => name !== fenceSetting)) return false;
   return settings[fenceSetting] === fenceValues.off || isUnsettled(primary, now);
 }
 
-/**
- * Whether the setting waits because the server has just refused it. The controller's own settings never wait.
- */
+/** Whether the setting waits because the server has just refused it. The controller's own settings never wait. */
 function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: number): boolean {
   const refused = memory.refusedConfig;
   if (refused === undefined || Object.hasOwn(forcedSettings, name) || refused.settings[name] !== value)
@@ -187,10 +165,7 @@ function isInBackoff({ memory }: NodeFacts, name: string, value: string, now: nu
   return backoffLeftMs(refused, now) > 0;
 }
 
-/**
- * Reports a setting of `spec.redis.config` that a server refuses or does not know. The other settings still
- * apply.
- */
+/** Reports a setting of `spec.redis.config` that a server refuses or does not know. The other settings still apply. */
 export function refusedSetting(group: GroupFacts): Finding | undefined {
   const { nodes, spec } = group;
   const finding = firstAmong(nodes, (node) => {
@@ -202,9 +177,7 @@ export function refusedSetting(group: GroupFacts): Finding | undefined {
   return finding ?? recordedRefusal(group);
 }
 
-/**
- * Reads the refusal from status, since `understudy status` or a new controller has not seen CONFIG SET fail.
- */
+/** Reads the refusal from status, since `understudy status` or a new controller has not seen CONFIG SET fail. */
 function recordedRefusal({ nodes, spec, status, generation }: GroupFacts): Finding | undefined {
   const message = status.internal?.refusedSetting;
   if (message === undefined || status.observedGeneration !== generation) return undefined;
@@ -251,10 +224,7 @@ function whyNotSet(node: NodeFacts, config: FailoverGroupSpec['redis']['config']
     : { why: `It does not know ${unknown}.`, step: 'Fix that name, or remove it.' };
 }
 
-/**
- * Notes in memory which settings Redis refused. They are retried with backoff, together with earlier
- * refusals.
- */
+/** Notes in memory which settings Redis refused. They are retried with backoff, together with earlier refusals. */
 export function noteRefusedConfig(
   before: Memory,
   action: EffectOf<'applyConfig'>,
@@ -276,10 +246,7 @@ export function noteRefusedConfig(
   return withNodeMemory(memory, node, { refusedConfig: { settings, startOnly, count, at, message } });
 }
 
-/**
- * Notes in memory that Redis accepted `settings`. The values that it shows next count as the ones that were
- * set.
- */
+/** Notes in memory that Redis accepted `settings`. The values that it shows next count as the ones that were set. */
 export function noteAcceptedConfig(
   memory: Memory,
   node: string,

@@ -1,7 +1,4 @@
-/**
- * Tracks `spec.redis.config` in `status.settings`, to report a setting that left the spec but that Redis
- * keeps.
- */
+/** Tracks `spec.redis.config` in `status.settings`, to report a setting that left the spec but that Redis keeps. */
 
 import type { Status } from '../../../crd/status.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -17,8 +14,7 @@ import { presentCost, specEdit } from './setting-advice.ts';
 type Setting = NonNullable<Status['settings']>[number];
 
 /**
- * How long (ms) a leftover is reported. The report expires because the operator may have moved the value to
- * redis.conf.
+ * How long (ms) a leftover is reported. The report expires because the operator may have moved the value to redis.conf.
  */
 const reportMs = 24 * 3_600_000;
 
@@ -31,10 +27,7 @@ const isTracked = (name: string): boolean => !implicitSettings.includes(name) &&
 export const settingsOnRecord = (group: GroupFacts): Setting[] =>
   group.nodes.flatMap((node) => [...specEntries(group, node), ...leftOver(group, node)]);
 
-/**
- * The node's entries for the spec's settings. A new one is stored before CONFIG SET, to save the `previous`
- * value.
- */
+/** The node's entries for the spec's settings. A new one is stored before CONFIG SET, to save the `previous` value. */
 function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
   const [{ spec, status }, { name: node, data }] = [group, facts];
   return Object.entries(spec.redis.config).flatMap(([name, wanted]) => {
@@ -43,8 +36,7 @@ function specEntries(group: GroupFacts, facts: NodeFacts): Setting[] {
     if (recorded !== undefined)
       return withFields(recorded, { leftOver: undefined, edit: undefined, ...edited });
     const shown = data?.config[name];
-    // If the node's value is unknown, record only a pending edit (costly-settings.ts), to apply when it is
-    // back.
+    // If the node's value is unknown, record only a pending edit (costly-settings.ts), to apply when it is back.
     if (shown === undefined) return edited.edit === undefined ? [] : { node, name, ...edited };
     if (!isTracked(name)) return [];
     return { node, name, ...(canonical(shown) === canonical(wanted) ? {} : { previous: shown }), ...edited };
@@ -65,8 +57,7 @@ function leftOver({ spec, status, now, wall }: GroupFacts, { name: node, data }:
 }
 
 /**
- * Reports each leftover without reverting it, because an earlier `maxmemory` or `appendonly` could cost data
- * by now.
+ * Reports each leftover without reverting it, because an earlier `maxmemory` or `appendonly` could cost data by now.
  */
 export function leftOverSettings(group: GroupFacts): Finding[] {
   return group.nodes.flatMap((node) =>

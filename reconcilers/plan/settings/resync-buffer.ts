@@ -1,6 +1,5 @@
 /**
- * Decides when and how far to raise the primary's `client-output-buffer-limit` for replicas whose resyncs
- * keep failing.
+ * Decides when and how far to raise the primary's `client-output-buffer-limit` for replicas whose resyncs keep failing.
  */
 import { isRepeated } from '../../facts/causes/setbacks.ts';
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
@@ -9,9 +8,7 @@ import { bufferLimit } from './earlier-settings.ts';
 
 const defaultHardLimit = 268_435_456;
 
-/**
- * Parses the limit for replicas out of CONFIG GET's reply: `normal 0 0 0 slave HARD SOFT SECONDS pubsub …`.
- */
+/** Parses the limit for replicas out of CONFIG GET's reply: `normal 0 0 0 slave HARD SOFT SECONDS pubsub …`. */
 export function replicaBuffer(shown = ''): { hard: number; soft: number; setting: string } | undefined {
   const [, limit, hard, soft] = /^(?:\S+ ){5}((\d+) (\d+) \d+)/.exec(shown) ?? [];
   if (limit === undefined) return undefined;
@@ -19,8 +16,7 @@ export function replicaBuffer(shown = ''): { hard: number; soft: number; setting
 }
 
 /**
- * Returns the raised limit, if that helps. The machine's free memory is unknown, so it uses what `maxmemory`
- * leaves.
+ * Returns the raised limit, if that helps. The machine's free memory is unknown, so it uses what `maxmemory` leaves.
  */
 export function widenedBuffer({ status }: GroupFacts, { name, primary }: NodeFacts): string | undefined {
   const limit = replicaBuffer(primary?.config[bufferLimit]);
@@ -32,8 +28,7 @@ export function widenedBuffer({ status }: GroupFacts, { name, primary }: NodeFac
 }
 
 /**
- * True if a node's full resyncs keep failing, unless the spec sets the limit or Valkey's dual-channel bug
- * explains it.
+ * True if a node's full resyncs keep failing, unless the spec sets the limit or Valkey's dual-channel bug explains it.
  */
 export const isResyncFailing = ({ nodes, spec }: GroupFacts, source: NodeFacts): boolean =>
   source.primary !== undefined &&

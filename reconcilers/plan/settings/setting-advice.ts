@@ -1,6 +1,4 @@
-/**
- * Advises a value for a Redis setting, as an edit of the spec: the controller applies it, and makes it last.
- */
+/** Advises a value for a Redis setting, as an edit of the spec: the controller applies it, and makes it last. */
 import type { GroupFacts, NodeFacts } from '../../facts/group-facts.ts';
 import { costOf, loadOf } from './setting-costs.ts';
 

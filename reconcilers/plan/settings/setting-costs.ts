@@ -1,6 +1,5 @@
 /**
- * Decides whether a change of a Redis setting would cost keys, persistence or writes. `rules` has one rule
- * per setting.
+ * Decides whether a change of a Redis setting would cost keys, persistence or writes. `rules` has one rule per setting.
  */
 import type { ServerView } from '../../facts/observation.ts';
 import { canonical } from './redis-config.ts';
@@ -15,8 +14,7 @@ export interface Load {
 }
 
 /**
- * What is lost: room for the data (`memory`), the RDB or AOF, writes, or a safety `margin` whose use no probe
- * shows.
+ * What is lost: room for the data (`memory`), the RDB or AOF, writes, or a safety `margin` whose use no probe shows.
  */
 type CostKind = 'memory' | 'persistence' | 'writes' | 'margin';
 
@@ -26,14 +24,11 @@ export interface Cost {
   readonly effect: string;
 }
 
-/**
- * Returns the cost of changing one setting, or false if it has none. Both values are normalised, and differ.
- */
+/** Returns the cost of changing one setting, or false if it has none. Both values are normalised, and differ. */
 type Rule = (from: string, to: string, load: Load) => Cost | false;
 
 /**
- * This share of a limit counts as full, because memory and connections hover just below a limit that they
- * have reached.
+ * This share of a limit counts as full, because memory and connections hover just below a limit that they have reached.
  */
 const fullShare = 0.9;
 

@@ -33,15 +33,11 @@ export function wantedFence(node: NodeFacts, primary: NodeFacts, isReplaceable: 
   // A second primary must not acknowledge any write until it is a replica, even if it has a replica itself.
   if (node.name !== primary.name)
     return isClosedSinceStart(node.primary) ? fenceValues.closedAtStart : fenceValues.closedByController;
-  // Fence the primary if a failover is possible, unless its replicas are known to be away
-  // (isolated-writes.ts).
+  // Fence the primary if a failover is possible, unless its replicas are known to be away (isolated-writes.ts).
   return isReplaceable && shouldRefuseAlone(node, node.primary) ? fenceValues.fenced : fenceValues.off;
 }
 
-/**
- * True if a standby could take over, so the write fence is of use. A node that is drained or about to stop
- * cannot.
- */
+/** True if a standby could take over, so the write fence is of use. A node that is drained or about to stop cannot. */
 export function canBeReplaced(group: GroupFacts, primary: NodeFacts): boolean {
   const { nodes, spec, drained } = group;
   if (losesReplicaToResync(group, primary) || losesReplicaToMove(group, primary)) return false;
@@ -53,35 +49,26 @@ export function canBeReplaced(group: GroupFacts, primary: NodeFacts): boolean {
   );
 }
 
-/**
- * Plans to turn the fence off if it is no longer wanted. This is a separate action, because clients wait for
- * it.
- */
+/** Plans to turn the fence off if it is no longer wanted. This is a separate action, because clients wait for it. */
 export function liftWriteFence(group: GroupFacts, primary: NodeFacts): EffectOf<'applyConfig'> | undefined {
   const isReplaceable = canBeReplaced(group, primary);
   const fence = fenceNamed(primary.primary?.config[fenceSetting]);
-  // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other
-  // settings.
+  // If the controller or the watchdog has closed the primary, `configActions` reopens it with its other settings.
   const isFenced = fence === 'fenced' || fence === 'closedAtStart';
   if (!isFenced || wantedFence(primary, primary, isReplaceable) !== fenceValues.off) return undefined;
-  // If a standby could take over, the fence may return in a moment, so `mayPass` postpones the CONFIG
-  // REWRITE.
+  // If a standby could take over, the fence may return in a moment, so `mayPass` postpones the CONFIG REWRITE.
   return { ...openToWrites(primary.name), ...(isReplaceable ? { mayPass: true } : {}) };
 }
 
-/**
- * True if the lift can wait until status is written: the fence refuses no write now, and no node is about to
- * stop.
- */
+/** True if the lift can wait until status is written: the fence refuses no write now, and no node is about to stop. */
 export function canLiftWait({ nodes }: GroupFacts, node: NodeFacts): boolean {
   if (node.primary?.config[fenceSetting] !== fenceValues.fenced) return false;
   return shouldRefuseAlone(node, node.primary) && !nodes.some(({ isLeaving }) => isLeaving);
 }
 
 /**
- * True if the action could unfence a primary that is cut off together with this controller. Under BestEffort
- * the next leader would promote another node, with no watchdog to close this one. A status write must first
- * prove that we lead.
+ * True if the action could unfence a primary that is cut off together with this controller. Under BestEffort the next
+ * leader would promote another node, with no watchdog to close this one. A status write must first prove that we lead.
  */
 export function isRiskyLift(group: GroupFacts, action: Action): boolean {
   if (!opensToWrites(action) || group.spec.failover.fencing !== 'BestEffort') return false;
@@ -96,8 +83,7 @@ export function isRiskyLift(group: GroupFacts, action: Action): boolean {
  */
 export function dormancyChange(node: NodeFacts, isReplaceable: boolean): Effect[] {
   const { name, primary } = node;
-  // An active fence would refuse writes as soon as the standby's link closes, before the controller can lift
-  // it.
+  // An active fence would refuse writes as soon as the standby's link closes, before the controller can lift it.
   // safeguard: dormant-if-watched
   const maySleep = isReplaceable && mayBeDormant(node);
   if (primary === undefined || isDormant(primary) === maySleep) return [];
@@ -106,8 +92,7 @@ export function dormancyChange(node: NodeFacts, isReplaceable: boolean): Effect[
 }
 
 /**
- * Turns the fence off on nodes that the controller closed as second primaries, and that somebody then made
- * replicas.
+ * Turns the fence off on nodes that the controller closed as second primaries, and that somebody then made replicas.
  */
 export function openReplicas(nodes: readonly NodeFacts[]): Effect[] {
   // They must accept writes as soon as somebody promotes them, even while the primary is unreachable.
@@ -123,10 +108,7 @@ export const openToWrites = (node: string): EffectOf<'applyConfig'> => ({
   replicationLogin: false,
 });
 
-/**
- * Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is
- * unknown.
- */
+/** Whether the action may let a primary accept writes that no replica acknowledges, even if its outcome is unknown. */
 export function opensToWrites(action: Action): action is EffectOf<'applyConfig'> {
   return action.kind === 'applyConfig' && action.settings[fenceSetting] === fenceValues.off;
 }

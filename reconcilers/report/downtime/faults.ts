@@ -1,7 +1,4 @@
-/**
- * Detects downtime in one pass: why writes (`writeFault`) or programs (`programFault`) are stopped, and since
- * when.
- */
+/** Detects downtime in one pass: why writes (`writeFault`) or programs (`programFault`) are stopped, and since when. */
 
 import type { Outage } from '../../../crd/status/outage-status.ts';
 import type { Status } from '../../../crd/status.ts';
@@ -27,10 +24,7 @@ import { hungPrograms, startedUpProcess } from '../../primary/hung-programs.ts';
 import { Reason } from '../../reasons.ts';
 import { lostCopy } from '../../restore/only-copy.ts';
 
-/**
- * The input of the downtime rules. `before` is the stored status, and `status` is the one computed in this
- * pass.
- */
+/** The input of the downtime rules. `before` is the stored status, and `status` is the one computed in this pass. */
 export interface Pass extends GroupFacts {
   readonly before: Status;
   /** The memory before this probe. */
@@ -50,8 +44,7 @@ export const lacksWrites = (outage: Outage | undefined): boolean =>
   outage?.writesStopTime !== undefined && outage.writesResumeTime === undefined;
 
 /**
- * Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a
- * second apart.
+ * Times (ms) that differ by less count as the same: a replica counts in whole seconds, and probes are a second apart.
  */
 export const slackMs = 2_000;
 
@@ -60,22 +53,16 @@ export const justResumed = ({ previous, absences = [], now }: Pass): boolean =>
   Object.keys(previous.nodes).length === 0 ||
   absences.some(({ from, to }) => to - from > slackMs && now - to < slackMs);
 
-/**
- * True if probes may have missed an event: the controller just resumed, or `probedAt` is well after the last
- * reply.
- */
+/** True if probes may have missed an event: the controller just resumed, or `probedAt` is well after the last reply. */
 const hasGap = (pass: Pass, heardAt = Number.NEGATIVE_INFINITY, probedAt = pass.now): boolean =>
   justResumed(pass) || probedAt - heardAt > slackMs;
 
-/**
- * True if the host was unobserved until this probe, so that what it reports now may have happened long ago.
- */
+/** True if the host was unobserved until this probe, so that what it reports now may have happened long ago. */
 export const isHostBack = (pass: Pass, node: string): boolean =>
   justResumed(pass) || pass.previous.nodes[node]?.hostAnswers !== true;
 
 /**
- * These reasons count as no downtime: the primary may be serving its clients, although the controller cannot
- * use it.
+ * These reasons count as no downtime: the primary may be serving its clients, although the controller cannot use it.
  */
 const maybeServing: readonly string[] = [
   Reason.PrimaryNotAnswering,
@@ -108,8 +95,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   if (analysis !== undefined && analysis.verdict !== 'alive' && !maybeServing.includes(analysis.reason))
     return lossFault(analysis.reason);
   if (primary.data?.isShuttingDown) return { cause: Reason.PrimaryStopped, since: pass.now, atLeast };
-  // After a gap or in an outage, check `min-replicas-to-write`: a write fence is lifted before a write trial
-  // sees it.
+  // After a gap or in an outage, check `min-replicas-to-write`: a write fence is lifted before a write trial sees it.
   const isBackAfterGap = hasGap(pass, pass.previous.nodes[primary.name]?.redisDownSince ?? pass.now);
   if (isFenced(primary.data) && (isBackAfterGap || lacksWrites(pass.before.outage)))
     return { cause: Reason.PrimaryRefusesWrites, since: pass.now, atLeast: true };
@@ -124,10 +110,7 @@ export function writeFault(pass: Pass, primary: NodeFacts): Fault | undefined {
   return { cause, since, atLeast: since - (primary.memory.run?.since ?? 0) < slackMs };
 }
 
-/**
- * Returns the cause when a primary that a restore left without a replica fails. The verdict has no analysis
- * then.
- */
+/** Returns the cause when a primary that a restore left without a replica fails. The verdict has no analysis then. */
 function causeOfLoss({ data, host }: NodeFacts): string {
   if (data !== undefined) return Reason.PrimaryRestartedStale;
   if (host.state === 'silent') return Reason.PrimaryHostDown;
@@ -138,9 +121,8 @@ function causeOfLoss({ data, host }: NodeFacts): string {
 }
 
 /**
- * Estimates when (ms) a failed primary stopped serving: normally, when it stopped answering probes. Its
- * replicas' last contact wins if clearly later (only the controller was cut off), or if clearly earlier and
- * probes had a gap.
+ * Estimates when (ms) a failed primary stopped serving: normally, when it stopped answering probes. Its replicas' last
+ * contact wins if clearly later (only the controller was cut off), or if clearly earlier and probes had a gap.
  */
 export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
   const { nodes, before, now, wall } = pass;
@@ -168,10 +150,7 @@ export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
 const loadsUnseen = (pass: Pass, node: string): boolean =>
   loadingPrograms(pass, nodeOf(pass, node)).some((unit) => !hasHeartbeat(pass, unit));
 
-/**
- * Detects a restart between two probes: a program that has written heartbeats has a new process, with none
- * yet.
- */
+/** Detects a restart between two probes: a program that has written heartbeats has a new process, with none yet. */
 function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   const writer = pass.before.heartbeats?.find(({ name }) => name === unit)?.writer;
   const run = primary.memory.unitRuns?.[unit];
@@ -179,10 +158,7 @@ function wasRestarted(pass: Pass, primary: NodeFacts, unit: string): boolean {
   return startedUpProcess(pass, primary, unit) === undefined;
 }
 
-/**
- * When (ms) the unit exited. systemd forgets a unit that a shutdown has stopped, so then the previous probe
- * counts.
- */
+/** When (ms) the unit exited. systemd forgets a unit that a shutdown has stopped, so then the previous probe counts. */
 function exitedAt(pass: Pass, { name, isLeaving }: NodeFacts, { endedSeconds, state }: UnitView): number {
   if (endedSeconds !== undefined) return pass.now - endedSeconds * 1000;
   const isForgotten = isLeaving && state !== 'running' && !isHostBack(pass, name);
@@ -199,8 +175,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   // `doubt` marks a program that has never written a heartbeat, so its silence shows no hang.
   const [hung] = hungPrograms(pass, primary).filter(({ next }) => next !== 'doubt');
   if (hung !== undefined) return { cause: Reason.ProgramHung, since: hung.since };
-  // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led
-  // to it.
+  // A change away from this primary is downtime from its start, or from the earlier exits if a shutdown led to it.
   const exits = unitsOn(host)
     .filter((unit) => primary.isLeaving && !unit.runsOnce && wanted.some((one) => one.name === unit.name))
     .map((unit) => exitedAt(pass, primary, unit));
@@ -235,8 +210,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
   );
   if (downUnits.length === 0) return undefined;
   if (open !== undefined || before.currentPrimary !== name) return notRunning;
-  // Open an outage only if a program was running before, or must wait because it may still run on another
-  // node.
+  // Open an outage only if a program was running before, or must wait because it may still run on another node.
   const recordedUnits = before.nodes?.find((node) => node.name === name)?.units;
   const exited = downUnits.find(
     (unit) =>

@@ -46,18 +46,14 @@ export function withOutage(pass: Pass): Status {
   const { startTime, endTime = stamp(wall, pass.now), writesStopTime = startTime } = outage;
   const isInOrder = (one: string, other: string): boolean => instantOf(wall, one) <= instantOf(wall, other);
   if (!isInOrder(startTime, last.startTime) || !isInOrder(last.startTime, endTime)) return status;
-  // A write stop after that change may belong to a next one, so copy it only once no outage or change is
-  // open.
+  // A write stop after that change may belong to a next one, so copy it only once no outage or change is open.
   if (!isInOrder(writesStopTime, last.completionTime) && (outage.endTime === undefined || status.transition))
     return status;
   const record = { ...last, outage };
   return { ...status, lastTransition: record, history: [record, ...history.slice(1)] };
 }
 
-/**
- * Returns the stored outage, corrected with what the primary's node reports about a time that no probe
- * covered.
- */
+/** Returns the stored outage, corrected with what the primary's node reports about a time that no probe covered. */
 function amendedOutage(pass: Pass): Outage | undefined {
   const primary = nodeOf(pass, pass.status.currentPrimary ?? '');
   const stored = wasOnlyCutOff(pass, primary) ? undefined : pass.before.outage;
@@ -82,16 +78,13 @@ function withWatchdogStop(pass: Pass, { name }: NodeFacts, last: Outage | undefi
   // An old stop looks fresh once it has left the history.
   const isNew = since > instantOr0(wall, before.lastTransition?.startTime);
   if (!isNew || wantedPrograms(pass).length === 0) return last;
-  // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had
-  // ended.
+  // If the watchdog stopped the programs on a new primary, they ran there, so the outage of their move had ended.
   const related = last?.node === name || instantOr0(wall, last?.startTime) > since ? last : undefined;
   const outage = outageForFault(pass, related, { cause: Reason.StoppedByWatch, since });
   return withFields(outage, { endTime: undefined });
 }
 
-/**
- * Merges in a reboot, Redis restart or write refusal that happened while the primary's host was out of sight.
- */
+/** Merges in a reboot, Redis restart or write refusal that happened while the primary's host was out of sight. */
 function withUnseenStop(pass: Pass, node: NodeFacts, last: Outage | undefined): Outage | undefined {
   const { wall } = pass;
   const stop = isHostBack(pass, node.name) ? unseenStop(pass, node) : undefined;
@@ -119,10 +112,7 @@ function withEarlierWriteStop({ now, wall }: Pass, outage: Outage, { since }: Fa
 const instantOr0 = (wall: Wall, time: string | undefined): number =>
   time === undefined ? 0 : instantOf(wall, time);
 
-/**
- * Returns the outage of a past fault: a new one if `last` had ended before it, else `last`, backdated if need
- * be.
- */
+/** Returns the outage of a past fault: a new one if `last` had ended before it, else `last`, backdated if need be. */
 function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Outage {
   const { now, wall } = pass;
   if (last === undefined || pastInstantOf(pass, last.endTime ?? stamp(wall, now)) < Math.floor(fault.since))
@@ -131,10 +121,7 @@ function outageForFault(pass: Pass, last: Outage | undefined, fault: Fault): Out
   return { ...last, cause: fault.cause, startTime: stamp(wall, fault.since), atLeast: true };
 }
 
-/**
- * Begins a write stop. An outage holds the times of its latest one only; `earlierStopSeconds` sums up the
- * others.
- */
+/** Begins a write stop. An outage holds the times of its latest one only; `earlierStopSeconds` sums up the others. */
 function withWriteStop({ wall }: Pass, open: Outage, { since, atLeast }: Fault): Outage {
   return withFields(open, {
     earlierStopSeconds: stoppedSeconds(open) || undefined,
@@ -176,9 +163,8 @@ function advanceOutage(pass: Pass): Outage | undefined {
   if (open === undefined) return fault === undefined ? before.outage : newOrReopened(pass, fault);
   const isPromoted = before.currentPrimary !== primary.name && progress?.epoch === before.transition?.epoch;
   const promotedAt = isPromoted ? progress?.promotedAt : undefined;
-  // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The
-  // second case needs its own test, because the takeover has used up the one pass in which `justResumed` is
-  // true.
+  // No probe saw writes resume if this controller was away, or if an earlier one promoted the node. The second case
+  // needs its own test, because the takeover has used up the one pass in which `justResumed` is true.
   const isResumeUnseen =
     promotedAt === undefined &&
     (justResumed(pass) ||
@@ -235,10 +221,7 @@ const hasManualPrimary = ({ nodes, before, verdict }: Pass): boolean =>
       branchedOff(before, primary, verdict.current ?? ''),
   );
 
-/**
- * Converts all times of an outage to the present wall clock, so that a clock step does not distort its
- * durations.
- */
+/** Converts all times of an outage to the present wall clock, so that a clock step does not distort its durations. */
 const restamped = (outage: Outage | undefined, wall: Wall): Outage | undefined =>
   mapStrings(outage, (text) => restamp(wall, text));
 
@@ -254,9 +237,8 @@ const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault
 });
 
 /**
- * Opens an outage for a program fault, or reopens the last one as `relapsed` if the programs never really
- * recovered: no heartbeat confirmed their start, and they failed during a change of primary or within
- * `recoveryMs` of that start.
+ * Opens an outage for a program fault, or reopens the last one as `relapsed` if the programs never really recovered: no
+ * heartbeat confirmed their start, and they failed during a change of primary or within `recoveryMs` of that start.
  */
 function newOrReopened(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;

@@ -13,9 +13,7 @@ import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
 import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
-/**
- * A pass that finds no fault during an outage. The times (ms) are those that the outage has recorded so far.
- */
+/** A pass that finds no fault during an outage. The times (ms) are those that the outage has recorded so far. */
 interface Recovery extends Pass {
   readonly primary: NodeFacts;
   readonly outage: Outage;
@@ -52,14 +50,12 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
 function withEnd(recovery: Recovery, outage: Outage, backAt: number, beats: readonly number[]): Outage {
   const { primary, held, before, now, wall } = recovery;
   const lastBeat = Math.max(...beats);
-  // If the group was back before this controller first saw Redis, the first heartbeats it reads do not date
-  // the end.
+  // If the group was back before this controller first saw Redis, the first heartbeats it reads do not date the end.
   const observedFrom = primary.memory.run?.since ?? 0;
   const isEndUnseen =
     beats.length > 0 && backAt < observedFrom - slackMs && lastBeat < observedFrom + slackMs;
   const beatAt = beats.length === 0 || isEndUnseen ? undefined : Math.max(backAt, lastBeat);
-  // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down
-  // until now.
+  // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down until now.
   const end = held.length > (before.heldUnits?.length ?? 0) ? now : (beatAt ?? backAt);
   return withFields(outage, {
     atLeast: isEndUnseen || outage.atLeast,
@@ -70,10 +66,7 @@ function withEnd(recovery: Recovery, outage: Outage, backAt: number, beats: read
   });
 }
 
-/**
- * When (ms) the program began to work again, as far as its unit shows. undefined: it has run throughout the
- * outage.
- */
+/** When (ms) the program began to work again, as far as its unit shows. undefined: it has run throughout the outage. */
 function restartOf(recovery: Recovery, program: Program): number | undefined {
   const { before, primary, beganAt, now } = recovery;
   const start = startOf(recovery, program);
@@ -113,10 +106,7 @@ function startOf(recovery: Recovery, program: Program): number {
   return mayHaveRun ? Math.min(upSince, processAt ?? now) : upSince;
 }
 
-/**
- * Whether the outage lasts until the program's next heartbeat: it was affected, and that heartbeat can be
- * expected.
- */
+/** Whether the outage lasts until the program's next heartbeat: it was affected, and that heartbeat can be expected. */
 function needsHeartbeat(recovery: Recovery, program: Program): boolean {
   const { outage, memory, beganAt, resumedAt, startedAt, now } = recovery;
   const { name, heartbeat } = program;
@@ -126,11 +116,9 @@ function needsHeartbeat(recovery: Recovery, program: Program): boolean {
   if (!isAffected || heartbeat === undefined || !hasHeartbeat(recovery, name)) return false;
   const { goodAt = now } = memory.heartbeats?.[name] ?? {};
   if (isUnreadable({ goodAt }, heartbeat, beganAt)) return false;
-  // A source that was readable until the outage may have failed with the writes, so it has time from when
-  // they resumed.
+  // A source that was readable until the outage may have failed with the writes, so it has time from when they resumed.
   if (isUnreadable({ goodAt: Math.max(goodAt, resumedAt) }, heartbeat, now)) return false;
-  // A Redis key without a timestamp reads as age 0. The old process may have left it, so it confirms no new
-  // start.
+  // A Redis key without a timestamp reads as age 0. The old process may have left it, so it confirms no new start.
   const view = readingOf(recovery, program);
   const isUndated = heartbeat.redis !== undefined && view !== undefined && view.beatAt === view.readAt;
   return !(isUndated && isRestarted && startedAt === undefined);

@@ -1,6 +1,5 @@
 /**
- * Sets `status.settling`: an unhealthy group is Waiting until a deadline, then Stuck. Argo CD has no timer of
- * its own.
+ * Sets `status.settling`: an unhealthy group is Waiting until a deadline, then Stuck. Argo CD has no timer of its own.
  */
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import type { Settling } from '../../../crd/status/settling-status.ts';
@@ -18,25 +17,18 @@ import { isPlanned } from '../../transition/change.ts';
 const recoverySeconds = 60;
 /** A new pod may have to wait for a machine, a volume and an image. */
 const startSeconds = 300;
-/**
- * Once a pod has an address, its Redis answers or loads its data sooner than this, unless it keeps exiting.
- */
+/** Once a pod has an address, its Redis answers or loads its data sooner than this, unless it keeps exiting. */
 const processSeconds = 120;
 const dataTransferSeconds = 900;
 
-/**
- * Returns the time allowed for the work that `reason` reports, or undefined if it is no start or data
- * transfer.
- */
+/** Returns the time allowed for the work that `reason` reports, or undefined if it is no start or data transfer. */
 function workSeconds(reason: string): number | undefined {
   const { waitsFor } = traitsOf(reason);
   if (waitsFor === 'start') return startSeconds;
   return waitsFor === 'data' ? dataTransferSeconds : undefined;
 }
 
-/**
- * True if only an operator can clear the finding. Past events and obstacles to a later failover do not count.
- */
+/** True if only an operator can clear the finding. Past events and obstacles to a later failover do not count. */
 const needsPerson = ({ reason, until, condition }: ReportedFinding): boolean =>
   traitsOf(reason).waitsFor === 'person' && until === undefined && condition !== 'FailoverReady';
 
@@ -62,17 +54,11 @@ export function withSettling(pass: SettlingInput): Status {
   return withDeadlines(group, before, group.status, nodes);
 }
 
-/**
- * Like `withSettling`, for a group that cannot be probed. It gets a deadline too, since its Secret may yet
- * arrive.
- */
+/** Like `withSettling`, for a group that cannot be probed. It gets a deadline too, since its Secret may yet arrive. */
 export const withGroupSettling = (clocks: Clocks, before: Status, status: Status): Status =>
   withDeadlines(clocks, before, status, []);
 
-/**
- * Whether the node gets a deadline. While there is no settled primary to sync with, a standby only has to
- * answer.
- */
+/** Whether the node gets a deadline. While there is no settled primary to sync with, a standby only has to answer. */
 function isAwaited({ verdict }: SettlingInput, node: NodeFacts): boolean {
   if (node.isDrained && node.name !== verdict.current) return false;
   if (node.data === undefined || node.isLeaving) return true;
@@ -119,8 +105,7 @@ const isNewSpec = (before: Status, status: Status): boolean =>
     conditionOf(status, 'Ready')?.reason !== Reason.Unconnected);
 
 /**
- * No deadline for these: waiting does not end a drain, and an old CRD drops `settling`, which would renew
- * CrdTooOld.
+ * No deadline for these: waiting does not end a drain, and an old CRD drops `settling`, which would renew CrdTooOld.
  */
 const reasonsWithoutDeadline: readonly string[] = [Reason.NodeDrained, Reason.CrdTooOld];
 
@@ -134,10 +119,7 @@ function waitsForGroup(status: Status): Wait[] {
   return seconds === 0 ? [] : [{ subject: wholeGroup, seconds }];
 }
 
-/**
- * Sets a deadline per awaited node, or else one for the group. It is Stuck if one passes or an operator must
- * act.
- */
+/** Sets a deadline per awaited node, or else one for the group. It is Stuck if one passes or an operator must act. */
 function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: readonly Wait[]): Status {
   const waits = nodes.length > 0 ? nodes : waitsForGroup(status);
   if (waits.length === 0) return withFields(status, { settling: undefined });
@@ -147,16 +129,14 @@ function withDeadlines(clocks: Clocks, before: Status, status: Status, nodes: re
   });
   const isStuck =
     awaited.some(({ until }) => instantOf(clocks.wall, until) <= clocks.now) ||
-    // Ready has the reason SettingPending only if nothing else blocks it, so no finding needs an operator
-    // then.
+    // Ready has the reason SettingPending only if nothing else blocks it, so no finding needs an operator then.
     (status.findings?.some(needsPerson) === true &&
       conditionOf(status, 'Ready')?.reason !== Reason.SettingPending);
   return { ...status, settling: { state: isStuck ? 'Stuck' : 'Waiting', awaited } };
 }
 
 /**
- * Keeps the recorded deadline, or it would never pass. Only a longer kind of wait or an edit (maybe a fix)
- * moves it.
+ * Keeps the recorded deadline, or it would never pass. Only a longer kind of wait or an edit (maybe a fix) moves it.
  */
 function deadlineFor(
   { now, wall }: Clocks,

@@ -1,7 +1,4 @@
-/**
- * Uses the primary's host report to reconstruct write downtime that no probe saw
- * (docs/design/status.md#outages).
- */
+/** Uses the primary's host report to reconstruct write downtime that no probe saw (docs/design/status.md#outages). */
 import type { Internal } from '../../../crd/status/internal-status.ts';
 import type { NodeFacts } from '../../facts/group-facts.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
@@ -14,8 +11,7 @@ interface UnseenStop extends Fault {
 }
 
 /**
- * Returns the primary's boot ID, `run_id` and last write refusal, for status. `unseenStop` detects a change
- * in them.
+ * Returns the primary's boot ID, `run_id` and last write refusal, for status. `unseenStop` detects a change in them.
  */
 export function primaryRun(
   { before, now, wall }: Pass,
@@ -28,10 +24,7 @@ export function primaryRun(
   return { node: name, bootId: host.bootId, since, runId, refusedFrom: host.refusal?.from ?? 0 };
 }
 
-/**
- * Returns the write stop that a change since the stored `primaryRun` proves: a reboot, watchdog refusal or
- * restart.
- */
+/** Returns the write stop that a change since the stored `primaryRun` proves: a reboot, watchdog refusal or restart. */
 export function unseenStop(pass: Pass, node: NodeFacts): UnseenStop | undefined {
   const { before, now, wall } = pass;
   const { name, host, data } = node;
@@ -40,13 +33,11 @@ export function unseenStop(pass: Pass, node: NodeFacts): UnseenStop | undefined 
     return undefined;
   const { refusal, redisUnit, uptimeSeconds } = host;
   const at = (uptime: number): number => now - (uptimeSeconds - uptime) * 1000;
-  // Uptime 0 is the boot. Ignore a boot before the recorded one: a container may show the uptime of its
-  // hypervisor.
+  // Uptime 0 is the boot. Ignore a boot before the recorded one: a container may show the uptime of its hypervisor.
   const bootedAt = at(0) > instantOf(wall, lastRun.since) ? at(0) : undefined;
   const redisAgeSeconds = redisUnit?.startedSeconds;
   const startedAt = redisAgeSeconds === undefined ? (bootedAt ?? now) : now - redisAgeSeconds * 1000;
-  // If the controller was away too, the replicas may know that the earlier process was gone before the
-  // restart.
+  // If the controller was away too, the replicas may know that the earlier process was gone before the restart.
   const restart = (cause: string, since: number): UnseenStop => ({
     cause,
     since: justResumed(pass) ? Math.min(since, lastAliveAt(pass, node)) : since,

@@ -38,10 +38,7 @@ const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairTex
   }),
 } satisfies Partial<Record<RepairKind, (repair: RepairRecord) => RepairText>>;
 
-/**
- * Describes an automatic repair (`spec.repair`): `title` says what was wrong, and `text` what the controller
- * does.
- */
+/** Describes an automatic repair (`spec.repair`): `title` says what was wrong, and `text` what the controller does. */
 export function repairText(repair: RepairRecord): RepairText {
   const { kind, node } = repair;
   const { title, text } = texts[kind]?.(repair) ?? {

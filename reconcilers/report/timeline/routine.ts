@@ -1,6 +1,4 @@
-/**
- * Separates what a person reads of an incident (cause, decision, result and repair) from its routine steps.
- */
+/** Separates what a person reads of an incident (cause, decision, result and repair) from its routine steps. */
 import type { RecordedEvent } from '../../../crd/status/event-status.ts';
 import { Reason } from '../../reasons.ts';
 
@@ -23,9 +21,7 @@ const steps: readonly string[] = [
   Reason.WouldSucceed,
 ];
 
-/**
- * A group passes through these states while it recovers. At any other time, each is the cause of an incident.
- */
+/** A group passes through these states while it recovers. At any other time, each is the cause of an incident. */
 const stages: readonly string[] = [
   Reason.CandidateUnreachable,
   Reason.CandidateHostSilent,
@@ -50,8 +46,7 @@ const isFault = ({ reason, severity }: RecordedEvent): boolean =>
 const recoveryMs = 180_000;
 
 /**
- * Returns the events that are no routine steps. Each depends only on earlier ones of these, so trimming
- * changes none.
+ * Returns the events that are no routine steps. Each depends only on earlier ones of these, so trimming changes none.
  */
 export function mainEvents(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   let faultAt = Number.NEGATIVE_INFINITY;

@@ -19,15 +19,10 @@ export const [observed, decided, done] = [eventOf('observed'), eventOf('decided'
 
 /** Status is written on the failover's path and held in memory for every group, so the timeline is small. */
 export const timelineLimits = { events: 80, bytes: 24_576, message: 1_000 } as const;
-/**
- * This many of the newest events stay even if they are routine, so that `events --follow --json` misses none.
- */
+/** This many of the newest events stay even if they are routine, so that `events --follow --json` misses none. */
 const keptWhole = 30;
 
-/**
- * The results of failovers, their corrections, and other changes. Trimming drops the newest of each list
- * last.
- */
+/** The results of failovers, their corrections, and other changes. Trimming drops the newest of each list last. */
 const milestones: readonly (readonly string[])[] = [
   [Reason.FailoverCompleted, Reason.PrimaryRestartedStale],
   [Reason.LossRecounted],
@@ -38,8 +33,7 @@ const isMilestone = ({ reason }: RecordedEvent): boolean =>
   milestones.some((reasons) => reasons.includes(reason));
 
 /**
- * Appends events to `status.events` in time order, merges repeats and trims the list. `now` (ms) is the
- * default time.
+ * Appends events to `status.events` in time order, merges repeats and trims the list. `now` (ms) is the default time.
  */
 export function withEvents(
   timeline: readonly RecordedEvent[],
@@ -59,8 +53,7 @@ export function withEvents(
 }
 
 /**
- * Returns the entry that a repeated event replaces and counts, if any. Only entries after the last milestone
- * qualify.
+ * Returns the entry that a repeated event replaces and counts, if any. Only entries after the last milestone qualify.
  */
 export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent): RecordedEvent | undefined {
   const { kind, severity, reason, subject } = event;
@@ -76,14 +69,11 @@ export function foldedInto(timeline: readonly RecordedEvent[], event: GroupEvent
     return mainEvents(timeline).findLast(
       (old, at, main) => earlierRepeats.includes(old) && main[at - 1]?.reason === reason,
     );
-  // The first occurrence stays next to its cause and the second is appended. Each later one replaces the
-  // latest.
+  // The first occurrence stays next to its cause and the second is appended. Each later one replaces the latest.
   return earlierRepeats.length < 2 ? undefined : earlierRepeats.at(-1);
 }
 
-/**
- * PostgreSQL rejects JSON with a NUL or half a surrogate pair, and a rejected status would block a failover.
- */
+/** PostgreSQL rejects JSON with a NUL or half a surrogate pair, and a rejected status would block a failover. */
 function storableText(message: string): string {
   const cut =
     message.length > timelineLimits.message ? `${message.slice(0, timelineLimits.message - 1)}…` : message;
@@ -93,8 +83,7 @@ function storableText(message: string): string {
 const bytesOf = (value: object): number => new TextEncoder().encode(JSON.stringify(value)).length;
 
 /**
- * Drops the oldest routine steps first, then the oldest main events, and only then the newest events and
- * milestones.
+ * Drops the oldest routine steps first, then the oldest main events, and only then the newest events and milestones.
  */
 function trimToLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   const pinned = milestones.flatMap((reasons) =>
@@ -116,24 +105,19 @@ function trimToLimits(timeline: readonly RecordedEvent[]): RecordedEvent[] {
   return [...keptEvents];
 }
 
-/**
- * Returns the time after which the main events, or all, are complete. undefined: none is known to be missing.
- */
+/** Returns the time after which the main events, or all, are complete. undefined: none is known to be missing. */
 export function completeAfter({ events = [], history = [] }: Status, withRoutine = true): string | undefined {
   const [first] = events;
   if (first === undefined) return undefined;
-  // Each occurrence takes one ID, listed or counted. So if the counts add up to the last ID, nothing was
-  // trimmed.
+  // Each occurrence takes one ID, listed or counted. So if the counts add up to the last ID, nothing was trimmed.
   if (events.reduce((sum, { count = 1 }) => sum + count, 0) === events.at(-1)?.id) {
-    // Earlier releases kept no events, so a change of primary from before the first event shows that some are
-    // missing.
+    // Earlier releases kept no events, so a change of primary from before the first event shows that some are missing.
     const beganLate = history.some(
       ({ completionTime }) => Date.parse(completionTime) < Date.parse(first.time),
     );
     return beganLate ? first.time : undefined;
   }
-  // Trimming leaves no gaps in the IDs after the first event of the rank that it drops first. Those come from
-  // repeats.
+  // Trimming leaves no gaps in the IDs after the first event of the rank that it drops first. Those come from repeats.
   const main = mainEvents(events);
   const firstOrdinary = events.findIndex(
     (event) => !isMilestone(event) && main.includes(event) !== withRoutine,

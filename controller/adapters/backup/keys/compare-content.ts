@@ -22,12 +22,10 @@ export async function compareContent(
     // Different key counts prove a difference, unless hash fields have TTLs: a replica still counts a fully
     // expired hash.
     const mayBeEqual = replica.hasExpiringHashes || primary.hasExpiringHashes || haveSameCounts(...counts);
-    // With `isPromoted` the replica is a primary by now. Its keys keep changing, so it counts as different
-    // unread.
+    // With `isPromoted` the replica is a primary by now. Its keys keep changing, so it counts as different unread.
     const found = isPromoted !== true && mayBeEqual ? await firstDifference(replica, primary) : 'other';
     if (found !== undefined) {
-      // If the primary has run no write since it started, it restarted with other data. A standby may then
-      // replace it.
+      // If the primary has run no write since it started, it restarted with other data. A standby may then replace it.
       const isPrimaryUnchanged = !(await primary.hasRunWrites());
       return { state: 'different', isPrimaryUnchanged, ...(found === 'missingKey' && { lacksKey: true }) };
     }
@@ -57,8 +55,7 @@ async function firstDifference(
       if (unequalKeys.length > 0)
         return (await primary.read('EXISTS', unequalKeys)).includes(':0') ? 'missingKey' : 'other';
     }
-    // Check the other direction too: a key that only the primary has may mean that the primary has lost a
-    // deletion.
+    // Check the other direction too: a key that only the primary has may mean that the primary has lost a deletion.
     for await (const keys of primary.scan()) {
       const existsReplies = await replica.read('EXISTS', keys);
       const absentKeys = keys.filter((_, at) => existsReplies[at] === ':0');
@@ -68,10 +65,7 @@ async function firstDifference(
   return undefined;
 }
 
-/**
- * Returns the keys that differ twice in a row. Once is not enough: a key may expire between the two servers'
- * reads.
- */
+/** Returns the keys that differ twice in a row. Once is not enough: a key may expire between the two servers' reads. */
 async function diffTwice(keys: readonly Buffer[], replica: LiveKeys, primary: LiveKeys): Promise<Buffer[]> {
   return differing(await differing(keys, replica, primary), replica, primary);
 }

@@ -15,10 +15,7 @@ export interface Comparison {
   readonly otherExpiry: KeyNames;
 }
 
-/**
- * Runs `diff`: compares saved keys with the primary's, and lists up to `maxNames` per kind. Throws
- * UnderstudyError.
- */
+/** Runs `diff`: compares saved keys with the primary's, and lists up to `maxNames` per kind. Throws UnderstudyError. */
 export function compareKeys(
   selection: KeySelection,
   primary: LivePrimary,
@@ -94,8 +91,7 @@ async function findOtherTtls(entries: readonly Entry[], primary: LivePrimary): P
 const namesPerPage = 5_000;
 
 /**
- * Counts keys, and keeps the first `maxNames` names. Full pages are compressed, since `diff --json` may list
- * millions.
+ * Counts keys, and keeps the first `maxNames` names. Full pages are compressed, since `diff --json` may list millions.
  */
 export class KeyNames {
   count = 0;

@@ -51,8 +51,7 @@ export async function compareSnapshot(
       isIncomplete: !isKnownFormat || hasLargeValue || reader.hasModuleState,
     };
   } catch (cause) {
-    // Replace the NOPERM message: it advises `--redis-user`, which applies only to CLI commands such as
-    // `diff`.
+    // Replace the NOPERM message: it advises `--redis-user`, which applies only to CLI commands such as `diff`.
     if (cause instanceof UnderstudyError && cause.code === 'BadUsage')
       throw new Error("The controller's Redis user may not read every key. See docs/redis-acl.md.", {
         cause,

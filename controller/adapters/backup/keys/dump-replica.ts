@@ -12,8 +12,7 @@ const redis6RdbVersion = 9;
 /** What PTTL and PEXPIRETIME return. */
 const [noExpiry, noKey] = [-1, -2];
 /**
- * How many keys to remember for deduplication. When its table shrinks, SCAN repeats only the bucket it
- * returned last.
+ * How many keys to remember for deduplication. When its table shrinks, SCAN repeats only the bucket it returned last.
  */
 const rememberedKeys = 4_096;
 

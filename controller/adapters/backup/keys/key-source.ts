@@ -29,9 +29,8 @@ const maxBatchSpanBytes = 4_194_304;
 class UnknownFormat extends Error {}
 
 /**
- * Gives `work` the matching keys of a backup or snapshot, parsed from its RDB. If the format turns out to be
- * unknown, `work` runs again on a temporary Redis. So `work` must read the source once to the end before it
- * changes anything.
+ * Gives `work` the matching keys of a backup or snapshot, parsed from its RDB. If the format turns out to be unknown,
+ * `work` runs again on a temporary Redis. So `work` must read the source once to the end before it changes anything.
  */
 export async function usingKeySource<T>(
   selection: KeySelection,
@@ -56,8 +55,7 @@ async function* fromFile({ copy, pattern, progress }: KeySelection): AsyncGenera
 }
 
 /**
- * Parses an RDB stream, and yields its keys in batches that stay within one database. The caller checks
- * `reader.end()`.
+ * Parses an RDB stream, and yields its keys in batches that stay within one database. The caller checks `reader.end()`.
  */
 export async function* batchesOf(
   content: AsyncIterable<Buffer>,

@@ -8,10 +8,7 @@ import { isRefusal } from './live-primary.ts';
 const batchBytes = 4_000_000;
 const [firstBatch, maxBatch] = [8, 2_000];
 
-/**
- * Commands that the controller sends. They write no keys, so they need no COMMAND INFO, which the ACL may
- * forbid.
- */
+/** Commands that the controller sends. They write no keys, so they need no COMMAND INFO, which the ACL may forbid. */
 const controllerCommands =
   /^(acl|auth|client|command|config|hello|info|ping|p?sync|pubsub|replconf|replicaof|role|bgsave|script)(\||$)/;
 
@@ -24,8 +21,7 @@ export interface Values {
 }
 
 /**
- * Reads a running server's keys with SCAN and DUMP. Methods reject on an error reply, a lost connection or an
- * abort.
+ * Reads a running server's keys with SCAN and DUMP. Methods reject on an error reply, a lost connection or an abort.
  */
 export class LiveKeys {
   /** The databases that have keys. `open` sets this field and the next two from INFO. */
@@ -48,8 +44,7 @@ export class LiveKeys {
   }
 
   /**
-   * Checks the run ID, and counts keys by database: only those without a TTL, as expired keys may linger on a
-   * replica.
+   * Checks the run ID, and counts keys by database: only those without a TTL, as expired keys may linger on a replica.
    */
   async open(runId: string): Promise<ReadonlyMap<number, number>> {
     const info = parseInfo(String(await this.#call('INFO')));
@@ -78,10 +73,7 @@ export class LiveKeys {
     await this.read('SELECT', [Buffer.from(String(database))]);
   }
 
-  /**
-   * Runs SCAN over the selected database, and yields batches. A key that exists throughout appears at least
-   * once.
-   */
+  /** Runs SCAN over the selected database, and yields batches. A key that exists throughout appears at least once. */
   async *scan(): AsyncGenerator<readonly Buffer[]> {
     let cursor = '0';
     do {
@@ -116,19 +108,14 @@ export class LiveKeys {
     return replies;
   }
 
-  /**
-   * Returns the code of the server's function libraries, which are replicated like keys. Redis 6.2 has none.
-   */
+  /** Returns the code of the server's function libraries, which are replicated like keys. Redis 6.2 has none. */
   async libraries(): Promise<string[]> {
     if (this.#isRedis6) return [];
     const libraries = (await this.#call('FUNCTION', 'LIST', 'WITHCODE')) as Buffer[][];
     return libraries.map((fields) => (fields.at(-1) as Buffer).toString('latin1')).sort();
   }
 
-  /**
-   * True if clients may have written since the start, which may explain differing keys. An AOF load is no
-   * write.
-   */
+  /** True if clients may have written since the start, which may explain differing keys. An AOF load is no write. */
   async hasRunWrites(): Promise<boolean> {
     const stats = String(await this.#call('INFO', 'commandstats'));
     const names = [...stats.matchAll(/^cmdstat_(\S+?):calls=[1-9]/gm)].map(([, name = '']) => name);

@@ -29,8 +29,7 @@ function* commandsFor(
 }
 
 /**
- * Accesses the primary's keys as `login` (`--redis-user`), and INFO as the controller's user. Throws
- * UnderstudyError.
+ * Accesses the primary's keys as `login` (`--redis-user`), and INFO as the controller's user. Throws UnderstudyError.
  */
 export class LivePrimary {
   readonly name: string;
@@ -61,10 +60,7 @@ export class LivePrimary {
     return entries.filter((entry) => !hasExpired(entry, now));
   }
 
-  /**
-   * Pipelines one command per entry. All entries must be in one database. Error replies are returned, not
-   * thrown.
-   */
+  /** Pipelines one command per entry. All entries must be in one database. Error replies are returned, not thrown. */
   async sendEach(entries: readonly Entry[], command: (entry: Entry) => BulkCommand): Promise<BulkReply[]> {
     const database = entries[0]?.database;
     if (database === undefined) return [];
@@ -93,9 +89,7 @@ export class LivePrimary {
     return (field) => Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(String(reply))?.[1] ?? 0);
   }
 
-  /**
-   * Returns the largest argument, in bytes, that the server reads. It drops a client that sends a larger one.
-   */
+  /** Returns the largest argument, in bytes, that the server reads. It drops a client that sends a larger one. */
   async argumentLimit(): Promise<number> {
     const client = this.#node.direct?.();
     if (client === undefined) return Number.POSITIVE_INFINITY;

@@ -28,10 +28,7 @@ interface Restore {
 /** An allowance for the bytes of a RESTORE command other than its key and value. */
 const commandBytes = 128;
 
-/**
- * Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so
- * far.
- */
+/** Copies a backup's keys into the running primary with RESTORE. Throws UnderstudyError, with the counts so far. */
 export async function restoreKeys(
   selection: KeySelection,
   primary: LivePrimary,
@@ -64,8 +61,7 @@ export async function restoreKeys(
 }
 
 /**
- * Reads the whole backup, which verifies its checksums, and checks that the primary has room. Returns the key
- * count.
+ * Reads the whole backup, which verifies its checksums, and checks that the primary has room. Returns the key count.
  */
 async function precheck({ primary, replace, guard }: Restore, source: KeySource): Promise<number> {
   const limit = await primary.argumentLimit();
@@ -124,16 +120,11 @@ async function restoreBatch(restore: Restore, batch: readonly Entry[]): Promise<
 const memoryOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
 
-/**
- * Estimates the extra memory that a batch needs while it is written: allocator rounding, query buffer and
- * backlog.
- */
+/** Estimates the extra memory that a batch needs while it is written: allocator rounding, query buffer and backlog. */
 const marginOf = (entries: readonly Entry[]): number =>
   entries.reduce((sum, { memoryBytes, body }) => sum + memoryBytes / 2 + 2 * body.length, 0);
 
-/**
- * Keeps a restore below `maxmemory`, where the primary would evict live keys or refuse the programs' writes.
- */
+/** Keeps a restore below `maxmemory`, where the primary would evict live keys or refuse the programs' writes. */
 class MemoryGuard {
   readonly #primary: LivePrimary;
   #evictedBefore: number | undefined;

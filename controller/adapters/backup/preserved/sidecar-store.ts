@@ -9,8 +9,7 @@ const blockBytes = 4_194_304;
 const replySeconds = 50;
 
 /**
- * Stores files on a pod's volume. A sidecar (the chart's snapshots.sh) takes the requests through its own
- * small Redis.
+ * Stores files on a pod's volume. A sidecar (the chart's snapshots.sh) takes the requests through its own small Redis.
  */
 export class SidecarStore implements FileStore {
   readonly #client: DirectClient;

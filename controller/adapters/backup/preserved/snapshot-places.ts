@@ -18,8 +18,7 @@ const sidecarAttempts = 10;
 const sidecarPauseMs = 500;
 
 /**
- * Lists where to preserve snapshots of a node without host access, best first. Any controller can reach these
- * stores.
+ * Lists where to preserve snapshots of a node without host access, best first. Any controller can reach these stores.
  */
 export function snapshotPlaces(options: PlaceOptions): SnapshotPlace[] {
   const { group, secrets, node, checkedOptions, databaseFolder } = options;
@@ -45,8 +44,7 @@ export function snapshotPlaces(options: PlaceOptions): SnapshotPlace[] {
 }
 
 /**
- * Logs in to the sidecar as its only user, `default`. Also tries old passwords: it gets a new one seconds
- * after Redis.
+ * Logs in to the sidecar as its only user, `default`. Also tries old passwords: it gets a new one seconds after Redis.
  */
 async function openSidecar({ username: _, ...options }: RedisNodeOptions): Promise<FileStore> {
   const passwords = [options.password, ...(options.formerPasswords ?? [])];

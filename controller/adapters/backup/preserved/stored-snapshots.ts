@@ -32,15 +32,11 @@ interface StoredOptions {
 /** How often (ms) a store with snapshots is listed, in case somebody has deleted one there. */
 const listIntervalMs = 30_000;
 
-/**
- * Names a snapshot's label: a marker file, written last, whose name has the size and replication position.
- */
+/** Names a snapshot's label: a marker file, written last, whose name has the size and replication position. */
 const labelOf = ({ path, bytes, replicationId, offset }: HostCopy): string =>
   `${basename(path)}_${bytes}_${replicationId}_${offset}`;
 
-/**
- * Parses the label of a snapshot, or of damaged files set aside. A snapshot without one counts as incomplete.
- */
+/** Parses the label of a snapshot, or of damaged files set aside. A snapshot without one counts as incomplete. */
 function parseLabel(folder: string, label: string): HostCopy | undefined {
   const [, setAside = '', size] = /^([\dT-]+Z-[a-z]+)_(\d+)$/.exec(label) ?? [];
   const files = { path: `${folder}/${setAside}`, epoch: 0, bytes: Number(size), offset: 0 };
@@ -63,10 +59,7 @@ function parseLabel(folder: string, label: string): HostCopy | undefined {
 const dateIn = (name: string): number =>
   Date.parse(name.replace(/T(\d\d)-(\d\d)-([\d.]+Z).*/, 'T$1:$2:$3')) || 0;
 
-/**
- * Maps snapshot names to sort keys (later is higher): the date, or N of a file `NAME_rank_N` if a clock was
- * wrong.
- */
+/** Maps snapshot names to sort keys (later is higher): the date, or N of a file `NAME_rank_N` if a clock was wrong. */
 function ranksIn(names: readonly string[]): Map<string, number> {
   const ranks = new Map<string, number>();
   for (const file of names) {
@@ -145,8 +138,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
     if (place === undefined) throw new Error('the spec no longer names its store');
     const store = await place.open();
     try {
-      // List first: a comparison with the primary needs the snapshot's replication ID and offset, which
-      // status lacks.
+      // List first: a comparison with the primary needs the snapshot's replication ID and offset, which status lacks.
       await this.#list(place, store);
       yield* store.read(basename(path));
     } finally {
@@ -220,9 +212,7 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 }
 
-/**
- * Deletes a snapshot's files, the label before the data: a label alone would let a resync wipe unsaved data.
- */
+/** Deletes a snapshot's files, the label before the data: a label alone would let a resync wipe unsaved data. */
 async function removeFrom(store: FileStore, path: string): Promise<void> {
   const fileNames = (await store.names()).filter((name) => name.split('_')[0] === basename(path));
   for (const name of fileNames.sort().reverse()) await store.remove(name);

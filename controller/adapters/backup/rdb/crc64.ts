@@ -1,7 +1,4 @@
-/**
- * Lookup table for the CRC-64 (Jones, reflected) of RDB files. Used in 32-bit halves, because BigInt is too
- * slow.
- */
+/** Lookup table for the CRC-64 (Jones, reflected) of RDB files. Used in 32-bit halves, because BigInt is too slow. */
 const table = Array.from({ length: 4 * 256 }, (_, index) => {
   // Row N is for a byte that is followed by N more, so that `update` can process four bytes per step.
   let value = BigInt(index & 0xff);

@@ -1,7 +1,4 @@
-/**
- * Decoders for the compact encodings inside RDB strings. Elements are returned as latin1, one character per
- * byte.
- */
+/** Decoders for the compact encodings inside RDB strings. Elements are returned as latin1, one character per byte. */
 
 export function lzf(packed: Buffer, length: number): Buffer {
   const output = Buffer.allocUnsafe(length);
@@ -39,8 +36,7 @@ const textAt = (bytes: Buffer, at: number, length: number): Element => [
 ];
 
 /**
- * Each listpack element is followed by its size ("backlen"), which takes one more byte above each of these
- * thresholds.
+ * Each listpack element is followed by its size ("backlen"), which takes one more byte above each of these thresholds.
  */
 const sizeSteps = [0, 127, 16_383, 2_097_151, 268_435_455];
 

@@ -10,10 +10,7 @@ export interface RdbSummary {
   /** The server release that wrote the file, such as 7.0.15. */
   readonly writer: string;
   readonly bytes: number;
-  /**
-   * Absent: the file uses a format that this reader does not know, and the fields below cover only its
-   * beginning.
-   */
+  /** Absent: the file uses a format that this reader does not know, and the fields below cover only its beginning. */
   readonly keys?: number;
   /** The lowest value of the `databases` setting that can load it. */
   readonly databases: number;
@@ -118,8 +115,7 @@ export class RdbReader {
   }
 
   /**
-   * Parses the file. Each `yield` asks the scanner for a token, or for that many bytes, which arrive in
-   * `input.bytes`.
+   * Parses the file. Each `yield` asks the scanner for a token, or for that many bytes, which arrive in `input.bytes`.
    */
   *#readFile(input: Scanner): Grammar {
     yield 9;

@@ -3,23 +3,17 @@ import { lzf } from './encodings.ts';
 /** The RDB primitives that a grammar can ask for. A positive number instead asks for that many raw bytes. */
 export const Token = { byte: -1, length: -2, string: -3, skippedString: -4 } as const;
 
-/**
- * A parser that yields each token it needs. `yield` returns a byte or length; strings and raw data are in
- * `bytes`.
- */
+/** A parser that yields each token it needs. `yield` returns a byte or length; strings and raw data are in `bytes`. */
 export type Grammar<T = void> = Generator<number, T, number>;
 
 const incomplete = -1;
 const lzfTag = 0xc3;
-/**
- * Approximate memory that Redis needs for a string beside its bytes: header, table entry and skip list node.
- */
+/** Approximate memory that Redis needs for a string beside its bytes: header, table entry and skip list node. */
 const stringOverhead = 64;
 const empty: Buffer = Buffer.alloc(0);
 
 /**
- * Reads RDB tokens for a grammar, from chunks of any size. Skipped strings are never buffered, so they take
- * no memory.
+ * Reads RDB tokens for a grammar, from chunks of any size. Skipped strings are never buffered, so they take no memory.
  */
 export class Scanner {
   /** The string or raw bytes that were read last. */
@@ -48,10 +42,7 @@ export class Scanner {
     return Math.max(0, this.#buffer.length - this.#at);
   }
 
-  /**
-   * Advances the grammar as far as this chunk allows. Throws RangeError on input that the grammar does not
-   * know.
-   */
+  /** Advances the grammar as far as this chunk allows. Throws RangeError on input that the grammar does not know. */
   feed(chunk: Buffer): void {
     this.#next ??= this.#grammar.next(0);
     if (this.#next.done === true) this.#hasExtraInput ||= chunk.length > 0;

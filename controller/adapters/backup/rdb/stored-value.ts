@@ -72,8 +72,7 @@ type Steps<T> = Generator<void, T, void>;
 function* compareSteps(one: StoredValue, other: StoredValue, now: number): Steps<boolean> {
   if (one.metadata !== other.metadata && !one.metadata?.equals(other.metadata ?? noBytes)) return false;
   if (one.type === other.type && one.body.equals(other.body)) return true;
-  // Compare strings as buffers: the largest Redis string, such as a full bitmap, does not fit in a JavaScript
-  // string.
+  // Compare strings as buffers: the largest Redis string, such as a full bitmap, does not fit in a JavaScript string.
   if (one.type === ValueType.string || other.type === ValueType.string)
     return one.type === other.type && bytesOf(one).equals(bytesOf(other));
   const digest = yield* digestOf(one, now);
@@ -89,10 +88,7 @@ const typesWithFieldTtls: readonly number[] = [
 const isExpiredField = ([, , expiry]: readonly string[], now: number): boolean =>
   expiry !== '0' && Number(expiry) <= now;
 
-/**
- * Whether the value is a hash whose fields have all expired. A server deletes it, although the key has no
- * TTL.
- */
+/** Whether the value is a hash whose fields have all expired. A server deletes it, although the key has no TTL. */
 export function hasOnlyExpiredFields(stored: StoredValue, now: number): boolean {
   if (!typesWithFieldTtls.includes(typeOf(stored.type, stored.version))) return false;
   let hasLiveField = false;
@@ -115,8 +111,7 @@ function bytesOf({ body }: StoredValue): Buffer {
 }
 
 /**
- * Hashes a value's elements. Those of sets, sorted sets and hashes are combined by XOR, so their order does
- * not matter.
+ * Hashes a value's elements. Those of sets, sorted sets and hashes are combined by XOR, so their order does not matter.
  */
 function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> {
   const ordered = createHash('sha256');
@@ -136,8 +131,7 @@ function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<bo
   const scanner = new Scanner((input) => readValue(input, typeOf(type, version), visit));
   try {
     for (let at = 0; at < body.length; ) {
-      // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic
-      // time.
+      // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic time.
       const end = at + Math.max(sliceBytes, scanner.pendingBytes);
       scanner.feed(body.subarray(at, end));
       at = end;

@@ -10,9 +10,8 @@ const pendingEntryBytes = 128;
 const EntryFlag = { deleted: 1, sameFields: 2 } as const;
 
 /**
- * Parses a Redis stream in an RDB (format revisions 1 to 5); each `yield` reads a token. Visits entries,
- * groups and pending entries. Delivery times and counters are left out, because they differ between a primary
- * and its replicas.
+ * Parses a Redis stream in an RDB (format revisions 1 to 5); each `yield` reads a token. Visits entries, groups and
+ * pending entries. Delivery times and counters are left out, because they differ between a primary and its replicas.
  */
 export function* stream(input: Scanner, revision: number, visit?: Visit): Grammar {
   for (let left = yield Token.length; left > 0; left -= 1) {
@@ -77,8 +76,7 @@ function* skipProducers(): Grammar {
 }
 
 /**
- * Visits one listpack's entries. It begins with two counts, shared field names and a 0. Entries end with
- * their size.
+ * Visits one listpack's entries. It begins with two counts, shared field names and a 0. Entries end with their size.
  */
 function visitEntries(firstId: Buffer, elements: readonly string[], visit: Visit): void {
   let at = 2;

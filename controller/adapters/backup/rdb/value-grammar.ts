@@ -35,8 +35,7 @@ export const typeOf = (byte: number, version: number): number =>
   version >= firstValkeyVersion && byte > ValueType.stream3 ? byte + 256 : byte;
 
 /**
- * Receives a value's elements in a form that does not depend on its encoding. A hash field ends with its
- * expiry, or 0.
+ * Receives a value's elements in a form that does not depend on its encoding. A hash field ends with its expiry, or 0.
  */
 export type Visit = (
   kind: 'list' | 'set' | 'zset' | 'hash' | 'stream' | 'array',
@@ -55,8 +54,7 @@ const plainListNode = 1;
 const textOf = (input: Scanner): string => input.bytes.toString('latin1');
 
 /**
- * Parses one RDB collection of a built-in type; each `yield` reads a token. Without `visit`, the value is
- * only skipped.
+ * Parses one RDB collection of a built-in type; each `yield` reads a token. Without `visit`, the value is only skipped.
  */
 export function* readValue(input: Scanner, type: number, visit?: Visit): Grammar {
   const stringToken = visit === undefined ? Token.skippedString : Token.string;
@@ -158,9 +156,7 @@ function* readArray(input: Scanner, visit?: Visit): Grammar {
   }
 }
 
-/**
- * The token to read for each module opcode, from 1: signed integer, unsigned integer, float, double, string.
- */
+/** The token to read for each module opcode, from 1: signed integer, unsigned integer, float, double, string. */
 const moduleFields = [undefined, Token.length, Token.length, 4, 8, Token.skippedString];
 
 /** Skips a module's data, which describes its own fields. Returns the name of the module's type. */
@@ -175,8 +171,7 @@ export function* moduleData(input: Scanner): Grammar<string> {
 export const keyMetadataOpcode = 243;
 
 /**
- * Skips the data after `keyMetadataOpcode`. Adds to `required` each metadata class that a server needs to
- * load the key.
+ * Skips the data after `keyMetadataOpcode`. Adds to `required` each metadata class that a server needs to load the key.
  */
 export function* keyMetadata(input: Scanner, required?: Set<string>): Grammar {
   for (let remaining = yield Token.length; remaining > 0; remaining -= 1) {

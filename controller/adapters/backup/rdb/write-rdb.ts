@@ -4,8 +4,7 @@ import { checksumBytes, type Entry, Opcode } from './read-rdb.ts';
 import { firstValkeyVersion } from './value-grammar.ts';
 
 /**
- * The checksum of one block is computed without a break, so a block must be small enough not to hold up the
- * event loop.
+ * The checksum of one block is computed without a break, so a block must be small enough not to hold up the event loop.
  */
 const blockBytes = 262_144;
 
@@ -57,8 +56,7 @@ export async function* rdbFile(batches: AsyncIterable<readonly Buffer[]>): Async
 }
 
 /**
- * Concatenates small parts, to save a promise for each. Large ones are not copied, which would block the
- * event loop.
+ * Concatenates small parts, to save a promise for each. Large ones are not copied, which would block the event loop.
  */
 function* joinSmall(parts: readonly Buffer[]): Generator<Buffer> {
   let small: Buffer[] = [];

@@ -41,8 +41,7 @@ const done: Outcome = { kind: 'done' };
 const handshakeMs = 2_000;
 
 /**
- * Errors that prove that no power-off was sent, but only for the listed agents. Others also raise them after
- * sending.
+ * Errors that prove that no power-off was sent, but only for the listed agents. Others also raise them after sending.
  */
 const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[] = [
   {
@@ -58,9 +57,7 @@ const earlyErrors: readonly { readonly error: RegExp; readonly agents: RegExp }[
 
 const unusable = (message: string): Failure => refused('FenceUnusable', message);
 
-/**
- * Creates the power fence of a node that has `fence.agent`. Nothing is read or started before its first call.
- */
+/** Creates the power fence of a node that has `fence.agent`. Nothing is read or started before its first call. */
 export function agentFenceOf(
   { spec, metadata: { namespace } }: FailoverGroup,
   node: NodeSpec,
@@ -76,10 +73,7 @@ export function agentFenceOf(
   });
 }
 
-/**
- * Powers a node off or on by running a fence agent locally, with parameters on stdin (ClusterLabs'
- * FenceAgentAPI).
- */
+/** Powers a node off or on by running a fence agent locally, with parameters on stdin (ClusterLabs' FenceAgentAPI). */
 export class AgentFence implements FencePort {
   readonly #options: AgentFenceOptions;
   readonly #closed = new AbortController();
@@ -135,8 +129,7 @@ export class AgentFence implements FencePort {
   }
 
   /**
-   * Runs `status`; `done` means off. Checks the output too: code 2 also means bad arguments, or an unreadable
-   * script.
+   * Runs `status`; `done` means off. Checks the output too: code 2 also means bad arguments, or an unreadable script.
    */
   async #status(call: Call): Promise<Outcome> {
     const run = await this.#run(call, 'status');
@@ -150,8 +143,7 @@ export class AgentFence implements FencePort {
   }
 
   /**
-   * Appends a diagnosis: fence_pve says "Connection failed" for a bad certificate, a closed port and a hung
-   * API alike.
+   * Appends a diagnosis: fence_pve says "Connection failed" for a bad certificate, a closed port and a hung API alike.
    */
   async #diagnose(message: string, { deadline }: Call): Promise<string> {
     const { agent, trustStore } = this.#options;
@@ -208,10 +200,7 @@ export class AgentFence implements FencePort {
   }
 }
 
-/**
- * Whether the agent would log in with this machine's cloud identity or files. IBM's agents read a key from
- * `@FILE`.
- */
+/** Whether the agent would log in with this machine's cloud identity or files. IBM's agents read a key from `@FILE`. */
 function usesMachineLogin(name: string, lines: readonly string[]): boolean {
   const has = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
   if (/^fence_(gce|kubevirt)$/.test(name) || has(/^(msi=|ram_role=|(apikey|token)=@)/)) return true;
@@ -228,8 +217,7 @@ function parameterLine([name, value]: readonly [string, string]): string[] {
 }
 
 /**
- * The agent's last errors, without what changes from run to run: timestamps, durations and Python's object
- * addresses.
+ * The agent's last errors, without what changes from run to run: timestamps, durations and Python's object addresses.
  */
 function lastErrors(stderr: string, secrets: readonly string[]): string {
   const lines = redactReply(stderr, secrets)

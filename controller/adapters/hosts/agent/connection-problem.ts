@@ -18,10 +18,7 @@ export interface HttpsApi {
   readonly trustStore?: string | undefined;
 }
 
-/**
- * Tries a TLS handshake with a fence device's API, and returns a message on why the agent failed. Sends no
- * request.
- */
+/** Tries a TLS handshake with a fence device's API, and returns a message on why the agent failed. Sends no request. */
 export async function connectionProblem(api: HttpsApi, deadline: Deadline): Promise<string> {
   const { host, port, verifies, trustStore } = api;
   const name = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;

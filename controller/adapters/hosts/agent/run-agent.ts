@@ -20,10 +20,7 @@ export type AgentRun =
 export const findAgent = (name: string, folders = agentFolders): string | undefined =>
   folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 
-/**
- * Debian 13 packages not named after their agent. Advice names one package, since `fence-agents` pulls in
- * hundreds.
- */
+/** Debian 13 packages not named after their agent. Advice names one package, since `fence-agents` pulls in hundreds. */
 const otherPackages: readonly (readonly [RegExp, string])[] = [
   [/^fence_(idrac|ilo[345]|imm|ipmilanplus)$/, 'fence-agents-ipmilan'],
   [/^fence_ilo\d_ssh$/, 'fence-agents-ilo-ssh'],
@@ -42,8 +39,7 @@ export function notInstalled(name: string, machine = "the controller's machine")
 }
 
 /**
- * Runs a fence agent with `stdin` as its input, and then kills whatever is left of its process group. Never
- * rejects.
+ * Runs a fence agent with `stdin` as its input, and then kills whatever is left of its process group. Never rejects.
  */
 export async function runAgent(
   path: string,

@@ -11,10 +11,7 @@ const statement = new RegExp(
 const unescaped = (text: string, escapes: RegExp): string =>
   text.replace(escapes, (_all, character = '') => (character === '\n' ? '' : character));
 
-/**
- * Parses an EnvironmentFile= into name-value pairs, with the quoting rules of systemd.exec(5). Throws
- * UnitInvalid.
- */
+/** Parses an EnvironmentFile= into name-value pairs, with the quoting rules of systemd.exec(5). Throws UnitInvalid. */
 export function parseEnvironmentFile(content: string, path: string): [string, string][] {
   const text = content.replace(/\r\n?/g, '\n');
   const statements = [...text.matchAll(statement)];

@@ -26,17 +26,15 @@ interface Source {
 }
 
 /**
- * Creates, lists and deletes the preserved snapshots (RDBs saved before a full resync) in one folder, and
- * their index. Only one copy runs at a time. If this process exits during a copy, the next process has to
- * start it again.
+ * Creates, lists and deletes the preserved snapshots (RDBs saved before a full resync) in one folder, and their index.
+ * Only one copy runs at a time. If this process exits during a copy, the next process has to start it again.
  */
 export class KeptCopies {
   #running: Promise<CopiedFile> | undefined;
   #failure: string | undefined;
 
   /**
-   * Copies an RDB file, waiting up to `foregroundMs`. Throws PreserveImpossible. A failed copy leaves no
-   * partial file.
+   * Copies an RDB file, waiting up to `foregroundMs`. Throws PreserveImpossible. A failed copy leaves no partial file.
    */
   async begin(folder: string, command: CopyCommand): Promise<CopiedFile | 'underway'> {
     const { path, replicationId, offset } = command;
@@ -137,10 +135,7 @@ async function cloneOrCopy(source: string, target: string): Promise<void> {
   await copyFile(source, target);
 }
 
-/**
- * Lists the snapshots on disk, newest first. Older versions wrote no index, so some snapshots may not be in
- * it.
- */
+/** Lists the snapshots on disk, newest first. Older versions wrote no index, so some snapshots may not be in it. */
 async function copiesIn(folder: string): Promise<HostCopy[]> {
   const index = readIndex(folder) ?? [];
   const names = (await readdir(folder)).filter((name) => snapshotName.test(name));

@@ -34,10 +34,7 @@ export async function containerFaultsOf(
   return containerFaultsIn((await running).stdout.split('\n').map((fault) => `container ${name} ${fault}`));
 }
 
-/**
- * Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh
- * does.
- */
+/** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */
 export class ContainerGates {
   readonly #failedAt = new Map<string, number>();
 

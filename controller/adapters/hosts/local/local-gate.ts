@@ -18,10 +18,7 @@ import { dirname } from 'node:path';
 import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { attempt } from '../../../ports/error-code.ts';
 
-/**
- * For how long (ms), and how often, readers are woken: a program may have been just about to open the old
- * FIFO.
- */
+/** For how long (ms), and how often, readers are woken: a program may have been just about to open the old FIFO. */
 const wakeForMs = 10_000;
 const wakeEveryMs = 50;
 
@@ -50,8 +47,7 @@ export class LocalGate {
   }
 
   /**
-   * Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for
-   * `wakeForMs`.
+   * Atomically replaces the FIFO with a plain file. Then wakes the FIFO's blocked readers, repeatedly for `wakeForMs`.
    */
   open(epoch: number): void {
     if (this.#isOpenFor(epoch)) return;
@@ -74,10 +70,7 @@ export class LocalGate {
     return !this.isShut && existsSync(this.#file) && readFileSync(this.#file, 'utf8') === `${epoch}\n`;
   }
 
-  /**
-   * The gate's state, including whether the program waits at it. `someProcess` applies a check to its
-   * processes.
-   */
+  /** The gate's state, including whether the program waits at it. `someProcess` applies a check to its processes. */
   async probe(
     someProcess: (passes: (pid: number) => boolean) => Promise<boolean>,
   ): Promise<NonNullable<UnitView['gate']>> {
@@ -90,9 +83,7 @@ export class LocalGate {
   }
 }
 
-/**
- * Unblocks the FIFO's readers. Opening it for both reading and writing never blocks. false: the FIFO is gone.
- */
+/** Unblocks the FIFO's readers. Opening it for both reading and writing never blocks. false: the FIFO is gone. */
 function wake(fifo: string): boolean {
   try {
     const end = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);

@@ -48,15 +48,13 @@ export interface LocalHostOptions {
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
   /**
-   * How the start hook reaches Redis to allow writes. If absent, only a replaced primary starts with writes
-   * refused.
+   * How the start hook reaches Redis to allow writes. If absent, only a replaced primary starts with writes refused.
    */
   readonly redis?: RedisAddress;
 }
 
 /**
- * A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are
- * waiting.
+ * A fenced Redis gets at most this long (s) to stop, whatever its unit says: it often hangs, and writers are waiting.
  */
 const maxFenceSeconds = 3;
 
@@ -70,9 +68,8 @@ interface CachedUnit {
 type Unsupported = 'examine' | 'clients' | 'logOf' | 'startHook';
 
 /**
- * Runs a node's Redis and programs on the controller's own machine, from a folder of unit files, without
- * systemd. A program's gate is a FIFO on which it blocks before it begins work, so that a standby can start
- * it early (`warmUp`).
+ * Runs a node's Redis and programs on the controller's own machine, from a folder of unit files, without systemd. A
+ * program's gate is a FIFO on which it blocks before it begins work, so that a standby can start it early (`warmUp`).
  */
 export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #options: LocalHostOptions;
@@ -150,8 +147,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   }
 
   /**
-   * Stops units that ignore their gates, and flags them until this process exits: no `node install` resets
-   * that here.
+   * Stops units that ignore their gates, and flags them until this process exits: no `node install` resets that here.
    */
   async shutOut(units: readonly string[], epoch: number): Promise<Outcome> {
     for (const name of units) this.#gateIgnorers.add(name);
@@ -171,9 +167,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /**
-   * Stops the units in the background. If this controller exits meanwhile, the next one repeats the command.
-   */
+  /** Stops the units in the background. If this controller exits meanwhile, the next one repeats the command. */
   async beginStop(units: readonly string[], epoch: number): Promise<Outcome> {
     const accepted = await this.#locked('programs', epoch, async () => undefined);
     if (accepted.kind !== 'done') return accepted;
@@ -312,10 +306,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     });
   }
 
-  /**
-   * Returns Redis's unit if it runs the server directly. Only then can the start hook choose the role it
-   * starts in.
-   */
+  /** Returns Redis's unit if it runs the server directly. Only then can the start hook choose the role it starts in. */
   #hookedUnit(): HookedUnit | undefined {
     const unit = this.#definitionOf(this.#options.redisUnit);
     if (unit === undefined || !takesRedisOptions(unit.command)) return undefined;
@@ -394,8 +385,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
         : {}),
       ...(probe.ended === undefined ? {} : { endedSeconds: Math.max(uptimeSeconds() - probe.ended, 0) }),
     };
-    // A running unit is reported as running, whatever its file says. A stopped one without a valid file is
-    // unknown.
+    // A running unit is reported as running, whatever its file says. A stopped one without a valid file is unknown.
     if (isDown && definition === undefined)
       return { ...common, state: 'unknownUnit', result: parsed === undefined ? 'success' : 'bad-setting' };
     return { ...common, state: isStopRequested ? 'stopping' : probe.state, result: probe.result };

@@ -11,10 +11,7 @@ import { probeUnit } from './unit-probe.ts';
 
 const maxLogLength = 500;
 
-/**
- * Returns the result of the last run of a `check` unit, which tests on a standby that a program could run
- * there.
- */
+/** Returns the result of the last run of a `check` unit, which tests on a standby that a program could run there. */
 export async function checkResult(place: UnitPaths): Promise<CheckView> {
   const unit = place.name;
   if (statSync(place.file, { throwIfNoEntry: false }) === undefined) return { unit, state: 'missing' };
@@ -31,10 +28,7 @@ function logTail(log: string): string {
   return stripVTControlCharacters(lines.join(' / ')).slice(-maxLogLength);
 }
 
-/**
- * Returns the SHA-256 of a file, or of all files in a folder with their names. Returns null if the path is
- * neither.
- */
+/** Returns the SHA-256 of a file, or of all files in a folder with their names. Returns null if the path is neither. */
 export async function digestOf(path: string): Promise<string | null> {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return packedRefDigest(path);

@@ -18,16 +18,13 @@ interface PullOptions {
   readonly reserveBytes?: number;
 }
 
-/**
- * A download leaves this much disk space free: a controller that cannot write its status cannot fail over.
- */
+/** A download leaves this much disk space free: a controller that cannot write its status cannot fail over. */
 const statusReserveBytes = 67_108_864;
 /** The file is flushed in steps of this size, so that a status write never waits behind much of it. */
 const flushBytes = 8_388_608;
 
 /**
- * Preserves a node's diverged data before a full resync, by downloading an RDB into the controller's state
- * directory.
+ * Preserves a node's diverged data before a full resync, by downloading an RDB into the controller's state directory.
  */
 export class PulledSnapshots implements PulledSnapshotsPort {
   readonly #options: PullOptions;
@@ -35,10 +32,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
   readonly #previousFolders: readonly string[];
   readonly #copies = new KeptCopies();
   readonly #closed = new AbortController();
-  /**
-   * The cached result of `view` while there is no snapshot. Only `pull` adds one, so probes need no disk
-   * access.
-   */
+  /** The cached result of `view` while there is no snapshot. Only `pull` adds one, so probes need no disk access. */
   #emptyView: SnapshotDisk | undefined;
 
   constructor(options: PullOptions) {
@@ -91,10 +85,7 @@ export class PulledSnapshots implements PulledSnapshotsPort {
     this.#closed.abort();
   }
 
-  /**
-   * Saves the RDB. Returns the stream's own position: a primary's replication ID changes with its first
-   * replica.
-   */
+  /** Saves the RDB. Returns the stream's own position: a primary's replication ID changes with its first replica. */
   async #fetch(command: PullCommand, target: string): Promise<Position> {
     const { signal } = this.#closed;
     await this.#checkRoom();

@@ -5,8 +5,7 @@ import { attempt } from '../../../ports/error-code.ts';
 const debounceMs = 3;
 
 /**
- * Calls its listeners when a local unit exits or restarts, by watching the `.record` state files of the
- * supervisors.
+ * Calls its listeners when a local unit exits or restarts, by watching the `.record` state files of the supervisors.
  */
 export class RecordWatch {
   readonly #listeners = new Set<() => void>();
@@ -17,10 +16,7 @@ export class RecordWatch {
     this.#listeners.add(listener);
   }
 
-  /**
-   * Starts watching the folder, unless it already does. A failure is ignored: periodic probes find the change
-   * too.
-   */
+  /** Starts watching the folder, unless it already does. A failure is ignored: periodic probes find the change too. */
   follow(records: string): void {
     const onEvent = (_event: string, name: string | null): void => {
       if (name?.endsWith('.record') !== false) this.#notifySoon();

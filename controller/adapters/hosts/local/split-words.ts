@@ -16,9 +16,8 @@ const escapes: Readonly<Record<string, string>> = {
 export class BadValue extends Error {}
 
 /**
- * Splits a line into words as systemd does (systemd.syntax(7), systemd.service(5)): white space separates
- * words, quotes group them, and C escapes work everywhere. Other shell metacharacters are plain text. Throws
- * BadValue.
+ * Splits a line into words as systemd does (systemd.syntax(7), systemd.service(5)): white space separates words, quotes
+ * group them, and C escapes work everywhere. Other shell metacharacters are plain text. Throws BadValue.
  */
 export function splitWords(line: string): string[] {
   const words: string[] = [];

@@ -55,10 +55,7 @@ const requireOwn = (id: 'uid' | 'gid'): Setting => {
   };
 };
 
-/**
- * The [Service] keys that are parsed, or refused because skipping them would change what runs. Others are
- * ignored.
- */
+/** The [Service] keys that are parsed, or refused because skipping them would change what runs. Others are ignored. */
 const serviceKeys: Readonly<Record<string, Setting>> = {
   ExecStart: (value, unit) => ({ command: value === '' ? [] : commandOf(value, unit) }),
   Environment: (value, unit) => ({ environment: added(value, unit.environment, variablesOf) }),

@@ -11,10 +11,7 @@ export interface UnitPaths {
   readonly name: string;
   /** `<directory>/<name>`: the unit file. */
   readonly file: string;
-  /**
-   * The state file that the unit's supervisor writes. Its folder is watched, so nothing else may be written
-   * there.
-   */
+  /** The state file that the unit's supervisor writes. Its folder is watched, so nothing else may be written there. */
   readonly record: string;
   readonly log: string;
   /** While this is a FIFO, its program waits (local-gate.ts). */
@@ -25,10 +22,7 @@ export interface UnitPaths {
   readonly marker: string;
 }
 
-/**
- * Lays out the folder of a node on this machine: its unit files, and the controller's state below
- * `.understudy`.
- */
+/** Lays out the folder of a node on this machine: its unit files, and the controller's state below `.understudy`. */
 export class UnitFolder {
   readonly directory: string;
   readonly records: string;
@@ -71,10 +65,7 @@ export class UnitFolder {
   }
 }
 
-/**
- * Returns the highest epoch (fencing token) that this node has accepted, or 0. Throws HostUnusable if
- * unreadable.
- */
+/** Returns the highest epoch (fencing token) that this node has accepted, or 0. Throws HostUnusable if unreadable. */
 export function readEpoch(file: string): number {
   let text: string;
   try {
@@ -88,10 +79,7 @@ export function readEpoch(file: string): number {
   throw new HostFault('HostUnusable', `${file} holds no epoch: write the group's epoch into it.`);
 }
 
-/**
- * Stores a command's epoch before the command runs. Needs the folder's lock. Throws EpochTooOld or
- * HostUnusable.
- */
+/** Stores a command's epoch before the command runs. Needs the folder's lock. Throws EpochTooOld or HostUnusable. */
 export async function acceptEpoch(file: string, epoch: number): Promise<void> {
   const highest = readEpoch(file);
   // Written as a negation so that NaN is refused too.

@@ -4,15 +4,10 @@ import { bootId, livingProcess, type ProcessId } from './process-stat.ts';
 import type { UnitPaths } from './unit-folder.ts';
 import { readRecord, type UnitRecord } from './unit-record.ts';
 
-/**
- * The state of a local unit, from /proc and from the record (state file) that its supervisor script writes.
- */
+/** The state of a local unit, from /proc and from the record (state file) that its supervisor script writes. */
 export interface UnitProbe {
   readonly state: Exclude<UnitState, 'unknownUnit'>;
-  /**
-   * systemd's Result; `unrecorded` when the supervisor and the main process are gone and no reason was
-   * recorded.
-   */
+  /** systemd's Result; `unrecorded` when the supervisor and the main process are gone and no reason was recorded. */
   readonly result: string;
   readonly restarts: number;
   /** When the main process exited, in seconds of /proc/uptime. */
@@ -28,10 +23,7 @@ const recordingMs = 50;
 /** The process's name until it runs the unit's own command: setsid, of util-linux and of busybox. */
 const launcher = 'setsid';
 
-/**
- * Returns a unit's state. If its main process has just exited, waits briefly for the supervisor to record
- * how.
- */
+/** Returns a unit's state. If its main process has just exited, waits briefly for the supervisor to record how. */
 export async function probeUnit(place: UnitPaths): Promise<UnitProbe> {
   const deadline = performance.now() + recordingMs;
   for (;;) {
@@ -70,8 +62,7 @@ function probeOnce(place: UnitPaths): UnitProbe | undefined {
 
 function probeMain(record: UnitRecord): UnitProbe | undefined {
   const stat = livingProcess(record.main);
-  // An exiting process may have closed its sockets. A caller that saw them close must not hear that the unit
-  // runs.
+  // An exiting process may have closed its sockets. A caller that saw them close must not hear that the unit runs.
   if (stat === undefined || stat.exiting) return undefined;
   const state = isLaunched(stat) ? 'running' : 'starting';
   return { state, result: 'success', restarts: record.restarts, cpuSeconds: stat.cpuSeconds, record };

@@ -61,10 +61,7 @@ function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): P
   return [...members];
 }
 
-/**
- * Returns the session ID of the recorded main process, or undefined if the unit has ended or the pid was
- * reused.
- */
+/** Returns the session ID of the recorded main process, or undefined if the unit has ended or the pid was reused. */
 function sessionOf(all: readonly ProcessStat[], record: UnitRecord | undefined): number | undefined {
   const main = record?.main;
   if (main === undefined || record?.phase === 'ended') return undefined;

@@ -4,8 +4,7 @@ import { readOrAbsent } from '../../files/stamp.ts';
 import type { ProcessId } from './process-stat.ts';
 
 /**
- * sweeping: the main process has ended, others of its group have not. restarting: the supervisor waits to run
- * it again.
+ * sweeping: the main process has ended, others of its group have not. restarting: the supervisor waits to run it again.
  */
 const phases = ['running', 'sweeping', 'restarting', 'ended'] as const;
 
@@ -14,9 +13,7 @@ export const usualCleanCodes: readonly number[] = [0, 128 + 1, 128 + 2, 128 + 13
 
 /** The state file of a local unit. Its supervisor, deploy/local-unit.sh, writes it as `name=value` lines. */
 export interface UnitRecord {
-  /**
-   * The boot in which the record was written. After another boot, none of the unit's processes can be left.
-   */
+  /** The boot in which the record was written. After another boot, none of the unit's processes can be left. */
   readonly boot: string;
   readonly supervisor: ProcessId;
   readonly phase: (typeof phases)[number];
@@ -28,10 +25,7 @@ export interface UnitRecord {
   readonly ended: number | undefined;
   /** The exit codes that count as success. */
   readonly cleanCodes: readonly number[];
-  /**
-   * The last finished run, kept across restarts. `isAsked`: its stop was requested. Earlier releases record
-   * none.
-   */
+  /** The last finished run, kept across restarts. `isAsked`: its stop was requested. Earlier releases record none. */
   readonly last?: { readonly code: number; readonly ranSeconds: number; readonly isAsked: boolean };
   /** The unit had to be killed. Set by the controller that stopped it. */
   readonly timedOut: boolean;

@@ -81,10 +81,7 @@ export async function startPrepared(unit: StartableUnit): Promise<void> {
   await untilLaunched(place, launch(unit));
 }
 
-/**
- * Spawns the supervisor and returns its pid. The supervisor starts nothing until it reads a line from this
- * process.
- */
+/** Spawns the supervisor and returns its pid. The supervisor starts nothing until it reads a line from this process. */
 function launch({ place, definition, command, environment }: StartableUnit): number {
   rotate(place.log);
   const log = openSync(place.log, 'a', 0o600);
@@ -101,8 +98,7 @@ function launch({ place, definition, command, environment }: StartableUnit): num
       detached: true,
       stdio: ['pipe', log, log],
     });
-    // spawn() returns after the exec (libuv), so from here on a search for the unit's processes finds the
-    // supervisor.
+    // spawn() returns after the exec (libuv), so from here on a search for the unit's processes finds the supervisor.
     supervisor.on('error', () => undefined);
     supervisor.stdin?.on('error', () => undefined);
     if (supervisor.pid === undefined)
@@ -146,8 +142,7 @@ function rotate(log: string): void {
 
 /**
  * The environment of a unit: the variables that systemd always sets, Environment= and EnvironmentFile=. The
- * controller's own environment is left out, since it may hold passwords. Throws UnitInvalid when a file
- * cannot be read.
+ * controller's own environment is left out, since it may hold passwords. Throws UnitInvalid when a file cannot be read.
  */
 function environmentOf(unit: UnitDefinition, place: UnitPaths): Readonly<Record<string, string>> {
   const { username, homedir, shell } = userInfo();
@@ -161,16 +156,14 @@ function environmentOf(unit: UnitDefinition, place: UnitPaths): Readonly<Record<
     ['SHELL', shell ?? '/bin/sh'],
     ...unit.environment,
     ...files,
-    // The unit must not override this. The program waits on that file, and with another path would work on a
-    // standby.
+    // The unit must not override this. The program waits on that file, and with another path would work on a standby.
     ['UNDERSTUDY_GATE', place.gate],
     splitAt(place.marker, '='),
   ]);
 }
 
 /**
- * Expands variables as systemd.service(5) does: a lone `$NAME` is split at spaces, `${NAME}` is not, `$$` is
- * a dollar.
+ * Expands variables as systemd.service(5) does: a lone `$NAME` is split at spaces, `${NAME}` is not, `$$` is a dollar.
  */
 export function expandArgs(
   args: readonly string[],
@@ -195,10 +188,7 @@ function readEnvironmentFile(path: string, optional: boolean): [string, string][
   return parseEnvironmentFile(text, path);
 }
 
-/**
- * Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a
- * HostFault.
- */
+/** Like `systemctl start`: for a person, without an epoch. Resolves when the unit runs; rejects with a HostFault. */
 export async function startUnit(directory: string, name: string): Promise<void> {
   const folder = new UnitFolder(directory);
   const unit = prepareUnit(folder.place(name));

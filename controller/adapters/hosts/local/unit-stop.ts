@@ -17,10 +17,7 @@ export type StopOptions = Pick<UnitDefinition, 'killSignal' | 'stopSeconds'>;
 
 const defaultStopOptions: StopOptions = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
-/**
- * The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be
- * stopped.
- */
+/** The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
 export function stopOptionsOf(place: UnitPaths): StopOptions {
   const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
   return parsed?.ok === true ? parsed.definition : defaultStopOptions;
@@ -32,9 +29,8 @@ const killWaitMs = 5_000;
 const supervisorGraceMs = 1_000;
 
 /**
- * Stops a local unit as `systemctl stop` would: sends KillSignal=, and SIGKILL after the timeout. Resolves
- * once all its processes and its supervisor have exited. Needs the folder's lock. Throws UnitDoesNotStop if
- * one survives SIGKILL.
+ * Stops a local unit as `systemctl stop` would: sends KillSignal=, and SIGKILL after the timeout. Resolves once all its
+ * processes and its supervisor have exited. Needs the folder's lock. Throws UnitDoesNotStop if one survives SIGKILL.
  */
 export async function stopProcesses(place: UnitPaths, options: StopOptions): Promise<void> {
   const record = recordOf(place);
@@ -55,8 +51,7 @@ export async function stopProcesses(place: UnitPaths, options: StopOptions): Pro
     const now = performance.now();
     if (now >= giveUpAt) throw doesNotStop(place, survivors);
     if (now >= killAt) timedOut = true;
-    // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that
-    // it runs.
+    // As under systemd, a program that is shutting down gets no second signal, and nor do the commands that it runs.
     if (timedOut || signalled.every((process) => livingProcess(process) === undefined)) {
       signalled = survivors;
       for (const process of survivors) {
@@ -83,8 +78,7 @@ function supervisedProcesses(place: UnitPaths, record: UnitRecord | undefined): 
 }
 
 /**
- * The recorded supervisor, if it is alive. One without a record has started nothing yet, and is killed like
- * the rest.
+ * The recorded supervisor, if it is alive. One without a record has started nothing yet, and is killed like the rest.
  */
 function supervisorOf(place: UnitPaths, record: UnitRecord | undefined): ProcessId | undefined {
   return livingProcess((recordOf(place) ?? record)?.supervisor);
@@ -103,10 +97,7 @@ async function endSupervisor(place: UnitPaths, supervisor: ProcessId | undefined
   }
 }
 
-/**
- * Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not
- * record.
- */
+/** Records that the unit has ended, if its supervisor did not. `known` fills in what the supervisor did not record. */
 function recordExit(place: UnitPaths, known: { code?: number; timedOut?: boolean }): void {
   const record = recordOf(place);
   if (record === undefined || (record.phase === 'ended' && known.timedOut !== true)) return;

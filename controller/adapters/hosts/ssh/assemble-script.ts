@@ -35,8 +35,7 @@ async function inline(text: string, folder: string): Promise<string> {
 }
 
 /**
- * Strips comments and indentation, since the script may be sent over SSH with each call. Keeps here-documents
- * intact.
+ * Strips comments and indentation, since the script may be sent over SSH with each call. Keeps here-documents intact.
  */
 const minify = (code: string): string =>
   code.replace(

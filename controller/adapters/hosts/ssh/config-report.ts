@@ -38,10 +38,7 @@ export function roleAtStartIn(lines: readonly string[]): RoleAtStart | undefined
   };
 }
 
-/**
- * Parses redis-leftovers.sh's list of lines that CONFIG REWRITE left behind. undefined: redis.conf was
- * unreadable.
- */
+/** Parses redis-leftovers.sh's list of lines that CONFIG REWRITE left behind. undefined: redis.conf was unreadable. */
 export function leftoversIn(lines: readonly string[]): Leftover[] | undefined {
   if (!lines.includes('leftovers')) return undefined;
   return lines.flatMap((line): Leftover[] => {

@@ -6,8 +6,7 @@ import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
 import { assemblePart } from './assemble-script.ts';
 
 /**
- * Returns a shell script that makes one call to deploy/node/units/containers.sh, for a host without the node
- * script.
+ * Returns a shell script that makes one call to deploy/node/units/containers.sh, for a host without the node script.
  */
 export async function containerScript(call: readonly string[]): Promise<string> {
   const functions = await assemblePart('units/containers.sh');

@@ -21,8 +21,7 @@ export interface WatchdogOptions {
 }
 
 /**
- * The arguments and stdin of `understudy-node arm`, which starts the watchdog, without those that change per
- * renewal.
+ * The arguments and stdin of `understudy-node arm`, which starts the watchdog, without those that change per renewal.
  */
 export interface LeaseCommand {
   /**
@@ -36,10 +35,9 @@ export interface LeaseCommand {
 }
 
 /**
- * Encodes two settings as the ports of fake peers, which an older script takes for replicas that never
- * connect. `0.0.0.0:SECONDS`, sent only for a long lease, is the longest time by which a replica extends that
- * lease. `0.0.0.0:3` tells the script of commit c86ff7c that three checks in a row may fail. The current
- * script ignores it.
+ * Encodes two settings as the ports of fake peers, which an older script takes for replicas that never connect.
+ * `0.0.0.0:SECONDS`, sent only for a long lease, is the longest time by which a replica extends that lease. `0.0.0.0:3`
+ * tells the script of commit c86ff7c that three checks in a row may fail. The current script ignores it.
  */
 const dummyPeers = (seconds: number): string[] => [
   ...(seconds * 1000 > leaseTimes.heardMs ? [`0.0.0.0:${seconds}`] : []),

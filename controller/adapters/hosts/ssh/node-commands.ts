@@ -17,19 +17,14 @@ const notFoundCode = 127;
 /** How often a host without `serveCommand` is checked again: `node install` may have been run since. */
 const recheckMs = 600_000;
 /**
- * A `hello` that takes longer means that every command starts slowly, as with a heavy shell profile or sudo
- * with LDAP.
+ * A `hello` that takes longer means that every command starts slowly, as with a heavy shell profile or sudo with LDAP.
  */
 const slowStartMs = 500;
 /**
- * A call is not sent if the login has left it less than this part of its time: its timeout would close the
- * connection.
+ * A call is not sent if the login has left it less than this part of its time: its timeout would close the connection.
  */
 const minTimeShare = 0.25;
-/**
- * The long-running form of an installed script. Its SSH channel stays open, and is called the serve channel
- * below.
- */
+/** The long-running form of an installed script. Its SSH channel stays open, and is called the serve channel below. */
 const serveCommand = 'understudy-node serve';
 /** The read-only verbs that `serveCommand` accepts. */
 const probeVerbs = ['observe', 'role-at-start'];
@@ -45,18 +40,14 @@ const commandVerbs = [
 ];
 
 /**
- * What `hello` revealed: if the script is installed (`forced`) or sent with each call (`piped`), and what it
- * serves.
+ * What `hello` revealed: if the script is installed (`forced`) or sent with each call (`piped`), and what it serves.
  */
 interface ScriptInfo {
   readonly session: SshSession;
   readonly mode: ScriptMode;
   readonly servesProbes: boolean;
   readonly servesCommands: boolean;
-  /**
-   * True if the script speaks the previous protocol version: `node install` has not been run since the
-   * upgrade.
-   */
+  /** True if the script speaks the previous protocol version: `node install` has not been run since the upgrade. */
   readonly isFormer: boolean;
   readonly foundAt: number;
 }
@@ -64,9 +55,8 @@ interface ScriptInfo {
 /**
  * Runs the verbs (subcommands) of deploy/understudy-node on one host, over the serve channel where possible.
  * A command uses its own session if it is slow, needs input or finds the serve channel busy. It is sent once:
- * if the channel closes, the next probe shows the outcome. A timeout closes the channel, so a late reply
- * cannot be mistaken for a new one. With an older or piped script, or with `MaxSessions 1`, each probe uses
- * its own session.
+ * if the channel closes, the next probe shows the outcome. A timeout closes the channel, so a late reply cannot be
+ * mistaken for a new one. With an older or piped script, or with `MaxSessions 1`, each probe uses its own session.
  */
 export class NodeCommands {
   readonly #connection: SshConnection;
@@ -87,8 +77,7 @@ export class NodeCommands {
   }
 
   /**
-   * Runs a verb. A slow link or host may extend the deadline. Returns `Unreached` if nothing was sent. Never
-   * rejects.
+   * Runs a verb. A slow link or host may extend the deadline. Returns `Unreached` if nothing was sent. Never rejects.
    */
   async ask(call: ScriptCall, deadline: Deadline): Promise<CallResult | Unreached> {
     const args = [call.verb, ...call.args];
@@ -109,9 +98,7 @@ export class NodeCommands {
     return { ran, reply: scriptReply(ran) };
   }
 
-  /**
-   * Tests the login and the script with generous timeouts. Returns the problem, or undefined. Never rejects.
-   */
+  /** Tests the login and the script with generous timeouts. Returns the problem, or undefined. Never rejects. */
   async whyUnusable(): Promise<Unreached | undefined> {
     const deadline = this.deadline(3 * loginMs);
     const remote = await this.#connect(deadline);
@@ -174,10 +161,7 @@ export class NodeCommands {
     return { state: 'silent', detail: `${this.#connection.name}: the login is still in progress` };
   }
 
-  /**
-   * Runs `hello` and caches how the host runs the script. As part of the login, it outlasts the call that
-   * began it.
-   */
+  /** Runs `hello` and caches how the host runs the script. As part of the login, it outlasts the call that began it. */
   async #greet(session: SshSession): Promise<ScriptInfo | Unreached> {
     const ran = await session.run({ command: 'understudy-node hello', limitMs: loginMs });
     if (ran.kind === 'lost') return { state: 'silent', detail: `${this.#connection.name}: ${ran.detail}` };

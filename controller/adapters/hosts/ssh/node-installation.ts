@@ -45,9 +45,7 @@ interface NotReached {
 const limitMs = 60_000;
 /** Longer than the controller's own connect timeout, since only an operator waits here. */
 const connectMs = 10_000;
-/**
- * Runs the first `$1` bytes of stdin, which are the installer, as a script. The rest of stdin is its input.
- */
+/** Runs the first `$1` bytes of stdin, which are the installer, as a script. The rest of stdin is its input. */
 const loader = 'n=$1; shift; S=$(head -c "$n") && exec sh -c "$S" understudy-node-install "$@"';
 
 /**
@@ -114,9 +112,7 @@ export async function installTried(
   return { kind: 'failed', message: [why, ...lines].join('\n') };
 }
 
-/**
- * Returns a problem unless the controller's key runs the installed script, and only that (a forced command).
- */
+/** Returns a problem unless the controller's key runs the installed script, and only that (a forced command). */
 async function testLogin(controller: SshLogin): Promise<string | undefined> {
   const ran = await runOnce(controller, { command: 'understudy-node hello', limitMs: connectMs });
   if (ran.kind === 'unreached') return ran.message;

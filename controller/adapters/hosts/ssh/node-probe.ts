@@ -7,16 +7,12 @@ import { remoteText } from './remote-text.ts';
 import { assignmentIn, journalIn } from './start-report.ts';
 import { programView, timerView, unitView } from './unit-show.ts';
 
-/**
- * A host's state, as `understudy-node observe` prints it. `HostView` and `LeaseView` explain each inherited
- * field.
- */
+/** A host's state, as `understudy-node observe` prints it. `HostView` and `LeaseView` explain each inherited field. */
 export interface NodeProbe extends Omit<Extract<HostView, { state: 'answers' }>, 'state'> {
   /** Seconds since boot, as the node itself counts. */
   readonly uptime: number;
   /**
-   * The stored line with the role that Redis will start in, or `none`. Absent: the host has no start hook to
-   * apply it.
+   * The stored line with the role that Redis will start in, or `none`. Absent: the host has no start hook to apply it.
    */
   readonly startRecord?: string | undefined;
   /** `optionsHash`: the hash of the options that the node's watchdog runs with. */
@@ -52,8 +48,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
   const notSetUpUnits = new Set(byKey.get('not-set-up')?.split(' '));
   const unguarded = new Set(lines.flatMap((line) => /^unguarded (\S+)$/.exec(line)?.[1] ?? []));
   const views = names.map((name, index) => {
-    // `programView` takes a systemd job (`Job=`) on a stopped unit for a queued start, so drop those that are
-    // stops.
+    // `programView` takes a systemd job (`Job=`) on a stopped unit for a queued start, so drop those that are stops.
     const [own = [], ...ofJobs] = [showBlocks.get(index) ?? [], ...(jobs.get(index) ?? [])].map((block) =>
       block.filter((line) => !isQueuedStop(line, name, byKey)),
     );
@@ -98,8 +93,7 @@ export function parseProbe(lines: readonly string[], names: readonly string[]): 
 }
 
 /**
- * True if the `Job=ID` line is in `queued-stops`. Older scripts lack that list: assume so for a virtual IP at
- * shutdown.
+ * True if the `Job=ID` line is in `queued-stops`. Older scripts lack that list: assume so for a virtual IP at shutdown.
  */
 function isQueuedStop(line: string, unit: string, byKey: ReadonlyMap<string, string>): boolean {
   if (!line.startsWith('Job=')) return false;
@@ -113,8 +107,7 @@ const withCpu = (unit: UnitView, centiseconds: number | undefined): UnitView =>
   centiseconds === undefined ? unit : { ...unit, cpuSeconds: centiseconds / 100 };
 
 /**
- * Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script
- * prints none.
+ * Parses the preserved snapshots: `copies`, `copy …`, and `copying running|failed WHY`. An older script prints none.
  */
 function parseCopies(
   lines: readonly string[],
@@ -135,8 +128,7 @@ function parseCopies(
 }
 
 /**
- * `byKey`: `KEY VALUE` lines. `showBlocks`: each unit's `systemctl show`. `jobs`: that of each service a
- * timer runs.
+ * `byKey`: `KEY VALUE` lines. `showBlocks`: each unit's `systemctl show`. `jobs`: that of each service a timer runs.
  */
 function groupLines(lines: readonly string[]): {
   byKey: ReadonlyMap<string, string>;
@@ -163,10 +155,7 @@ function parseNumber(text: string | undefined, shape: RegExp): number | undefine
   return text !== undefined && shape.test(text) ? Number(text) : undefined;
 }
 
-/**
- * Parses `STATE UNTIL OPTIONS_HASH FLAG…`. Each flag sets a field that `LeaseView` explains. UNTIL is not
- * used.
- */
+/** Parses `STATE UNTIL OPTIONS_HASH FLAG…`. Each flag sets a field that `LeaseView` explains. UNTIL is not used. */
 function parseLease(text: string | undefined): NodeProbe['lease'] | undefined {
   const [word = '', , optionsHash, ...flags] = (text ?? '').split(' ');
   const state = Object.hasOwn(leaseStates, word) ? leaseStates[word] : undefined;

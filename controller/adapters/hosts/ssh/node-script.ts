@@ -4,9 +4,7 @@ import { shippedFile } from '../../../ports/shipped-files.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { assembleScript } from './assemble-script.ts';
 
-/**
- * `piped`: the script is sent with each call. `forced`: it is installed as the SSH forced command of our key.
- */
+/** `piped`: the script is sent with each call. `forced`: it is installed as the SSH forced command of our key. */
 export type ScriptMode = 'piped' | 'forced';
 
 export interface ScriptCall {
@@ -17,19 +15,13 @@ export interface ScriptCall {
   readonly limitSeconds: number;
 }
 
-/**
- * The script comes from stdin: Linux limits an argument or variable to 128 KiB, and other users can read
- * arguments.
- */
+/** The script comes from stdin: Linux limits an argument or variable to 128 KiB, and other users can read arguments. */
 const loader = 'UNDERSTUDY_NODE_TEXT=$(head -c "$1") && shift && eval "$UNDERSTUDY_NODE_TEXT"';
 const timeoutWrapper = 'exec "$(command -v gnutimeout || echo timeout)" -k 1 "$@"';
 
 const scriptCache = new Map<string, Promise<string>>();
 
-/**
- * Loads a shell script from deploy/, by default understudy-node, and builds the SSH command that runs it on a
- * host.
- */
+/** Loads a shell script from deploy/, by default understudy-node, and builds the SSH command that runs it on a host. */
 export class NodeScript {
   readonly text: string;
   readonly version: string;

@@ -17,13 +17,11 @@ export interface WitnessOptions {
   readonly units: readonly string[];
   readonly redisUnit: string;
   /**
-   * Options for the node's watchdog, which stops the programs when the lease expires. Absent: none is started
-   * (armed).
+   * Options for the node's watchdog, which stops the programs when the lease expires. Absent: none is started (armed).
    */
   readonly lease?: WatchdogOptions | undefined;
   /**
-   * Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to
-   * start it.
+   * Probe timeout (ms); default 1.4 s. A probe in its own session also gets the time that the host needs to start it.
    */
   readonly probeMs?: number;
 }
@@ -39,8 +37,7 @@ interface Renewal {
 }
 
 /**
- * Probes a host with `understudy-node observe`, renews its lease in the same call, and arms its watchdog when
- * needed.
+ * Probes a host with `understudy-node observe`, renews its lease in the same call, and arms its watchdog when needed.
  */
 export class NodeWitness {
   readonly #commands: NodeCommands;
@@ -48,20 +45,12 @@ export class NodeWitness {
   readonly #refusedUnits = new RefusedUnits();
   readonly #onProbe: (probe: NodeProbe | undefined) => void;
   readonly #clock = new NodeClock();
-  /**
-   * Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays
-   * that.
-   */
+  /** Whether the watchdog can turn on a dormant write fence. Older scripts refuse `holdsFence`, which delays that. */
   #wakesFence = false;
-  /**
-   * Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog.
-   */
+  /** Each controller arms once, as a changed password is not in the options hash. That restarts no watchdog. */
   #isArmedByUs = false;
   #arming: Promise<boolean> | undefined;
-  /**
-   * True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each
-   * time.
-   */
+  /** True if the script is too old to arm a watchdog without units. Retrying would cost an SSH session each time. */
   #needsUnits = false;
   /** Units that the script may report but not start or stop, as of the last probe. */
   #unitsNotSetUp: ReadonlySet<string> = new Set();
@@ -76,19 +65,15 @@ export class NodeWitness {
     this.#options = options;
   }
 
-  /**
-   * Returns those of `units` that `node install` has set up. The script would refuse to start or stop the
-   * others.
-   */
+  /** Returns those of `units` that `node install` has set up. The script would refuse to start or stop the others. */
   setUp(units: readonly string[]): readonly string[] {
     return units.filter((name) => !this.#unitsNotSetUp.has(name));
   }
 
   /**
    * Probes the node, and renews its lease as `requested`. One more call may follow: `disarm` if 0 seconds are
-   * requested; `arm` if the watchdog is absent, has other options or was not armed by this controller; or
-   * else a second probe, if the first could not carry the renewal. Never rejects; see `probeMs` for the
-   * timeout.
+   * requested; `arm` if the watchdog is absent, has other options or was not armed by this controller; or else a second
+   * probe, if the first could not carry the renewal. Never rejects; see `probeMs` for the timeout.
    */
   async probe(requested: LeaseOptions | undefined): Promise<HostView> {
     const deadline = this.#deadline().ignoreStalls();
@@ -115,8 +100,7 @@ export class NodeWitness {
     const command = leaseCommand(renewal.lease, leasedUnits, this.#options.script.version);
     if (lease.state === 'absent' || lease.optionsHash !== command.optionsHash || !this.#isArmedByUs) {
       const isArmed = await this.#armWithin(deadline, renewal, command);
-      // This probe predates the arming. If the options changed, omit these fields, so the planner assumes the
-      // worst.
+      // This probe predates the arming. If the options changed, omit these fields, so the planner assumes the worst.
       const { killAfterSeconds: _seconds, wakesFence: _wakes, ...slowest } = lease;
       const next = lease.optionsHash === command.optionsHash ? lease : slowest;
       return this.#view(first.probe, isArmed ? { ...next, state: 'armed' } : next);
@@ -151,8 +135,7 @@ export class NodeWitness {
     this.#wakesFence = false;
     const call = { verb: 'observe', args: [group, ...names, ...lease], limitSeconds: scriptSeconds };
     const pending = this.#commands.ask(call, deadline);
-    // The race only lets the deadline notice stalls of this process. A slow host gets extra time, so wait
-    // beyond it.
+    // The race only lets the deadline notice stalls of this process. A slow host gets extra time, so wait beyond it.
     const asked = (await deadline.race(pending, undefined)) ?? (await pending);
     if ('state' in asked) return asked;
     const { ran, reply } = asked;
@@ -259,8 +242,7 @@ class NodeClock {
 
   /**
    * Returns the node's uptime `seconds` after `from` (performance.now), or undefined without a fresh reading.
-   * It errs on the early side, since it counts from when the reading was received, not from when it was
-   * taken.
+   * It errs on the early side, since it counts from when the reading was received, not from when it was taken.
    */
   after(from: number, seconds: number): { readonly until: string; readonly bootId: string } | undefined {
     const reading = this.#reading;
@@ -302,10 +284,7 @@ function refusedAmong(asked: readonly string[], reply: ScriptReply): readonly st
   return reply.reason === 'NotAllowed' ? asked.filter((unit) => unit === name) : [];
 }
 
-/**
- * Stands in for a unit that could not be probed. A timer counts as running, so that it starts on no other
- * node.
- */
+/** Stands in for a unit that could not be probed. A timer counts as running, so that it starts on no other node. */
 const refusedView = (name: string): UnitView => ({
   name,
   ...(isTimer(name) ? { state: 'running', needsNewerScript: true } : { state: 'unknownUnit' }),

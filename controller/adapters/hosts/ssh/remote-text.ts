@@ -3,8 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 const maxLength = 300;
 
 /**
- * Turns another machine's output into one safe line for a message: truncated, without colours or control
- * characters.
+ * Turns another machine's output into one safe line for a message: truncated, without colours or control characters.
  */
 export function remoteText(text: string): string {
   const cleaned = stripVTControlCharacters(text)

@@ -42,10 +42,7 @@ export function failureOf(code: number, stderr: string): string {
   return why === '' ? `it ended with exit code ${code}` : why;
 }
 
-/**
- * Parses the `client OWN PEER PLACE` lines of `understudy-node clients`: the programs that are connected to
- * Redis.
- */
+/** Parses the `client OWN PEER PLACE` lines of `understudy-node clients`: the programs that are connected to Redis. */
 export const connectedPrograms = (lines: readonly string[]): readonly ConnectedProgram[] =>
   lines.flatMap((line) => {
     const [word, own = '', peer = '', ...place] = line.split(' ');
@@ -57,8 +54,7 @@ const checkStates: readonly CheckView['state'][] = ['running', 'passed', 'failed
 const maxLogLength = 500;
 
 /**
- * Parses the results of `check` units: `check UNIT STATE SECONDS`, `log UNIT TEXT` and `file PATH HASH`. `-`
- * is absent.
+ * Parses the results of `check` units: `check UNIT STATE SECONDS`, `log UNIT TEXT` and `file PATH HASH`. `-` is absent.
  */
 export function parseRehearsal(lines: readonly string[]): Rehearsed {
   const logs = new Map<string, string[]>();

@@ -12,15 +12,13 @@ interface Starting {
 type Reply = Answer | 'late' | 'starting' | undefined;
 
 /**
- * Keeps `understudy-node serve` running on one SSH channel (the "serve channel"), so that a call needs no new
- * session.
+ * Keeps `understudy-node serve` running on one SSH channel (the "serve channel"), so that a call needs no new session.
  */
 export class ServeChannel {
   readonly #ssh: NodeSSH;
   #channel: QueryChannel | undefined;
   /**
-   * Set until the script first replies in time. Until its `limit`, a timeout leaves the channel open for a
-   * slow start.
+   * Set until the script first replies in time. Until its `limit`, a timeout leaves the channel open for a slow start.
    */
   #starting: Starting | undefined;
   #mayKeepChannel = true;
@@ -42,8 +40,7 @@ export class ServeChannel {
    * late reply is dropped.
    */
   async ask(query: string, command: string, deadline: Deadline): Promise<Reply> {
-    // The script exits without a reply when its file was replaced. In that case, start the new one and ask
-    // again.
+    // The script exits without a reply when its file was replaced. In that case, start the new one and ask again.
     const answer = this.#channel && (await this.#askOn(this.#channel, query, deadline));
     if (answer !== undefined) return answer;
     const channel = await this.#open(command, deadline);
@@ -54,8 +51,7 @@ export class ServeChannel {
   }
 
   /**
-   * While the script starts, an earlier query may be unanswered. Its reply is awaited and dropped before this
-   * is sent.
+   * While the script starts, an earlier query may be unanswered. Its reply is awaited and dropped before this is sent.
    */
   async #askOn(channel: QueryChannel, query: string, deadline: Deadline): Promise<Reply> {
     const starting = this.#starting;
@@ -90,10 +86,7 @@ export class ServeChannel {
     return answer ?? 'cut';
   }
 
-  /**
-   * Frees this session for good, on a host that allows too few per connection. A running command finishes
-   * first.
-   */
+  /** Frees this session for good, on a host that allows too few per connection. A running command finishes first. */
   makeRoom(): void {
     this.#mayKeepChannel = false;
     if (!this.#isExecuting) this.#channel?.close();
@@ -130,10 +123,7 @@ async function askOrClose(
   return answer;
 }
 
-/**
- * The script's output, with the times (performance.now) at which the query was sent and the answer was
- * complete.
- */
+/** The script's output, with the times (performance.now) at which the query was sent and the answer was complete. */
 export interface Answer {
   readonly stdout: string;
   readonly sentAt: number;
@@ -141,10 +131,7 @@ export interface Answer {
 }
 
 const maxAnswerBytes = 1_048_576;
-/**
- * Query numbers start at a random value below this, so that a line injected into an answer cannot forge its
- * end.
- */
+/** Query numbers start at a random value below this, so that a line injected into an answer cannot forge its end. */
 const maxFirstNumber = 2 ** 47;
 
 /** Frames queries on an SSH channel. It sends `NUMBER QUERY`, and reads lines up to `end NUMBER`. */

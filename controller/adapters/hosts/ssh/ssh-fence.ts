@@ -17,10 +17,7 @@ export interface SshFenceOptions {
   readonly confirm: { readonly command: readonly string[]; readonly stdout: string };
   readonly powerOn?: readonly string[];
   readonly limitMs: number;
-  /**
-   * How long (ms) a power-off waits for the prior state. A late "on" still counts; a late "off" may be our
-   * doing.
-   */
+  /** How long (ms) a power-off waits for the prior state. A late "on" still counts; a late "off" may be our doing. */
   readonly headStartMs?: number;
   /** Routine checks log in again after this long (ms), so that a revoked key is found. */
   readonly keepMs?: number;
@@ -93,11 +90,9 @@ export class SshFence implements FencePort {
       return unsent({ state: 'silent', detail: `${this.#name}: the command could not be sent in time.` });
     }
     const wasOff = priorState === 'off';
-    // The command is sent even if the machine is off, since it may also keep a cluster manager from
-    // restarting it.
+    // The command is sent even if the machine is off, since it may also keep a cluster manager from restarting it.
     const started = Promise.withResolvers<boolean>();
-    // Disconnect if the command has not started in time: a host that is slow to open the channel must not run
-    // it late.
+    // Disconnect if the command has not started in time: a host that is slow to open the channel must not run it late.
     void sendDeadline.race(started.promise, false).then((isInTime) => isInTime || session.close());
     let [isRunning, hasFailed] = [true, false];
     const running = this.#run(call, command, () => started.resolve(true)).finally(() => {
@@ -148,9 +143,7 @@ export class SshFence implements FencePort {
     return refused(state === 'on' ? 'FenceNotConfirmed' : 'FenceUnusable', message);
   }
 
-  /**
-   * Checks the power state over the cached connection. Logs in again if that has expired or gives no reply.
-   */
+  /** Checks the power state over the cached connection. Logs in again if that has expired or gives no reply. */
   async #checkRoutinely(): Promise<Outcome> {
     const deadline = new Deadline(this.#options.limitMs);
     if (this.#cached !== undefined && this.#cached.until.left > 0) {
@@ -173,8 +166,7 @@ export class SshFence implements FencePort {
   }
 
   /**
-   * Caches a connection, but only if the host allows a second for a power-off. Tests that, unless `allowsTwo`
-   * is true.
+   * Caches a connection, but only if the host allows a second for a power-off. Tests that, unless `allowsTwo` is true.
    */
   async #cacheSession(session: SshSession, allowsTwo: boolean): Promise<void> {
     const { limitMs, keepMs = defaultKeepMs } = this.#options;
@@ -188,8 +180,7 @@ export class SshFence implements FencePort {
   }
 
   /**
-   * Confirms a power-off and returns its outcome. It checks even if the command failed: the node may be off
-   * already.
+   * Confirms a power-off and returns its outcome. It checks even if the command failed: the node may be off already.
    */
   async #confirmOff(call: Call, result: Ran): Promise<Outcome> {
     const { command, limitMs } = this.#options;

@@ -53,10 +53,7 @@ interface SavedPassword {
   readonly password?: Secret | undefined;
 }
 
-/**
- * Time limits (s) on the host. Units have their own stop timeout, and another command may have to finish
- * first.
- */
+/** Time limits (s) on the host. Units have their own stop timeout, and another command may have to finish first. */
 const limits = {
   command: 15,
   copy: 600,
@@ -69,9 +66,8 @@ const limits = {
   rehearsal: 20,
 } as const;
 /**
- * The node refuses a command that has not begun within this time, since its sender may no longer be the
- * leader. It must be less than what the leader's lease has left when the command is sent, so it does not grow
- * with the round trip.
+ * The node refuses a command that has not begun within this time, since its sender may no longer be the leader. It must
+ * be less than what the leader's lease has left when the command is sent, so it does not grow with the round trip.
  */
 const commandSeconds = 3;
 /** Network allowance (ms), added to each of `limits`. */
@@ -81,10 +77,7 @@ const networkMs = 2_500;
 const isFromOldScript = (reply: Outcome): boolean =>
   reply.kind === 'refused' && reply.reason === 'InvalidArgument';
 
-/**
- * Controls a node's systemd host over SSH. The methods run verbs (subcommands) of deploy/understudy-node
- * there.
- */
+/** Controls a node's systemd host over SSH. The methods run verbs (subcommands) of deploy/understudy-node there. */
 export class SshHost implements Required<HostPort> {
   readonly #options: SshHostOptions;
   readonly #connection: SshConnection;
@@ -155,8 +148,7 @@ export class SshHost implements Required<HostPort> {
   }
 
   /**
-   * Whether the host can connect to the endpoint. Always false with an older installed script, which refuses
-   * the verb.
+   * Whether the host can connect to the endpoint. Always false with an older installed script, which refuses the verb.
    */
   async reaches({ host, port }: Endpoint): Promise<boolean> {
     const result = await this.#ask('reach', [`${host}:${port}`], limits.reach);
@@ -211,8 +203,7 @@ export class SshHost implements Required<HostPort> {
   }
 
   /**
-   * Reads the role in the node's redis.conf. Returns undefined on any failure, as when an older script lacks
-   * the verb.
+   * Reads the role in the node's redis.conf. Returns undefined on any failure, as when an older script lacks the verb.
    */
   async roleAtStart(configFile: string): Promise<RoleAtStart | undefined> {
     if (!isPlainPath(configFile)) return undefined;
@@ -258,19 +249,13 @@ export class SshHost implements Required<HostPort> {
     return result.kind === 'done' ? { kind: 'done', value: livenessInLines(result.value) } : result;
   }
 
-  /**
-   * Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it
-   * could.
-   */
+  /** Replaces /etc/understudy/NAME for the controller on that node. Without a password it only checks that it could. */
   async savePassword({ name, port, user = '', password }: SavedPassword): Promise<Reply<readonly string[]>> {
     const input = `${user}\n${password?.reveal() ?? ''}\n`;
     return this.#ask('save-password', [name, String(port)], limits.command, input);
   }
 
-  /**
-   * Calls the listener only when the connection is lost. The host pushes no events; probes show other
-   * changes.
-   */
+  /** Calls the listener only when the connection is lost. The host pushes no events; probes show other changes. */
   onChange(listener: () => void): void {
     this.#connection.onLost(listener);
   }
@@ -306,8 +291,7 @@ export class SshHost implements Required<HostPort> {
   }
 
   /**
-   * Runs a verb with the epoch and an expiry time, so that the node refuses a replaced controller or a
-   * delayed command.
+   * Runs a verb with the epoch and an expiry time, so that the node refuses a replaced controller or a delayed command.
    */
   async #runWithEpoch(
     verb: string,

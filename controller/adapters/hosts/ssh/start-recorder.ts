@@ -28,15 +28,10 @@ export class StartRecorder implements StartHook {
   readonly #host: RecordingHost;
   /** Whether the host answered the last probe; undefined before the first. */
   #isAnswering: boolean | undefined;
-  /**
-   * Whether the host has a start hook, so that redis.conf needs no rewrite. Assumed until a probe is
-   * answered.
-   */
+  /** Whether the host has a start hook, so that redis.conf needs no rewrite. Assumed until a probe is answered. */
   #mayHaveHook = true;
   #lineOnHost: string | undefined;
-  /**
-   * Whether this controller has stored a record. It must do so once: probes omit the settings and passwords.
-   */
+  /** Whether this controller has stored a record. It must do so once: probes omit the settings and passwords. */
   #isStoredByUs = false;
   #failedAt = Number.NEGATIVE_INFINITY;
   #sending: Promise<Outcome> | undefined;
@@ -69,10 +64,7 @@ export class StartRecorder implements StartHook {
     return this.#sending;
   }
 
-  /**
-   * Saves the record if the host's copy is outdated. A host that has none gets none while the resync guard is
-   * off.
-   */
+  /** Saves the record if the host's copy is outdated. A host that has none gets none while the resync guard is off. */
   async keepCurrent(record: StartRecord, epoch: number): Promise<void> {
     if (this.#lineOnHost === undefined || (this.#lineOnHost === none && record.user === undefined)) return;
     if (this.#sending !== undefined || performance.now() - this.#failedAt < retryMs) return;

@@ -1,6 +1,4 @@
-/**
- * Parses the role in which a host will next start Redis, and its journal, which shows what data Redis loaded.
- */
+/** Parses the role in which a host will next start Redis, and its journal, which shows what data Redis loaded. */
 import type { HostView } from '../../../../reconcilers/facts/observation.ts';
 import type { Journal } from '../../../../reconcilers/lineage/journal.ts';
 
@@ -9,10 +7,7 @@ export function assignmentIn(text = ''): Extract<HostView, { state: 'answers' }>
   return role === 'primary' || role === 'standby' ? { role, epoch: Number(epoch) } : undefined;
 }
 
-/**
- * Parses the journal. Each entry builds on the previous one, so a damaged entry is dropped with all earlier
- * ones.
- */
+/** Parses the journal. Each entry builds on the previous one, so a damaged entry is dropped with all earlier ones. */
 export function journalIn(text: string | undefined): Journal | undefined {
   const entries = text?.split(',').map(parseEntry);
   return entries?.slice(entries.lastIndexOf(undefined) + 1).filter((entry) => entry !== undefined);
@@ -23,10 +18,7 @@ const place = `${id} \\d{1,15}`;
 const state = `${place} (primary|replica) (clean|unclean)`;
 const entryShape = new RegExp(`^(start ${state} ${id}( ${place})?|stop ${state}|promotion ${place} ${id})$`);
 
-/**
- * Parses a start, stop or promotion (deploy/node/start/journal.sh). `header` is the position in the loaded
- * RDB.
- */
+/** Parses a start, stop or promotion (deploy/node/start/journal.sh). `header` is the position in the loaded RDB. */
 function parseEntry(line: string): Journal[number] | undefined {
   if (!entryShape.test(line)) return undefined;
   const [event, replicationId = '', offset, ...rest] = line.split(' ');

@@ -4,8 +4,7 @@ import { splitAt } from '../../../ports/files/split-at.ts';
 import { parseTimeSpan } from '../../time/time-span.ts';
 
 /**
- * systemd's ActiveState (org.freedesktop.systemd1.Unit). An unknown value from a later version counts as
- * `stopping`.
+ * systemd's ActiveState (org.freedesktop.systemd1.Unit). An unknown value from a later version counts as `stopping`.
  */
 const states: Readonly<Record<string, UnitState>> = {
   active: 'running',
@@ -17,10 +16,7 @@ const states: Readonly<Record<string, UnitState>> = {
   failed: 'failed',
 };
 
-/**
- * The UnitFileState values of units that start at boot. `linked` is not one of them (systemctl(1),
- * is-enabled).
- */
+/** The UnitFileState values of units that start at boot. `linked` is not one of them (systemctl(1), is-enabled). */
 const bootStates = new Set(['enabled', 'enabled-runtime']);
 
 /** DefaultTimeoutStopSec= of systemd (s). */
@@ -30,8 +26,7 @@ const unstartableLoadStates = new Set(['not-found', 'masked', 'bad-setting', 'er
 
 /**
  * Parses a unit's state from the `Key=Value` lines of `systemctl show`; undefined if they are incomplete.
- * `name` is passed in because Id differs from it for an alias. `uptime` is the node's, in seconds, at that
- * moment.
+ * `name` is passed in because Id differs from it for an alias. `uptime` is the node's, in seconds, at that moment.
  */
 export function unitView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const values = new Map(lines.map((line) => splitAt(line, '=')));
@@ -52,21 +47,18 @@ export function unitView(name: string, lines: readonly string[], uptime: number)
   };
   // KillMode=process leaves processes behind: a unit that still has some is not down.
   const lingers = isDown && (numberOf(values.get('TasksCurrent')) ?? 0) > 0;
-  // A unit that cannot be started is `unknownUnit`, but only once it is down: it may still run after its file
-  // is gone.
+  // A unit that cannot be started is `unknownUnit`, but only once it is down: it may still run after its file is gone.
   if (isDown && !lingers && unstartableLoadStates.has(load))
     return { ...common, state: 'unknownUnit', result: load === 'not-found' ? 'success' : load };
   const view = { ...common, state: lingers ? 'stopping' : state, result: values.get('Result') ?? 'success' };
-  // Only a script that prints `Leftovers` kills them before a start. An older one would start the program
-  // beside them.
+  // Only a script that prints `Leftovers` kills them before a start. An older one would start the program beside them.
   if (lingers && values.has('Leftovers')) return { ...view, endedAs: state };
   if (active !== 'deactivating') return view;
   return { ...view, stopSeconds: parseTimeSpan(values.get('TimeoutStopUSec') ?? '') ?? defaultStopSeconds };
 }
 
 /**
- * Reads how the last run ended. systemd forgets that at a restart, so deploy/node/units/exits.sh adds `Last…`
- * lines.
+ * Reads how the last run ended. systemd forgets that at a restart, so deploy/node/units/exits.sh adds `Last…` lines.
  */
 function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastExit'> {
   const lastResult = values.get('LastResult');
@@ -74,17 +66,13 @@ function lastExitOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'lastEx
   const start = numberOf(values.get(`${prefix}ExecMainStartTimestampMonotonic`)) ?? 0;
   const exit = numberOf(values.get(`${prefix}ExecMainExitTimestampMonotonic`)) ?? 0;
   const ran = start > 0 && exit >= start ? { ranSeconds: (exit - start) / 1e6 } : undefined;
-  // `LastJob` is the systemd job at that exit. A requested stop has one; the program's own exit (`isOwn`) has
-  // none.
+  // `LastJob` is the systemd job at that exit. A requested stop has one; the program's own exit (`isOwn`) has none.
   if (lastResult !== undefined)
     return { lastExit: { result: lastResult, ...ran, isOwn: (numberOf(values.get('LastJob')) ?? 0) === 0 } };
   return ran === undefined ? {} : { lastExit: { result: values.get('Result') ?? 'success', ...ran } };
 }
 
-/**
- * Reads Type=, which an older script omits. With RemainAfterExit= a oneshot counts as running until it is
- * stopped.
- */
+/** Reads Type=, which an older script omits. With RemainAfterExit= a oneshot counts as running until it is stopped. */
 function typeOf(values: ReadonlyMap<string, string>): Pick<UnitView, 'notifiesReady' | 'runsOnce'> {
   const type = values.get('Type');
   if (type === 'notify' || type === 'notify-reload') return { notifiesReady: true };
@@ -101,9 +89,8 @@ function numberOf(value: string | undefined): number | undefined {
 }
 
 /**
- * Returns how long ago the main process started or exited. systemd's timestamps are microseconds since boot,
- * or 0 for never. With a container's own uptime (lxcfs) they can lie in the future. Then no age is better
- * than a wrong one.
+ * Returns how long ago the main process started or exited. systemd's timestamps are microseconds since boot, or 0 for
+ * never. With a container's own uptime (lxcfs) they can lie in the future. Then no age is better than a wrong one.
  */
 function ageOf(
   values: ReadonlyMap<string, string>,
@@ -126,8 +113,7 @@ interface ShownTimer {
 }
 
 /**
- * Reports a timer and its job as one unit, which is stopped only when both are. undefined: the lines are
- * incomplete.
+ * Reports a timer and its job as one unit, which is stopped only when both are. undefined: the lines are incomplete.
  */
 export function timerView(name: string, shown: ShownTimer, uptime: number): UnitView | undefined {
   const timer = unitView(name, shown.lines, uptime);
@@ -149,8 +135,7 @@ export function timerView(name: string, shown: ShownTimer, uptime: number): Unit
 }
 
 /**
- * Like `unitView`, but a stopped unit with a queued systemd job (`Job=ID`) is `starting`, as when it waits
- * for Redis.
+ * Like `unitView`, but a stopped unit with a queued systemd job (`Job=ID`) is `starting`, as when it waits for Redis.
  */
 export function programView(name: string, lines: readonly string[], uptime: number): UnitView | undefined {
   const view = unitView(name, lines, uptime);

@@ -2,25 +2,17 @@ import { Deadline } from '../../time/deadline.ts';
 import { type Answer, type Command, textOf } from '../answers.ts';
 import { type ClientLine, countClients, fieldOf, hasFlag, idOf, linesOf, listById } from '../client-list.ts';
 
-/**
- * With more clients than this, listing them first saves time: Redis closes about 50 connections in a
- * millisecond.
- */
+/** With more clients than this, listing them first saves time: Redis closes about 50 connections in a millisecond. */
 export const crowdSize = 500;
 /**
- * Each CLIENT KILL ID walks through all clients. With more active ones than this, closing them all is about
- * as fast.
+ * Each CLIENT KILL ID walks through all clients. With more active ones than this, closing them all is about as fast.
  */
 const maxActive = 1_000;
 /**
- * This many IDs after the highest listed one count as active, for connections opened between the list and the
- * pause.
+ * This many IDs after the highest listed one count as active, for connections opened between the list and the pause.
  */
 const newClientIds = 200;
-/**
- * How long into CLIENT PAUSE the list is trusted. An idle client may begin a blocking read, which is not
- * paused.
- */
+/** How long into CLIENT PAUSE the list is trusted. An idle client may begin a blocking read, which is not paused. */
 const listValidMs = 100;
 
 /** With more clients than this that were last used 2 to 4 s ago, one may well wake during the handover. */
@@ -35,10 +27,7 @@ const isBlocked = (line: ClientLine): boolean => hasFlag(line, /b/);
 const isActive = (line: ClientLine): boolean =>
   Number(fieldOf(line, 'idle')) < 2 || isBlocked(line) || blockingCommands.test(fieldOf(line, 'cmd'));
 
-/**
- * Whether an idle client may wake soon. Just after the demotion it would get READONLY, which no pause
- * prevents.
- */
+/** Whether an idle client may wake soon. Just after the demotion it would get READONLY, which no pause prevents. */
 function isOccasional(line: ClientLine): boolean {
   const idle = Number(fieldOf(line, 'idle'));
   const isUsedSinceLogin = Number(fieldOf(line, 'age')) > idle + 1;
@@ -51,17 +40,13 @@ function isOccasional(line: ClientLine): boolean {
  * clients are listed three times:
  * 1. Before CLIENT PAUSE, `of` picks the active ones from the full list.
  * 2. With the pause, the first `noteReplies` records which of those are already blocked.
- * 3. A round trip later, the second `noteReplies` finds the writers that the pause has blocked since. Those
- *    can wait.
+ * 3. A round trip later, the second `noteReplies` finds the writers that the pause has blocked since. Those can wait.
  */
 export class Crowd {
   #active: readonly number[];
   /** The clients that were already blocked when CLIENT PAUSE began; undefined before that. */
   #blockedAtPause: ReadonlySet<number> | undefined;
-  /**
-   * Writers that wait for the end of the pause. REPLICAOF sends them no UNBLOCKED, so they can be killed
-   * later.
-   */
+  /** Writers that wait for the end of the pause. REPLICAOF sends them no UNBLOCKED, so they can be killed later. */
   #pausedWriters: readonly number[] | undefined;
   #listValid: Deadline | undefined;
 
@@ -69,10 +54,7 @@ export class Crowd {
     this.#active = active;
   }
 
-  /**
-   * Picks the active clients from a full CLIENT LIST. Returns undefined if too many are active, or may soon
-   * be.
-   */
+  /** Picks the active clients from a full CLIENT LIST. Returns undefined if too many are active, or may soon be. */
   static of(lines: readonly ClientLine[]): Crowd | undefined {
     const active = lines.filter((line) => isActive(line) && !hasFlag(line, /[MSP]/)).map(idOf);
     if (lines.length === 0 || active.length > maxActive) return undefined;
@@ -88,10 +70,7 @@ export class Crowd {
       : [];
   }
 
-  /**
-   * Records the replies to `queries`. `killedAnyway`: how many other blocked clients the demotion
-   * disconnects.
-   */
+  /** Records the replies to `queries`. `killedAnyway`: how many other blocked clients the demotion disconnects. */
   noteReplies([count, listed]: readonly Answer[], killedAnyway: number): void {
     if (listed === undefined) return;
     const lines = linesOf(listed).filter((line) => !hasFlag(line, /[MS]/));
@@ -105,15 +84,13 @@ export class Crowd {
     }
     this.#active = lines.filter((line) => isBlocked(line) || !hasFlag(line, /P/)).map(idOf);
     this.#blockedAtPause = new Set(blocked.map(idOf));
-    // Trust the list only if it accounts for all `blocked_clients`: a client that was idle may have blocked
-    // since.
+    // Trust the list only if it accounts for all `blocked_clients`: a client that was idle may have blocked since.
     const total = Number(/\nblocked_clients:(\d+)/.exec(textOf(count))?.[1]);
     if (total <= blocked.length + killedAnyway) this.#listValid = new Deadline(listValidMs);
   }
 
   /**
-   * The clients to disconnect before REPLICAOF. undefined means all: the list is too old, or may miss a
-   * blocked client.
+   * The clients to disconnect before REPLICAOF. undefined means all: the list is too old, or may miss a blocked client.
    */
   get beforeDemotion(): readonly number[] | undefined {
     if ((this.#listValid?.left ?? 0) === 0) return undefined;

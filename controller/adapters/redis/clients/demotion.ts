@@ -15,13 +15,11 @@ interface Server extends ClientAccess {
 }
 
 /**
- * Decides which clients of a demoted primary are disconnected, and when
- * (docs/design/switchover.md#the-handover).
+ * Decides which clients of a demoted primary are disconnected, and when (docs/design/switchover.md#the-handover).
  *
- * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So `begin`
- * kills the clients that may be blocked first, in the same write. `dropClients` kills the rest, including
- * subscribers, after the promotion, when that delays no write. In later passes, `dropLateClients` kills those
- * that come back.
+ * REPLICAOF answers every blocked client with UNBLOCKED, on which a Celery worker exits for good. So `begin` kills the
+ * clients that may be blocked first, in the same write. `dropClients` kills the rest, including subscribers, after the
+ * promotion, when that delays no write. In later passes, `dropLateClients` kills those that come back.
  *
  * Before Redis 7.2, a fork holds the clients' sockets, so killed clients would hang until it exits. While one
  * runs, they stay connected and get UNBLOCKED or READONLY at once. `note` disconnects them when a probe shows
@@ -63,25 +61,18 @@ export class Demotion {
     if (this.#isDropDeferred && !this.#forkHoldsSockets) void this.dropClients();
   }
 
-  /**
-   * Lists the clients before a switchover pauses writes, to pick whom `begin` kills. A timeout only costs
-   * time.
-   */
+  /** Lists the clients before a switchover pauses writes, to pick whom `begin` kills. A timeout only costs time. */
   async survey(timeoutMs: number): Promise<void> {
     const isCrowded = (this.#view?.clients ?? 0) > crowdSize;
     const question: Command = isCrowded ? ['client', 'LIST'] : listSubscribers;
     const [lines = []] = await this.#server.list([question], timeoutMs);
     this.#crowd = isCrowded ? Crowd.of(lines) : undefined;
-    // With many clients, pick only the blocked subscribers: more CLIENT KILL ID commands would prolong the
-    // pause.
+    // With many clients, pick only the blocked subscribers: more CLIENT KILL ID commands would prolong the pause.
     const busy = lines.filter((line) => (isCrowded ? hasFlag(line, /P.*b|b.*P/) : !onlyListens(line)));
     this.#busySubscribers = busy.map(idOf);
   }
 
-  /**
-   * What `Crowd` sends with CLIENT PAUSE and each later read of the offset, to learn which clients are
-   * blocked.
-   */
+  /** What `Crowd` sends with CLIENT PAUSE and each later read of the offset, to learn which clients are blocked. */
   get queries(): readonly Command[] {
     return this.#crowd?.queries ?? [];
   }
@@ -90,10 +81,7 @@ export class Demotion {
     this.#crowd?.noteReplies(answers, this.#busySubscribers.length);
   }
 
-  /**
-   * Checks the INFO of an offset read for a fork, which may have begun since the probe, while programs
-   * stopped.
-   */
+  /** Checks the INFO of an offset read for a fork, which may have begun since the probe, while programs stopped. */
   notePosition(answers: readonly Answer[]): void {
     this.#forkHoldsSockets =
       childHoldsSockets(this.#view?.version) &&
@@ -133,9 +121,8 @@ export class Demotion {
   }
 
   /**
-   * Kills clients that came back to this demoted primary. `seconds`, the time since it was replaced, lets
-   * this process follow up on another controller's demotion. That needs no claim of the epoch: at worst,
-   * clients reconnect.
+   * Kills clients that came back to this demoted primary. `seconds`, the time since it was replaced, lets this process
+   * follow up on another controller's demotion. That needs no claim of the epoch: at worst, clients reconnect.
    */
   async dropLateClients(seconds?: number): Promise<Outcome> {
     if (this.#isChecking || this.#forkHoldsSockets || !this.#isReplica)
@@ -151,10 +138,7 @@ export class Demotion {
     return { kind: 'done' };
   }
 
-  /**
-   * Kills subscribers older than the demotion, which release 0.4.0 left connected. Newer ones chose the
-   * replica.
-   */
+  /** Kills subscribers older than the demotion, which release 0.4.0 left connected. Newer ones chose the replica. */
   async #dropOldSubscribers(seconds: number): Promise<void> {
     const late = this.#late;
     const [lines] = await this.#server.list([listSubscribers]);
@@ -164,9 +148,7 @@ export class Demotion {
     this.#isRidOfOldSubscribers ||= outcome.kind === 'done';
   }
 
-  /**
-   * Disconnects the clients that came back. The node may be promoted during each wait, which clears `#late`.
-   */
+  /** Disconnects the clients that came back. The node may be promoted during each wait, which clears `#late`. */
   async #dropReturned(late: LateClients): Promise<void> {
     const { send, query, list } = this.#server;
     const counters = await query(readCounters);

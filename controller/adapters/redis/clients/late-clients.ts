@@ -7,20 +7,14 @@ export const readCounters: readonly Command[] = [
 ];
 
 /**
- * When (ms after the demotion) to disconnect all subscribers again. Only twice: some may use the replica on
- * purpose.
+ * When (ms after the demotion) to disconnect all subscribers again. Only twice: some may use the replica on purpose.
  */
 const sweepsMs = [2_000, 10_000];
 /** After a long CLIENT LIST, the next one waits this long per client, to cap the traffic. */
 const waitPerClientMs = 10;
-/**
- * The backoff between disconnects for refused writes. A writer that still returns is assumed to want this
- * node.
- */
+/** The backoff between disconnects for refused writes. A writer that still returns is assumed to want this node. */
 const dropBackoffMs = [1_000, 2_000, 4_000, 8_000, 16_000, 32_000];
-/**
- * How long after the demotion clients are watched. One that first writes later is assumed to want this node.
- */
+/** How long after the demotion clients are watched. One that first writes later is assumed to want this node. */
 const windowMs = 900_000;
 
 /** The counter of refused writes. */
@@ -30,9 +24,7 @@ const failedScripts = /(?<=^cmdstat_eval(sha)?:.*)failed_calls=[1-9]\d*/gm;
 /** The counters of published messages, including those replicated from the primary. */
 const publications = /^cmdstat_s?publish:calls=\d+/gm;
 
-/**
- * Counts the writes that a node refused with MISCONF because it cannot save. It gives PING the same answer.
- */
+/** Counts the writes that a node refused with MISCONF because it cannot save. It gives PING the same answer. */
 const unsavedWritesIn = (counters: string): number =>
   Number(/^errorstat_MISCONF:count=(\d+)/m.exec(counters)?.[1] ?? 0) -
   Number(/^cmdstat_ping:.*rejected_calls=(\d+)/m.exec(counters)?.[1] ?? 0);
@@ -45,14 +37,12 @@ const isPublisher = (line: ClientLine): boolean =>
  * - Some libraries stay connected despite READONLY. So when INFO counts more refused writes, all that may
  *   write are disconnected.
  * - Subscribers get no error at all, so they are disconnected at fixed times, the sweeps.
- * - Publishers get no error either. Until the last sweep, CLIENT LIST finds them if INFO counts more
- *   messages.
+ * - Publishers get no error either. Until the last sweep, CLIENT LIST finds them if INFO counts more messages.
  */
 export class LateClients {
   readonly until: number;
   /**
-   * True if another controller demoted the node, or it restarted as a replica. Then only refused writes cause
-   * kills.
+   * True if another controller demoted the node, or it restarted as a replica. Then only refused writes cause kills.
    */
   readonly isInherited: boolean;
   #sweeps: readonly number[];
@@ -61,10 +51,7 @@ export class LateClients {
   #nextDropAt = 0;
   /** The baseline for changes: INFO errorstats and commandstats, as of the last disconnect of the writers. */
   #counters: string | undefined;
-  /**
-   * The lowest `unsavedWritesIn` since then. A PING that is refused for another reason, such as LOADING,
-   * lowers it.
-   */
+  /** The lowest `unsavedWritesIn` since then. A PING that is refused for another reason, such as LOADING, lowers it. */
   #unsavedWrites = Number.POSITIVE_INFINITY;
 
   constructor(demotedAt: number, how?: 'inherited') {
@@ -78,10 +65,7 @@ export class LateClients {
     this.#unsavedWrites = unsavedWritesIn(this.#counters);
   }
 
-  /**
-   * Decides whom to disconnect, from the replies to `readCounters`: the writers if a write was refused
-   * meanwhile.
-   */
+  /** Decides whom to disconnect, from the replies to `readCounters`: the writers if a write was refused meanwhile. */
   chooseTargets(
     answers: readonly Answer[],
     now: number,

@@ -4,8 +4,7 @@ import { type ClientAccess, type ClientLine, fieldOf, idOf, killInBatches } from
 /** StackExchange.Redis asks for each node's role again when it gets a message on this channel. */
 const channel = '__Booksleeve_MasterChanged';
 /**
- * When to publish, in ms after the promotion. The library ignores it while it waits for a dead node, by
- * default 5 s.
+ * When to publish, in ms after the promotion. The library ignores it while it waits for a dead node, by default 5 s.
  */
 const scheduleMs = [0, 2_000, 6_000];
 
@@ -28,10 +27,7 @@ export class Promotion {
     this.#mustDisconnect = mustDisconnect;
   }
 
-  /**
-   * Does what is due. While a fork holds the clients' sockets, they would not notice a disconnect, so that
-   * waits.
-   */
+  /** Does what is due. While a fork holds the clients' sockets, they would not notice a disconnect, so that waits. */
   async announce(forkHoldsSockets: boolean): Promise<void> {
     await Promise.all([this.#publish(), this.#mustDisconnect && !forkHoldsSockets && this.#disconnect()]);
   }

@@ -6,10 +6,7 @@ import { type ClientAccess, type ClientLine, fewClients, fieldOf, hasFlag, idOf 
 import { UserList, usersIn } from '../probe/user-list.ts';
 
 const listTimeoutMs = 2_000;
-/**
- * If a long CLIENT LIST shows users that block a switchover, it is reused this long per client, to cap the
- * traffic.
- */
+/** If a long CLIENT LIST shows users that block a switchover, it is reused this long per client, to cap the traffic. */
 const cacheMsPerClient = 3;
 /** How long to wait before repeating a CLIENT LIST that timed out, or an ACL CAT that was denied. */
 const retryMs = 30_000;
@@ -19,10 +16,7 @@ interface Server extends Pick<ClientAccess, 'list'> {
   readonly query: (commands: readonly Command[]) => Promise<readonly Answer[] | undefined>;
 }
 
-/**
- * Reads one server's ACL users, its command categories and who is connected, for the check before a
- * switchover.
- */
+/** Reads one server's ACL users, its command categories and who is connected, for the check before a switchover. */
 export class UserAccess implements UserAccessPort {
   readonly #server: Server;
   #cache: { readonly connected: readonly string[]; readonly rest: Deadline } | undefined;
@@ -51,8 +45,7 @@ export class UserAccess implements UserAccessPort {
 
   async connectedAmong(users: readonly string[]): Promise<readonly string[]> {
     const cache = this.#cache;
-    // Use the cached list only if it shows connected users, which blocks the switchover. Allowing one needs a
-    // new list.
+    // Use the cached list only if it shows connected users, which blocks the switchover. Allowing one needs a new list.
     const cachedUsers = cache !== undefined && cache.rest.left > 0 ? cache.connected : [];
     if (cachedUsers.length > 0 && cachedUsers.every((user) => users.includes(user))) return cachedUsers;
     const commands: Command[] = [
@@ -69,10 +62,7 @@ export class UserAccess implements UserAccessPort {
     return connected;
   }
 
-  /**
-   * True for replication links, controllers, CLI commands, and the node scripts, which send only ROLE or
-   * INFO.
-   */
+  /** True for replication links, controllers, CLI commands, and the node scripts, which send only ROLE or INFO. */
   #isOurs(line: ClientLine): boolean {
     if (hasFlag(line, /[MS]/) || fieldOf(line, 'name').startsWith('understudy')) return true;
     const isOwnUser = fieldOf(line, 'user') === (this.#server.username ?? 'default');

@@ -4,16 +4,12 @@ import { type Answer, type Command, isDenial, textOf } from '../answers.ts';
 import { countCommands, type GuardOptions, GuardState, listUsers } from './guard-state.ts';
 import { isGuardUser, permissionTrial } from './guard-users.ts';
 
-/**
- * While a permission is missing, this many full probes skip the ACL commands: each denial goes to the ACL
- * LOG.
- */
+/** While a permission is missing, this many full probes skip the ACL commands: each denial goes to the ACL LOG. */
 const probesToSkip = 6;
 const maxStateAgeMs = 1_000;
 
 /**
- * Reads a server's resync guard in a full probe: `commands` lists the queries, `take` stores and `view`
- * parses replies.
+ * Reads a server's resync guard in a full probe: `commands` lists the queries, `take` stores and `view` parses replies.
  */
 export class GuardProbe {
   static readonly questions: readonly Command[] = [permissionTrial, listUsers, countCommands];
@@ -30,8 +26,7 @@ export class GuardProbe {
   }
 
   /**
-   * Also tests our ACL permissions, until they pass on this connection. Call it once per probe, since it
-   * counts them.
+   * Also tests our ACL permissions, until they pass on this connection. Call it once per probe, since it counts them.
    */
   commands(connection: object): readonly Command[] {
     if (this.#permittedOn === connection) return [listUsers, countCommands];
@@ -51,10 +46,7 @@ export class GuardProbe {
     }
   }
 
-  /**
-   * Returns the state that a probe has just read over this connection, unless we have changed something
-   * since.
-   */
+  /** Returns the state that a probe has just read over this connection, unless we have changed something since. */
   recentState(connection: object): GuardState | undefined {
     const last = this.#last;
     return this.#permittedOn === connection && last !== undefined && last.fresh.left > 0
@@ -84,8 +76,7 @@ export class GuardProbe {
     return {
       ...state.view,
       ...(aclFile ? { aclFile } : {}),
-      // A plain `cmdstat_acl` means Redis 6.2, which does not count subcommands, so that ACL SAVE cannot be
-      // detected.
+      // A plain `cmdstat_acl` means Redis 6.2, which does not count subcommands, so that ACL SAVE cannot be detected.
       ...(/^cmdstat_acl:/m.test(textOf(this.#commandStats)) && { hidesSaves: true }),
     };
   }

@@ -30,15 +30,11 @@ interface SaveStamp {
 export type SaveKind = 'configRewrites' | 'aclSaves';
 
 /**
- * Widths in hex digits. With the run ID they fill a SHA-256 hash. 0.2.0 left `hasAclSaveFailed` and
- * `aclLoads` zero.
+ * Widths in hex digits. With the run ID they fill a SHA-256 hash. 0.2.0 left `hasAclSaveFailed` and `aclLoads` zero.
  */
 const digits = { configRewrites: 12, hasAclSaveFailed: 1, aclLoads: 5, aclSaves: 6 } as const;
 
-/**
- * Stored in place of a count if a file may enable guard users. It differs from the real count, which forces a
- * save.
- */
+/** Stored in place of a count if a file may enable guard users. It differs from the real count, which forces a save. */
 export const unsafeCount = 16 ** digits.aclSaves - 1;
 
 /** Reads the current counts from INFO server and INFO commandstats. */
@@ -56,8 +52,7 @@ export function stampOfInfo(info: string, counts: string = info): SaveStamp {
 }
 
 /**
- * Encodes the stamp as the password hash of a disabled ACL user. So it outlives the controller, and needs no
- * Redis key.
+ * Encodes the stamp as the password hash of a disabled ACL user. So it outlives the controller, and needs no Redis key.
  */
 function formatStamp(stamp: SaveStamp): string {
   const hex = (field: keyof typeof digits): string =>
@@ -102,12 +97,11 @@ interface Replies {
 }
 
 /**
- * Returns the save counts at which the files enabled no guard user. That is the stored stamp, unless Redis
- * has read its users from disk since. The users in memory then show what it read: if a guard user is enabled
- * (`isAdmitting`), the file gets `unsafeCount`, and otherwise its current count. After a restart, or without
- * a stamp, this applies to both the config file and the ACL file. After ACL LOAD it applies only to the ACL
- * file. Loads are counted because they do not always remove the stamp: a file exported from ACL LIST contains
- * it.
+ * Returns the save counts at which the files enabled no guard user. That is the stored stamp, unless Redis has read its
+ * users from disk since. The users in memory then show what it read: if a guard user is enabled (`isAdmitting`), the
+ * file gets `unsafeCount`, and otherwise its current count. After a restart, or without a stamp, this applies to both
+ * the config file and the ACL file. After ACL LOAD it applies only to the ACL file. Loads are counted because they do
+ * not always remove the stamp: a file exported from ACL LIST contains it.
  */
 function safeCounts(stored: SaveStamp, current: SaveStamp, isAdmitting: boolean): SaveStamp {
   if (stored.runId !== current.runId)
@@ -175,8 +169,7 @@ export class GuardState {
   }
 
   /**
-   * True if a peer has no guard user or wrong passwords, or a guard user has wrong permissions. `admit`
-   * repairs that.
+   * True if a peer has no guard user or wrong passwords, or a guard user has wrong permissions. `admit` repairs that.
    */
   get #isOutdated(): boolean {
     const { node, peers } = this.#options;
@@ -205,10 +198,7 @@ export class GuardState {
     return this.#options.membership?.markOf(node, this.#masterauth) ?? '';
   }
 
-  /**
-   * Returns the hashes that a peer's user accepts. It may restart from an old file, so unmarked passwords
-   * work too.
-   */
+  /** Returns the hashes that a peer's user accepts. It may restart from an old file, so unmarked passwords work too. */
   #passwordsOf(peer: string): readonly string[] {
     const mark = this.#markOf(peer);
     if (mark === '') return this.#passwords;
@@ -243,18 +233,14 @@ export class GuardState {
     return [
       this.stamp({}),
       ...removed.map((name) => defineUser(name, { isEnabled: false, passwords: [] })),
-      // Disabled users get their passwords too, so that the node script's `take-over` only has to switch them
-      // on.
+      // Disabled users get their passwords too, so that the node script's `take-over` only has to switch them on.
       ...peers.map((peer) =>
         defineUser(peer, { isEnabled: replicas.includes(peer), passwords: this.#passwordsOf(peer) }),
       ),
     ];
   }
 
-  /**
-   * Returns the command that stores the stamp in the node's own guard user, as no node replicates from
-   * itself.
-   */
+  /** Returns the command that stores the stamp in the node's own guard user, as no node replicates from itself. */
   stamp(counts: Partial<SaveStamp>): Command {
     const passwords = [formatStamp({ ...this.safe, ...counts })];
     return defineUser(this.#options.node, { isEnabled: false, passwords });

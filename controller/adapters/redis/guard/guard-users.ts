@@ -2,23 +2,16 @@ import { guardUserPrefix as prefix } from '../../../../reconcilers/facts/replica
 import type { Command } from '../answers.ts';
 
 /**
- * Names the ACL user that a node replicates as. The resync guard enables it on a primary only when a resync
- * is safe.
+ * Names the ACL user that a node replicates as. The resync guard enables it on a primary only when a resync is safe.
  */
 export const guardUser = (node: string): string => `${prefix}${node}`;
 
 export const isGuardUser = (user: string | undefined): boolean => user?.startsWith(prefix) === true;
 
-/**
- * For a group without a password, since Redis sends `masteruser` only with one. The node script has this
- * value too.
- */
+/** For a group without a password, since Redis sends `masteruser` only with one. The node script has this value too. */
 export const placeholderPassword = 'understudy-no-password';
 
-/**
- * A guard user's rules. SYNC is for Valkey's dual-channel replication. `reset` alone may leave all channels
- * open.
- */
+/** A guard user's rules. SYNC is for Valkey's dual-channel replication. `reset` alone may leave all channels open. */
 const permissions = ['resetchannels', '-@all', '+psync', '+sync', '+replconf', '+ping'];
 
 /** Rules that `reset` implies, and that only some servers list. */
@@ -39,8 +32,7 @@ export interface ListedUser extends AclUser {
 const isPassword = (rule: string): boolean => rule === 'nopass' || rule.startsWith('#');
 
 /**
- * Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before Redis 7.2, rules come in no
- * fixed order.
+ * Parses the lines of ACL LIST, such as `user NAME on #HASH ~* +@all`. Before Redis 7.2, rules come in no fixed order.
  */
 export function parseUsers(lines: readonly string[]): ReadonlyMap<string, ListedUser> {
   return new Map(
@@ -68,7 +60,6 @@ export function defineUser(node: string, { isEnabled, passwords }: AclUser): Com
 }
 
 /**
- * Tests the right to ACL SETUSER, and changes nothing: Redis checks it first, and then rejects the space in
- * the name.
+ * Tests the right to ACL SETUSER, and changes nothing: Redis checks it first, and then rejects the space in the name.
  */
 export const permissionTrial: Command = ['acl', 'SETUSER', 'understudy trial'];

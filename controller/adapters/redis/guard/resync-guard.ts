@@ -17,8 +17,7 @@ import {
 import { guardUser } from './guard-users.ts';
 
 /**
- * Pipelines commands under our epoch on one connection, and so to one server process. Error replies are
- * returned too.
+ * Pipelines commands under our epoch on one connection, and so to one server process. Error replies are returned too.
  */
 export interface Pipeline {
   (commands: readonly Command[]): Promise<Reply<readonly Answer[]>>;
@@ -44,11 +43,10 @@ function outcomeOf(reply: Reply<readonly Answer[]>, isHarmless?: (answer: Answer
 type Step = (state: GuardState, run: Pipeline, hasAclFile: boolean, link?: Answer) => Promise<Outcome>;
 
 /**
- * Controls which replicas may sync from a server: `admit` enables their ACL users, in memory only. Every
- * CONFIG REWRITE and ACL SAVE goes through here, so that a primary that restarts with less data rejects its
- * replicas instead of wiping them. After each save, a "stamp" in Redis records how many saves Redis has
- * counted (guard-state.ts). A probe that finds another count knows that somebody else may have saved enabled
- * users, and the controller then saves again.
+ * Controls which replicas may sync from a server: `admit` enables their ACL users, in memory only. Every CONFIG REWRITE
+ * and ACL SAVE goes through here, so that a primary that restarts with less data rejects its replicas instead of wiping
+ * them. After each save, a "stamp" in Redis records how many saves Redis has counted (guard-state.ts). A probe that
+ * finds another count knows that somebody else may have saved enabled users, and the controller then saves again.
  */
 export class ResyncGuard {
   readonly #probe: GuardProbe;
@@ -77,18 +75,14 @@ export class ResyncGuard {
     return cachedState === undefined ? this.#usingState(step) : step(cachedState, opened.value, false);
   }
 
-  /**
-   * Turns the guard on or off by setting `masteruser`. Saves the ACL file if needed, but not the config file.
-   */
+  /** Turns the guard on or off by setting `masteruser`. Saves the ACL file if needed, but not the config file. */
   async set(on: boolean): Promise<Outcome> {
     let isAclFileDue = false;
     const outcome = await this.#usingState(async (state, run, hasAclFile, link) => {
-      // With the guard on, the ACL file must admit no replica. With it off, the file must keep the admitted
-      // ones.
+      // With the guard on, the ACL file must admit no replica. With it off, the file must keep the admitted ones.
       const isAclFileOutdated = on ? state.isAclFileDue : state.admitted.length > 0;
       const { configRewrites } = state.current;
-      // Stamp the config file as saved before it is: the caller runs CONFIG REWRITE later, and retries until
-      // it works.
+      // Stamp the config file as saved before it is: the caller runs CONFIG REWRITE later, and retries until it works.
       const stamp = on ? [state.stamp(hasAclFile ? { configRewrites } : state.current)] : [];
       // Restart a pending handshake: its old login would bypass the guard, and a new password stalls it until
       // repl-timeout.
@@ -112,8 +106,7 @@ export class ResyncGuard {
   }
 
   /**
-   * Runs CONFIG REWRITE or ACL SAVE. If the guard is on, its users are disabled meanwhile; established links
-   * stay up.
+   * Runs CONFIG REWRITE or ACL SAVE. If the guard is on, its users are disabled meanwhile; established links stay up.
    */
   save(kind: SaveKind): Promise<Outcome> {
     return this.#usingState(async (state, run) => {
@@ -128,15 +121,13 @@ export class ResyncGuard {
       ]);
       if (reply.kind !== 'done') return reply;
       const outcome = outcomeOf(reply, isWithoutAclFile);
-      // With the guard off, enabled users went into the file. `unsafeCount` forces a new save once the guard
-      // is on.
+      // With the guard off, enabled users went into the file. `unsafeCount` forces a new save once the guard is on.
       const isSafe = suspended.length === state.admitted.length;
       const count = isSafe ? stampOfInfo(textOf(reply.value.at(-1)))[kind] : unsafeCount;
       // A read-only ACL file is reported, not retried: a failing action would slow down every pass.
       const hasAclSaveFailed = outcome.kind !== 'done' && (state.isAclFileDue || state.safe.hasAclSaveFailed);
       const saved = kind === 'aclSaves' ? { aclSaves: count, hasAclSaveFailed } : { configRewrites: count };
-      // Store the new stamp. If that fails, the next probe takes this save for somebody else's, and asks for
-      // another.
+      // Store the new stamp. If that fails, the next probe takes this save for somebody else's, and asks for another.
       if (state.isSetUp) await run([state.stamp(saved)]);
       return outcome;
     });

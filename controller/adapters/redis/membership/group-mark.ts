@@ -1,6 +1,5 @@
 /**
- * Formats and parses the mark: a prefix in `masterauth` that says which group a server is in
- * (docs/design/identity.md).
+ * Formats and parses the mark: a prefix in `masterauth` that says which group a server is in (docs/design/identity.md).
  */
 import { createHash } from 'node:crypto';
 import type { Endpoint } from '../../../ports/redis-node.ts';

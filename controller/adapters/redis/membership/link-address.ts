@@ -3,10 +3,7 @@ import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import { type Send, textOf } from '../answers.ts';
 import type { RedisNodeOptions } from '../options.ts';
 
-/**
- * Edits a replica's view so that `of` names its primary as the spec does, and `linkIp` is the IP that it
- * uses.
- */
+/** Edits a replica's view so that `of` names its primary as the spec does, and `linkIp` is the IP that it uses. */
 export class LinkAddress {
   readonly #options: Pick<RedisNodeOptions, 'member' | 'membership'>;
   readonly #query: Send;
@@ -24,18 +21,15 @@ export class LinkAddress {
     this.#cached = undefined;
     if (view.state !== 'answers' || view.role !== 'replica' || membership === undefined) return view;
     const node = member?.node ?? '';
-    // A replica that has a mark (`groupId`) but no link may still point at an IP address that a node had
-    // earlier.
+    // A replica that has a mark (`groupId`) but no link may still point at an IP address that a node had earlier.
     const isStranded = view.link === 'down' && view.guard?.groupId !== undefined;
     const specEndpoint =
       membership.endpointOfIp(node, view.of) ??
       (isStranded ? membership.guessEndpointOfIp(node, view.of) : undefined);
-    // The controller "pins" replicas: it gives REPLICAOF an IP so Redis needs no DNS
-    // (docs/design/identity.md#names).
+    // The controller "pins" replicas: it gives REPLICAOF an IP so Redis needs no DNS (docs/design/identity.md#names).
     if (specEndpoint !== undefined)
       return { ...view, of: specEndpoint, linkIp: view.of.host, isPinned: true };
-    // If REPLICAOF was given a host name, CLIENT LIST shows the IP that Redis resolved it to, while the link
-    // is up.
+    // If REPLICAOF was given a host name, CLIENT LIST shows the IP that Redis resolved it to, while the link is up.
     if (view.link !== 'up' || isIP(view.of.host) !== 0) return view;
     const link = `${view.runId} ${view.replicationId} ${view.of.host}`;
     const ip = (cached?.link === link ? cached.ip : undefined) ?? (await this.#queryLinkIp());

@@ -14,8 +14,7 @@ import { addressTagOf, formatMark, markIn } from './group-mark.ts';
 import { NamedServer } from './named-server.ts';
 
 /**
- * The Redis settings that identify a server. `masterauth` may begin with a mark: the group's ID and an
- * address hash.
+ * The Redis settings that identify a server. `masterauth` may begin with a mark: the group's ID and an address hash.
  */
 export interface IdentitySettings {
   readonly masterauth: string | undefined;
@@ -23,18 +22,12 @@ export interface IdentitySettings {
   readonly announced?: string | undefined;
 }
 
-/**
- * A `foreign` server is another group's or another pod, and is rejected. An `unproved` one is used without
- * proof.
- */
+/** A `foreign` server is another group's or another pod, and is rejected. An `unproved` one is used without proof. */
 export type Standing = 'member' | 'unproved' | 'foreign';
 
 type Member = Pick<NodeSpec, 'name' | 'redis'>;
 
-/**
- * Checks that the Redis at an address is this group's, since IPs get reused, and tracks each node's IP
- * addresses.
- */
+/** Checks that the Redis at an address is this group's, since IPs get reused, and tracks each node's IP addresses. */
 export class Membership {
   readonly names: HostNames;
   readonly #nodes: readonly (Member & { readonly addressTag: string })[];
@@ -96,8 +89,7 @@ export class Membership {
   }
 
   /**
-   * Classifies a server by its pod name and its mark. If status has no group ID, the mark's address hash must
-   * match.
+   * Classifies a server by its pod name and its mark. If status has no group ID, the mark's address hash must match.
    */
   standingOf(endpoint: Endpoint, { masterauth, announced = '' }: IdentitySettings): Standing {
     const [pod, expectedPod] = [podOf(announced), podOf(endpoint.host)];
@@ -111,8 +103,7 @@ export class Membership {
   }
 
   /**
-   * Returns the mark for a node's `masterauth`. Without a group ID in status, keeps the server's own, or
-   * returns ''.
+   * Returns the mark for a node's `masterauth`. Without a group ID in status, keeps the server's own, or returns ''.
    */
   markOf(node: string, masterauth?: string): string {
     const groupId = this.#status.groupId ?? markIn(masterauth)?.groupId;
@@ -120,10 +111,7 @@ export class Membership {
     return groupId === undefined || addressTag === undefined ? '' : formatMark({ groupId, addressTag });
   }
 
-  /**
-   * Maps the IP address that `replica` replicates from to the spec endpoint of the node that had it most
-   * recently.
-   */
+  /** Maps the IP address that `replica` replicates from to the spec endpoint of the node that had it most recently. */
   endpointOfIp(replica: string, source: Endpoint): Endpoint | undefined {
     if (isIP(source.host) === 0 || this.#nodeAt(source) !== undefined) return undefined;
     const [holder] = this.#nodes
@@ -184,9 +172,7 @@ export class Membership {
   }
 }
 
-/**
- * Returns NAMESPACE/POD for a host POD.SERVICE.NAMESPACE.svc. It identifies a new pod that has no mark yet.
- */
+/** Returns NAMESPACE/POD for a host POD.SERVICE.NAMESPACE.svc. It identifies a new pod that has no mark yet. */
 function podOf(host: string): string | undefined {
   const pod = podNamedBy(host);
   return pod && `${pod.namespace}/${pod.name}`;

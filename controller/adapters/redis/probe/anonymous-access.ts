@@ -7,8 +7,7 @@ interface AnonymousAccess {
 }
 
 /**
- * Connects without a password, to learn if Redis ignores `requirepass`. The group's login may fail on such a
- * server.
+ * Connects without a password, to learn if Redis ignores `requirepass`. The group's login may fail on such a server.
  */
 export async function anonymousAccess(node: Pick<GroupNode, 'direct'>): Promise<AnonymousAccess> {
   const client = node.direct?.({ username: '', password: '' });

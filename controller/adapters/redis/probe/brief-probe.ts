@@ -11,8 +11,7 @@ import {
 } from './info.ts';
 
 /**
- * Fields reused from the last full probe. They hardly change while a server runs, or may safely be a few
- * seconds old.
+ * Fields reused from the last full probe. They hardly change while a server runs, or may safely be a few seconds old.
  */
 const reusedFields: readonly InfoField[] = [
   'used_memory',
@@ -66,8 +65,7 @@ export function briefView(answer: Answer, lastFull: FullProbe): RedisView | unde
 }
 
 /**
- * INFO has this field only while min-replicas-to-write is set. Failovers rely on that setting, so each probe
- * checks.
+ * INFO has this field only while min-replicas-to-write is set. Failovers rely on that setting, so each probe checks.
  */
 const fenceField = 'min_slaves_good_slaves';
 

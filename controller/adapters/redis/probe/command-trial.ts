@@ -15,20 +15,15 @@ const trials: readonly (readonly [command: string, trial: Command])[] = [
 ];
 
 /**
- * While a right is missing, only one probe in this many asks again: each refusal adds an entry to the
- * server's ACL LOG.
+ * While a right is missing, only one probe in this many asks again: each refusal adds an entry to the server's ACL LOG.
  */
 const probesAfterDenial = 30;
 /**
- * Probes between tests if ACL LIST is denied, which hides rule changes. It is high, as tests count in INFO
- * errorstats.
+ * Probes between tests if ACL LIST is denied, which hides rule changes. It is high, as tests count in INFO errorstats.
  */
 const probesWithoutAcl = 600;
 
-/**
- * Tests whether Redis would accept the commands of a failover. Runs once per connection, and when the ACL
- * changes.
- */
+/** Tests whether Redis would accept the commands of a failover. Runs once per connection, and when the ACL changes. */
 export class CommandTrial {
   static readonly questions: readonly Command[] = trials.map(([, trial]) => trial);
 
@@ -38,10 +33,7 @@ export class CommandTrial {
   #acl: object | undefined;
   #probesLeft = 0;
 
-  /**
-   * True if this probe must run the test. Call it once per probe. `acl` is the last ACL LIST, compared by
-   * identity.
-   */
+  /** True if this probe must run the test. Call it once per probe. `acl` is the last ACL LIST, compared by identity. */
   isDue(connection: object, acl: object | undefined): boolean {
     if (this.#testedOn !== connection || this.#acl !== acl) return true;
     if (this.found.deniedCommands === undefined && acl !== undefined) return false;

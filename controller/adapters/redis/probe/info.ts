@@ -78,9 +78,7 @@ export type InfoField = (typeof parsedFields)[number] | `slave${number}` | `db${
 /** The parsed `field:value` lines of INFO (https://redis.io/docs/latest/commands/info/). */
 export type InfoFields = ReadonlyMap<InfoField, string>;
 
-/**
- * Matches the parsed lines. A regex runs natively from the start; a loop stays slow in a mostly idle process.
- */
+/** Matches the parsed lines. A regex runs natively from the start; a loop stays slow in a mostly idle process. */
 const wantedLine = new RegExp(`\\n(${parsedFields.join('|')}|(?:slave|db)\\d+):([^\\r\\n]*)`, 'g');
 
 /** Parses the `parsedFields` out of an INFO reply, and skips the rest of its roughly two hundred lines. */
@@ -142,10 +140,7 @@ export function viewOfInfo(info: InfoFields, otherFacts: NonInfoFacts): RedisVie
   return { ...data, ...otherFacts, ...role };
 }
 
-/**
- * A value under construction. Every probe builds a view, and assignments cost a fraction of conditional
- * spreads.
- */
+/** A value under construction. Every probe builds a view, and assignments cost a fraction of conditional spreads. */
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] };
 type InfoData = Draft<Omit<RedisData, keyof NonInfoFacts>> & { readonly state: 'answers' };
 type ReplicaData = Draft<Omit<ReplicaView, keyof RedisData | 'state'>>;
@@ -208,10 +203,7 @@ function dataOf(info: InfoFields, { replicationId, offset }: ReplicationPosition
   return Object.assign(data, version(info), previousHistory(info), appendOnlyFile(info));
 }
 
-/**
- * Returns a value that changes with each save: the last save's time, in whole seconds, plus the saves begun
- * (7.0+).
- */
+/** Returns a value that changes with each save: the last save's time, in whole seconds, plus the saves begun (7.0+). */
 function lastSaveIn(info: InfoFields): number | undefined {
   const saves = uintOf(info, 'rdb_saves') ?? 0;
   // Redis also sets the time at start-up, so the time alone does not prove a save.
@@ -220,16 +212,12 @@ function lastSaveIn(info: InfoFields): number | undefined {
 }
 
 /**
- * Returns the age of the fork that writes an RDB (also for a full resync) or rewrites the AOF; undefined if
- * none runs.
+ * Returns the age of the fork that writes an RDB (also for a full resync) or rewrites the AOF; undefined if none runs.
  */
 export const childSecondsIn = (info: InfoFields): number | undefined =>
   uintOf(info, 'rdb_current_bgsave_time_sec') ?? uintOf(info, 'aof_current_rewrite_time_sec');
 
-/**
- * Whether a fork keeps killed clients' sockets open. Fixed in 7.2
- * (https://github.com/redis/redis/pull/11376).
- */
+/** Whether a fork keeps killed clients' sockets open. Fixed in 7.2 (https://github.com/redis/redis/pull/11376). */
 export const childHoldsSockets = (version = ''): boolean => /^Redis (6|7\.0)\./.test(version);
 
 function replicaOf(info: InfoFields, syncing: boolean): ReplicaData {
@@ -250,8 +238,7 @@ const isMalformed = ({ port, offset, lagSeconds }: AttachedReplica): boolean =>
   Number.isNaN(port) || Number.isNaN(offset) || Number.isNaN(lagSeconds);
 
 /**
- * Returns the uptime only if loading began at start-up. DEBUG RELOAD loads too, in a process that has
- * accepted writes.
+ * Returns the uptime only if loading began at start-up. DEBUG RELOAD loads too, in a process that has accepted writes.
  */
 function uptimeWhileStarting(info: InfoFields): { uptimeSeconds?: number } {
   const uptimeSeconds = uintOf(info, 'uptime_in_seconds');
@@ -283,8 +270,7 @@ function backlogOf(info: InfoFields): Pick<PrimaryView, 'backlog' | 'hasNoBacklo
 }
 
 /**
- * Detects Redis's FAILOVER command, which blocks writes until a replica has caught up, by default without a
- * timeout.
+ * Detects Redis's FAILOVER command, which blocks writes until a replica has caught up, by default without a timeout.
  */
 const failoverOf = (info: InfoFields): Pick<PrimaryView, 'writeBlock'> =>
   info.get('master_failover_state') === 'waiting-for-sync' ? { writeBlock: 'failover' } : {};
@@ -305,10 +291,7 @@ export function clockIn(info: InfoFields, askedAt: number, heardAt: number): { c
   return clockAheadSeconds ? { clockAheadSeconds } : {};
 }
 
-/**
- * Returns the counters that show whether a replica applied every write. INFO must include the keyspace
- * section.
- */
+/** Returns the counters that show whether a replica applied every write. INFO must include the keyspace section. */
 export function contentsOfInfo(
   info: InfoFields,
 ): Omit<ReplicationPosition, 'role' | 'replicationId' | 'offset'> {
@@ -333,20 +316,15 @@ export function version(info: InfoFields): { version?: string } {
 }
 
 /**
- * The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about
- * the offset.
+ * The sections of INFO that `positionOfInfo` reads. With fewer, a probe and an action would disagree about the offset.
  */
 export const positionSections: readonly string[] = ['replication', 'persistence', 'keyspace'];
 
-/**
- * Returns the role, replication ID and offset. A replica's offset is what it has applied
- * (`slave_repl_offset`).
- */
+/** Returns the role, replication ID and offset. A replica's offset is what it has applied (`slave_repl_offset`). */
 export function positionOfInfo(info: InfoFields): ReplicationPosition | undefined {
   const wireRole = info.get('role');
   const replicationId = info.get('master_replid');
-  // A replica that has discarded its state, but not yet its keys, has their offset only in
-  // `master_repl_offset`.
+  // A replica that has discarded its state, but not yet its keys, has their offset only in `master_repl_offset`.
   const keptItsData = hasDiscardedState(info) && info.get('loading') === '0' && countKeys(info).keys > 0;
   const ownOffset = wireRole === 'slave' && !keptItsData ? uintOf(info, 'slave_repl_offset') : undefined;
   const offset = ownOffset ?? uintOf(info, 'master_repl_offset');
@@ -401,9 +379,7 @@ export function countKeys(info: InfoFields): Record<'keys' | 'persistentKeys' | 
   return { keys, persistentKeys: keys - expiring, expiringHashes };
 }
 
-/**
- * `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=1`; states before online: wait_bgsave, send_bulk.
- */
+/** `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=1`; states before online: wait_bgsave, send_bulk. */
 function attachedReplicas(info: InfoFields): AttachedReplica[] {
   const replicas: AttachedReplica[] = [];
   for (let index = 0; ; index += 1) {
@@ -427,10 +403,7 @@ export function partOf(line: string, name: string): string | undefined {
   return line.slice(at + name.length + 1, end === -1 ? line.length : end);
 }
 
-/**
- * Reads a non-negative integer field. Returns undefined if it is absent or negative (Redis reports -1 for
- * never).
- */
+/** Reads a non-negative integer field. Returns undefined if it is absent or negative (Redis reports -1 for never). */
 function uintOf(info: InfoFields, field: InfoField): number | undefined {
   const value = Number(info.get(field) ?? Number.NaN);
   return Number.isSafeInteger(value) && value >= 0 ? value : undefined;

@@ -22,10 +22,7 @@ const queries: readonly Command[] = [
   ['config', 'GET', 'requirepass'],
 ];
 
-/**
- * Reads the users and modules that CONFIG REWRITE would write. Redis 7 fails to start if one is declared
- * twice.
- */
+/** Reads the users and modules that CONFIG REWRITE would write. Redis 7 fails to start if one is declared twice. */
 export async function loadedConfig(
   redis: Pick<RedisNode, 'query'>,
   // `isVouchedFor`: the operator has declared rewrites safe, with `spec.redis.configRewrite: Always`.
@@ -52,10 +49,7 @@ export async function loadedConfig(
   return { kind: 'done', value };
 }
 
-/**
- * Returns the users that the operator has declared: not the resync guard's users, nor an unchanged default
- * user.
- */
+/** Returns the users that the operator has declared: not the resync guard's users, nor an unchanged default user. */
 function operatorUsers(acl: readonly string[], hasRequirepass: boolean): string[] {
   const impliedPassword = hasRequirepass ? / #\w+/g : ' nopass';
   return acl

@@ -14,14 +14,11 @@ import type { Wire } from '../transport/connection.ts';
 const pausedWriter =
   /^id=(\d+) .* flags=\w*b.* cmd=(?:[mh]?set(?:nx|ex)?|hmset|h?(?:in|de)cr\w*|[lr](?:push|pop)|[szx]add|[sz]rem|h?del|unlink|p?expire|eval(?:sha)?|fcall|exec|publish) /m;
 
-/**
- * After a long CLIENT LIST that showed no pause, the next one waits this long per client, to cap the traffic.
- */
+/** After a long CLIENT LIST that showed no pause, the next one waits this long per client, to cap the traffic. */
 const waitPerClientMs = 150;
 
 /**
- * Detects CLIENT PAUSE by finding blocked writers in CLIENT LIST. Used if the controller's user may not try a
- * write.
+ * Detects CLIENT PAUSE by finding blocked writers in CLIENT LIST. Used if the controller's user may not try a write.
  */
 export class PausedWriters {
   static readonly questions: readonly Command[] = [countClients, ['info', 'persistence']];

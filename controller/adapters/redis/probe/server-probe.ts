@@ -17,9 +17,7 @@ import { UserList } from './user-list.ts';
 const sentinelChannel = '__sentinel__:hello';
 /** A pod's stop hook subscribes to this channel before it lets Redis stop (docs/statefulset.md). */
 const stoppingChannel = '__understudy__:stopping';
-/**
- * A pod that no controller has set up subscribes to this channel on another pod's Redis. See PodNotListed.
- */
+/** A pod that no controller has set up subscribes to this channel on another pod's Redis. See PodNotListed. */
 const unlistedChannel = '__understudy__:unlisted';
 
 /** The sections of INFO that `viewOfInfo` reads from. */
@@ -49,10 +47,7 @@ const alwaysReadSettings = [
 /** Asked once per connection. A lower count reveals commands that `rename-command` has disabled. */
 const countQuestion: Command = ['command', 'COUNT'];
 
-/**
- * Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the
- * node.
- */
+/** Optional commands: not every probe sends them, or the user may lack the right. A refusal is no fault of the node. */
 const optionalCommands: ReadonlySet<Command> = new Set([
   UserList.question,
   countQuestion,
@@ -63,9 +58,7 @@ const optionalCommands: ReadonlySet<Command> = new Set([
 
 const briefOnly: readonly Command[] = [briefQuestion];
 
-/**
- * The time (ms), unaffected by steps of our wall clock. Nodes that are probed at different moments share it.
- */
+/** The time (ms), unaffected by steps of our wall clock. Nodes that are probed at different moments share it. */
 const steadyTime = (): number => performance.timeOrigin + performance.now();
 
 interface ProbeOptions {
@@ -84,8 +77,7 @@ interface ShownSettings {
 }
 
 /**
- * Builds a probe's commands and parses the replies. Call `commands`, `settle`, then `view` (or `recalled`, if
- * brief).
+ * Builds a probe's commands and parses the replies. Call `commands`, `settle`, then `view` (or `recalled`, if brief).
  */
 export class ServerProbe {
   readonly #managed: ReadonlySet<string>;
@@ -124,9 +116,8 @@ export class ServerProbe {
   }
 
   /**
-   * Returns the next probe's commands. `mayRecall` allows a brief probe, which reuses values that rarely
-   * change. The first probe on a connection finds out whether INFO and CONFIG GET accept several names, as
-   * since 7.0.
+   * Returns the next probe's commands. `mayRecall` allows a brief probe, which reuses values that rarely change. The
+   * first probe on a connection finds out whether INFO and CONFIG GET accept several names, as since 7.0.
    */
   commands(connection: object, mayRecall = false): readonly Command[] {
     const optional = [
@@ -166,9 +157,7 @@ export class ServerProbe {
     this.#lastFull = undefined;
   }
 
-  /**
-   * Consumes the replies to the optional commands. Returns the others, for `view` or, if brief, `recalled`.
-   */
+  /** Consumes the replies to the optional commands. Returns the others, for `view` or, if brief, `recalled`. */
   settle(connection: object, commands: readonly Command[], answers: readonly Answer[]): readonly Answer[] {
     if (commands === briefOnly) return answers;
     const answerTo = (question: Command): Answer | undefined => answers[commands.indexOf(question)];
@@ -226,8 +215,7 @@ export class ServerProbe {
     };
     if (changes !== this.#changes) this.#guard?.forget();
     const view = this.#unappended.countedIn(viewOfInfo(fields, beside), fields);
-    // Allow brief probes only on a steady Redis 7 or later, and not while each probe must check a password
-    // rotation.
+    // Allow brief probes only on a steady Redis 7 or later, and not while each probe must check a password rotation.
     const over = this.#combinesOn;
     const isSteady = view.state === 'answers' && (view.role === 'primary' || view.link === 'up');
     if (over !== undefined && isSteady && !this.#password?.mayHaveOthers && changes === this.#changes)
@@ -239,10 +227,7 @@ export class ServerProbe {
       : view;
   }
 
-  /**
-   * Parses the replies to CONFIG GET. Reuses the last result if they are unchanged, since comparing is
-   * cheaper.
-   */
+  /** Parses the replies to CONFIG GET. Reuses the last result if they are unchanged, since comparing is cheaper. */
   #settingsIn(answers: readonly Answer[]): ShownSettings {
     const pairs = answers.flatMap(list);
     const known = this.#lastSettings;

@@ -3,9 +3,8 @@ import { isRedis6, mayBeOverhead } from '../../../../reconcilers/lineage/history
 import type { InfoFields } from './info.ts';
 
 /**
- * Redis 6.2 appends nothing to its old AOF while it writes a first one, as after a full resync. This adds
- * those writes to `aofBytes`, as later versions do. After a restart from the old file the size is then lower,
- * which shows the loss.
+ * Redis 6.2 appends nothing to its old AOF while it writes a first one, as after a full resync. This adds those writes
+ * to `aofBytes`, as later versions do. After a restart from the old file the size is then lower, which shows the loss.
  */
 export class UnappendedWrites {
   #previousView: ServerView | undefined;
@@ -29,8 +28,7 @@ function unappendedBytes(before: ServerView, after: ServerView): number {
   const appended = after.aofBytes - before.aofBytes;
   const missingBytes = after.offset - before.offset - appended;
   if (appended < 0 || missingBytes <= 0) return 0;
-  // The AOF has grown. The stream also carries PING and REPLCONF GETACK, so a gap that fits their sizes is no
-  // write.
+  // The AOF has grown. The stream also carries PING and REPLCONF GETACK, so a gap that fits their sizes is no write.
   if (appended > 0) return mayBeOverhead(missingBytes) ? 0 : missingBytes;
   // The AOF has not grown, so the gap counts as writes if the data has changed.
   return after.unsavedChanges === before.unsavedChanges ? 0 : missingBytes;

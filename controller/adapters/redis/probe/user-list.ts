@@ -5,14 +5,10 @@ import { type Answer, type Command, list } from '../answers.ts';
 import { impliedRules, isGuardUser } from '../guard/guard-users.ts';
 
 /**
- * Users change rarely, so only one probe in this many asks for them, unless the resync guard has read them
- * meanwhile.
+ * Users change rarely, so only one probe in this many asks for them, unless the resync guard has read them meanwhile.
  */
 const probesBetween = 30;
-/**
- * After a refusal the list is skipped for an hour of probes: each refusal adds an entry to the server's ACL
- * LOG.
- */
+/** After a refusal the list is skipped for an hour of probes: each refusal adds an entry to the server's ACL LOG. */
 const probesAfterRefusal = 3600;
 
 /** Caches the ACL users of a server, and decides which probes refresh them with ACL LIST. */
@@ -23,10 +19,7 @@ export class UserList {
   #lines: readonly string[] = [];
   #probesLeft = 0;
 
-  /**
-   * The same object until a user changes. undefined when the server has not been asked yet, or refuses to
-   * answer.
-   */
+  /** The same object until a user changes. undefined when the server has not been asked yet, or refuses to answer. */
   get known(): AclUsers | undefined {
     return this.#users;
   }
@@ -99,9 +92,8 @@ function rightsOf(rules: readonly string[]): Rights {
 }
 
 /**
- * Sorts rules so that equal permissions compare equal. It reorders only neighbours that name single commands,
- * which come in no fixed order before Redis 7.2, and then neighbours with the same sign. Elsewhere the order
- * matters.
+ * Sorts rules so that equal permissions compare equal. It reorders only neighbours that name single commands, which
+ * come in no fixed order before Redis 7.2, and then neighbours with the same sign. Elsewhere the order matters.
  */
 function inFixedOrder(rules: readonly string[]): string[] {
   const isSingle = (rule: string): boolean => rule[1] !== '@';

@@ -33,8 +33,7 @@ export class WriteTrial {
   readonly #writers = new PausedWriters();
   #block: WriteBlock | undefined;
   /**
-   * The min-replicas-to-write at the last trial. Its NOREPLICAS is no longer reported once that setting has
-   * changed.
+   * The min-replicas-to-write at the last trial. Its NOREPLICAS is no longer reported once that setting has changed.
    */
   #fence: number | undefined;
   #timeoutsInRow = 0;
@@ -57,8 +56,7 @@ export class WriteTrial {
       return view;
     }
     const isSuspect = this.#block !== undefined || this.#timeoutsInRow > 0 || view.diskFailing;
-    // `#nextTrial` counts down from `intervalMs`. A suspect primary is due once `suspectIntervalMs` of that
-    // has passed.
+    // `#nextTrial` counts down from `intervalMs`. A suspect primary is due once `suspectIntervalMs` of that has passed.
     const isDue = (this.#nextTrial?.left ?? 0) <= (isSuspect ? intervalMs - suspectIntervalMs : 0);
     const fence = requiredReplicas(view);
     if (isDue && !this.#isRunning) void this.#run(fence);
@@ -89,8 +87,7 @@ export class WriteTrial {
     if (generation !== this.#generation) return;
     this.#fence = fence;
     this.#timeoutsInRow = result === 'late' ? this.#timeoutsInRow + 1 : 0;
-    // Two timeouts in a row mean CLIENT PAUSE, not a network fault: the first one disconnected, and a new
-    // login worked.
+    // Two timeouts in a row mean CLIENT PAUSE, not a network fault: the first one disconnected, and a new login worked.
     if (result === 'late') this.#block = this.#timeoutsInRow > 1 ? 'pause' : undefined;
     else this.#block = result;
   }
@@ -106,8 +103,7 @@ export class WriteTrial {
   }
 
   /**
-   * The fallback if our ACL user may not write. PING gets MISCONF too, and a pause shows as clients waiting
-   * to write.
+   * The fallback if our ACL user may not write. PING gets MISCONF too, and a pause shows as clients waiting to write.
    */
   async #withoutWriting(connection: Wire): Promise<WriteBlock | undefined> {
     const timeoutMs = answerMs + this.#lasting.roundTrip.allowanceMs(1);

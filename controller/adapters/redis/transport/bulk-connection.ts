@@ -9,8 +9,7 @@ const maxLineBytes = 65_536;
 const [dollar, star, carriageReturn, lineFeed] = [36, 42, 13, 10];
 
 /**
- * A minimal Redis client that pipelines millions of keys. ioredis's object, promise and timer per command are
- * too slow.
+ * A minimal Redis client that pipelines millions of keys. ioredis's object, promise and timer per command are too slow.
  */
 export class BulkConnection implements BulkClient {
   readonly #socket: Socket;
@@ -90,9 +89,7 @@ export class BulkConnection implements BulkClient {
 /** Room for a type character, a length and two line ends. */
 const framingBytes = 16;
 
-/**
- * Encodes commands as RESP, one at a time, so that none lives long enough to burden the garbage collector.
- */
+/** Encodes commands as RESP, one at a time, so that none lives long enough to burden the garbage collector. */
 function encode(commands: Iterable<BulkCommand>): { bytes: Buffer; count: number } {
   let out = Buffer.allocUnsafe(65_536);
   let [at, count] = [0, 0];

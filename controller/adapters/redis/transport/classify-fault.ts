@@ -19,15 +19,13 @@ function errnoOf(cause: unknown): string | undefined {
 const noAnswerCodes = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN', 'ENETDOWN']);
 
 /**
- * Translates a failed TCP or TLS connect into the node's state. The codes are from errno(3) and Node's `dns`
- * and `tls`.
+ * Translates a failed TCP or TLS connect into the node's state. The codes are from errno(3) and Node's `dns` and `tls`.
  */
 export function viewOfConnectError(error: unknown, chain: () => readonly Validity[] = () => []): NoAnswer {
   const code = errnoOf(error);
   if (code === 'ECONNREFUSED') return { state: 'refused' };
   if (code !== undefined && noAnswerCodes.has(code)) return { state: 'silent' };
-  // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So it counts as
-  // unreachable.
+  // With Docker's DNS and mDNS, a machine's name disappears when the machine stops. So it counts as unreachable.
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return { state: 'silent', detail: `its host name does not resolve (${code})`, isUnresolved: true };
   const remedy = (code === 'CERT_HAS_EXPIRED' ? expiryIn(chain()) : undefined) ?? tlsFault(code, error);
@@ -49,10 +47,7 @@ export const clientCertificateAdvice =
 export const tlsPortAdvice =
   'give its tls-port in spec.nodes[].redis.port, or remove spec.redis.tls, which sends the password and the data unencrypted';
 
-/**
- * The fault in a server's TLS and how to fix it; codes are those of OpenSSL's X509_V_ERR_* and of Node's
- * `tls`.
- */
+/** The fault in a server's TLS and how to fix it; codes are those of OpenSSL's X509_V_ERR_* and of Node's `tls`. */
 function tlsFault(code: string | undefined, error: unknown): string | undefined {
   switch (code) {
     case undefined:
@@ -104,9 +99,7 @@ const viewsByWord: ReadonlyMap<string, NoAnswer> = new Map([
   ['WRONGPASS', { state: 'unauthorised', detail: 'it refuses the password or the user' }],
 ]);
 
-/**
- * Translates an error reply by its first word. The words are those of Redis's `shared` replies (server.c).
- */
+/** Translates an error reply by its first word. The words are those of Redis's `shared` replies (server.c). */
 export function viewOfErrorReply(message: string): NoAnswer {
   const view = viewsByWord.get(firstWord(message));
   if (view !== undefined) return view;
@@ -116,9 +109,7 @@ export function viewOfErrorReply(message: string): NoAnswer {
   return { state: 'unusable', detail: explainErrorReply(message) };
 }
 
-/**
- * Rewords an error reply with advice on how to fix it. NOPERM names the command that the user may not run.
- */
+/** Rewords an error reply with advice on how to fix it. NOPERM names the command that the user may not run. */
 export function explainErrorReply(message: string): string {
   const missing = /^ERR unknown command ['`]([^'`]*)['`]/.exec(message)?.[1];
   if (missing !== undefined)
@@ -143,10 +134,7 @@ export function reasonOfErrorReply(message: string): RedisReason {
   return RedisReason.CommandRefused;
 }
 
-/**
- * True if CONFIG SET replied that the setting cannot change at run time. 6.2 says the same of an unknown
- * setting.
- */
+/** True if CONFIG SET replied that the setting cannot change at run time. 6.2 says the same of an unknown setting. */
 export const isStartOnlyReply = (reply: string): boolean =>
   /can't set (immutable|protected) config|Unsupported CONFIG parameter/.test(reply);
 

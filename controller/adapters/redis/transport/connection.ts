@@ -21,9 +21,7 @@ import { answersWithoutTls } from './port-checks.ts';
 import { type RoundTrip, supportedRoundTripMs } from './round-trip.ts';
 import { connectorOver, TcpSocket } from './tcp-socket.ts';
 
-/**
- * A connection as its server knows it. Ids start again when a server restarts, so the address is needed too.
- */
+/** A connection as its server knows it. Ids start again when a server restarts, so the address is needed too. */
 export interface ClientIdentity {
   readonly id: number;
   /** `ip:port` of our end. */
@@ -53,10 +51,7 @@ export interface Wire {
   run(commands: readonly Command[], timeoutMs: number): Promise<Answers>;
 }
 
-/**
- * One authenticated connection, used until it is lost. It never reconnects, and never queues or repeats a
- * command.
- */
+/** One authenticated connection, used until it is lost. It never reconnects, and never queues or repeats a command. */
 export class Connection implements Wire {
   /** The TCP socket itself, below TLS. */
   readonly #tcp = new TcpSocket();
@@ -171,8 +166,7 @@ export class Connection implements Wire {
   }
 
   /**
-   * Like ioredis's pipeline, but without support for clusters, transactions and scripts, which would slow
-   * every probe.
+   * Like ioredis's pipeline, but without support for clusters, transactions and scripts, which would slow every probe.
    */
   #send(commands: readonly Command[]): Promise<readonly Result[]> {
     let request = '';
@@ -192,9 +186,7 @@ export class Connection implements Wire {
     return Promise.allSettled(results);
   }
 
-  /**
-   * Closes it now. ioredis's own disconnect() closes gracefully, and waits 2 s for a peer that may be hung.
-   */
+  /** Closes it now. ioredis's own disconnect() closes gracefully, and waits 2 s for a peer that may be hung. */
   close(): void {
     this.onLost = undefined;
     this.#tcp.reset();
@@ -223,10 +215,7 @@ export class Connection implements Wire {
     return outcome;
   }
 
-  /**
-   * Waits for the TLS handshake. Returns 'plain' if it is not done when `due`, and the server answers without
-   * TLS.
-   */
+  /** Waits for the TLS handshake. Returns 'plain' if it is not done when `due`, and the server answers without TLS. */
   async #awaitTls(connected: Promise<Settled>, due: Deadline, deadline: Deadline): Promise<Settled> {
     const earlyResult = await due.ignoreStalls().race(connected, 'late' as const);
     if (earlyResult !== 'late') return earlyResult;
@@ -257,8 +246,7 @@ export class Connection implements Wire {
         return this.#logIn(predecessor, deadline, { ...options, password: former, formerPasswords: earlier });
       }
       const view = viewOfErrorReply(fault.error);
-      // A stranger that rejects us must not hold up a failover. A server that is merely overloaded may be
-      // ours.
+      // A stranger that rejects us must not hold up a failover. A server that is merely overloaded may be ours.
       const refusal = view.state === 'busy' || isAtClientLimit(fault.error) ? undefined : this.#refusal({});
       this.close();
       return { kind: 'none', view: (await refusal) ?? view };
@@ -269,10 +257,7 @@ export class Connection implements Wire {
     return { kind: 'none', view: reply.kind === 'garbled' ? garbledView : { state: 'silent' } };
   }
 
-  /**
-   * Records our client ID, or disconnects if the server is not this group's. Once is enough: a restart
-   * disconnects.
-   */
+  /** Records our client ID, or disconnects if the server is not this group's. Once is enough: a restart disconnects. */
   async #finishLogin(answers: readonly Answer[]): Promise<Opened> {
     const { membership, port } = this.#options;
     const [masterauth, announced] = answers.slice(-3, -1).map((answer) => list(answer)[1]);
@@ -331,9 +316,8 @@ export class Connection implements Wire {
 }
 
 /**
- * The deadline for connecting and logging in. It allows for the slowest supported round trip, since behind a
- * proxy the TCP handshake says nothing about the distance. If a caller gives up sooner, the login goes on for
- * a later call.
+ * The deadline for connecting and logging in. It allows for the slowest supported round trip, since behind a proxy the
+ * TCP handshake says nothing about the distance. If a caller gives up sooner, the login goes on for a later call.
  */
 const loginDeadline = ({ connectTimeoutMs = defaultTimeoutMs }: RedisNodeOptions): Deadline =>
   new Deadline(connectTimeoutMs + connectTrips * supportedRoundTripMs).ignoreStalls();
@@ -344,10 +328,7 @@ export const garbledView: NoAnswer = {
   connection: 'failed',
 };
 
-/**
- * The view when a server outside this group has the node's address. The node may be anywhere, so it is
- * unreachable.
- */
+/** The view when a server outside this group has the node's address. The node may be anywhere, so it is unreachable. */
 export function foreignView({ masterauth }: IdentitySettings): NoAnswer {
   const mark = markIn(masterauth);
   const view = { state: 'silent', detail: 'another server has its address', isForeign: true } as const;
@@ -392,10 +373,7 @@ function identityOf(answer: Answer | undefined): ClientIdentity {
   };
 }
 
-/**
- * We log in ourselves, under our own deadline: ioredis would keep the password in its options and print
- * warnings.
- */
+/** We log in ourselves, under our own deadline: ioredis would keep the password in its options and print warnings. */
 function ioredisOptions(options: DialOptions) {
   const { host, port, secure } = options;
   return {

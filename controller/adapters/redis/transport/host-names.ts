@@ -33,10 +33,7 @@ export const lookupWith =
     );
   };
 
-/**
- * Resolves host names for each new connection, and falls back to the last known address if DNS is slow or
- * down.
- */
+/** Resolves host names for each new connection, and falls back to the last known address if DNS is slow or down. */
 export class HostNames {
   readonly #resolve: Resolve;
   readonly #names = new Map<string, CacheEntry>();
@@ -47,10 +44,7 @@ export class HostNames {
 
   readonly lookup: LookupFunction = lookupWith((host) => this.addressesOf(host));
 
-  /**
-   * Seeds the cache with an address from status, for a process that starts while the name server is
-   * unreachable.
-   */
+  /** Seeds the cache with an address from status, for a process that starts while the name server is unreachable. */
   assume(host: string, address: string | undefined): void {
     if (address !== undefined) this.#entryOf(host).last ??= [{ address, family: isIP(address) }];
   }
@@ -75,10 +69,7 @@ export class HostNames {
     return this.#names.get(host)?.unansweredSince !== undefined;
   }
 
-  /**
-   * Whether the name server has stopped answering. Until it answers, each call makes sure that it is being
-   * asked.
-   */
+  /** Whether the name server has stopped answering. Until it answers, each call makes sure that it is being asked. */
   isDnsUnreachable(host: string): boolean {
     const entry = this.#names.get(host);
     if (entry?.unansweredSince === undefined) return false;

@@ -104,10 +104,7 @@ export class PersistentConnection {
       this.#certificates = { presented };
   }
 
-  /**
-   * If a server outside the group had this address, reports that while it is unreachable, to keep clients
-   * away.
-   */
+  /** If a server outside the group had this address, reports that while it is unreachable, to keep clients away. */
   #trackForeign(opened: Exclude<Opened, { kind: 'closed' }>): Exclude<Opened, { kind: 'closed' }> {
     if (opened.kind !== 'none' || opened.view.state !== 'silent') this.#foreignResult = undefined;
     else if (opened.view.isForeign === true) this.#foreignResult = opened;
@@ -135,8 +132,7 @@ export class PersistentConnection {
   }
 
   /**
-   * Stale DNS may have led to another group's unmarked server. Disconnects if the name later resolves to
-   * another IP.
+   * Stale DNS may have led to another group's unmarked server. Disconnects if the name later resolves to another IP.
    */
   async #closeIfMoved(connection: Connection): Promise<void> {
     const [{ host, membership }, ip] = [this.#options, connection.resolvedIp];
@@ -150,10 +146,7 @@ export class PersistentConnection {
     }
   }
 
-  /**
-   * Removes our mark if we have put it on this wrong server meanwhile. Otherwise its real group would reject
-   * it.
-   */
+  /** Removes our mark if we have put it on this wrong server meanwhile. Otherwise its real group would reject it. */
   async #removeOwnMark(connection: Connection): Promise<void> {
     const { membership, triesWrites: isController } = this.#options;
     const reply = await connection.run([['config', 'GET', 'masterauth']], defaultTimeoutMs);

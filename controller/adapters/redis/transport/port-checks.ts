@@ -37,9 +37,8 @@ export function fastestPingMs({ host, port }: Endpoint): Promise<number | undefi
 }
 
 /**
- * Whether a server speaks Redis's protocol without TLS. Such a server does not respond when a client starts
- * TLS, just like a server that hangs. Only this check tells the two apart. It ends with the signal at the
- * latest.
+ * Whether a server speaks Redis's protocol without TLS. Such a server does not respond when a client starts TLS, just
+ * like a server that hangs. Only this check tells the two apart. It ends with the signal at the latest.
  */
 export function answersWithoutTls({ host, port }: Endpoint, signal: AbortSignal): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();

@@ -14,8 +14,7 @@ const sizeIn = (line: string, prefix: string, maxSize: number): number => {
 };
 
 /**
- * Yields each incoming command as a list of strings. Accepts RESP arrays and inline commands; throws on
- * anything else.
+ * Yields each incoming command as a list of strings. Accepts RESP arrays and inline commands; throws on anything else.
  */
 export async function* requests(stream: AsyncIterable<Buffer>): AsyncGenerator<readonly string[]> {
   const reader = new ByteReader(stream);

@@ -1,17 +1,13 @@
 import { Deadline } from '../../time/deadline.ts';
 
-/**
- * Timeouts grow with the round-trip time up to this value (ms), so each has an upper bound
- * (docs/requirements.md).
- */
+/** Timeouts grow with the round-trip time up to this value (ms), so each has an upper bound (docs/requirements.md). */
 export const supportedRoundTripMs = 300;
 
 /** The estimate uses this many replies, so that a few slow ones do not count. */
 const sampleCount = 5;
 
 /**
- * Extends timeouts by a server's round-trip time. It uses the fastest recent reply, as each includes the
- * server's work.
+ * Extends timeouts by a server's round-trip time. It uses the fastest recent reply, as each includes the server's work.
  */
 export class RoundTrip {
   #samplesMs: readonly number[] = [];
@@ -21,8 +17,7 @@ export class RoundTrip {
   }
 
   /**
-   * A new connection may take another route, so a slow step of its handshake counts at once, until a reply is
-   * faster.
+   * A new connection may take another route, so a slow step of its handshake counts at once, until a reply is faster.
    */
   noteHandshake(ms: number): void {
     this.#samplesMs = [Math.max(ms, this.allowanceMs(1))];

@@ -46,8 +46,7 @@ export function connectorOver(tcp: TcpSocket, { host, port, secure, membership }
         tcp.presented = presentedOn(secured);
       });
       this.stream = secured ?? tcp;
-      // ioredis listens only for the first error. After a refused certificate there is a second one: a failed
-      // write.
+      // ioredis listens only for the first error. After a refused certificate there is a second one: a failed write.
       this.stream.on('error', () => undefined);
       const server = membership?.namedServerAt({ host, port });
       const lookup =

@@ -9,10 +9,7 @@ const replyMs = 1_000;
 /** The result of `ask` after a timeout. No path contains this character, so it cannot be a real reply. */
 const timedOut = '\0';
 
-/**
- * Resolves the links in the path's folder. Synchronous, like the check of the locks there: it runs twice a
- * second.
- */
+/** Resolves the links in the path's folder. Synchronous, like the check of the locks there: it runs twice a second. */
 function realPathOf(path: string): string {
   try {
     if (statSync(path).isDirectory()) return realpathSync.native(path);
@@ -29,10 +26,7 @@ function addressesOf(path: string): string[] {
   );
 }
 
-/**
- * Lets commands find the controller of a path and its state directory by a socket. Not a lock: any user may
- * listen.
- */
+/** Lets commands find the controller of a path and its state directory by a socket. Not a lock: any user may listen. */
 export class Announcement {
   readonly #servers = new Map<string, Server>();
 
@@ -60,10 +54,7 @@ export class Announcement {
   }
 }
 
-/**
- * Connects to the controller of `path`. Returns its reply, `timedOut` if it hangs, or undefined if none
- * listens.
- */
+/** Connects to the controller of `path`. Returns its reply, `timedOut` if it hangs, or undefined if none listens. */
 async function ask(path: string, event: 'connect' | 'data', ms = replyMs): Promise<string | undefined> {
   for (const address of addressesOf(path)) {
     const socket = connect(address).setTimeout(ms);

@@ -35,8 +35,7 @@ async function chooseStateDir(folder: string, defaultDir: string | undefined, gi
     const warning = `The state is kept in ${folder}, where Git can delete it, because this user has no writable home directory. ${useStateDir}`;
     return { current: defaultDir ?? folder, warning: defaultDir === undefined ? warning : undefined };
   }
-  // Only systemd's StateDirectory= may hold the only copy: in a container, the home directory is not
-  // persistent.
+  // Only systemd's StateDirectory= may hold the only copy: in a container, the home directory is not persistent.
   if (defaultDir === undefined || !process.env.STATE_DIRECTORY)
     throw new UnderstudyError(
       'BadUsage',
@@ -55,10 +54,7 @@ class Locks {
     return attempt(() => isAt(this.#locks.get(path)) || [...this.#locks.values()].some(isAt)) ?? false;
   }
 
-  /**
-   * Locks the file, or returns false if another process holds it. `claim` tells readers where the state is
-   * kept.
-   */
+  /** Locks the file, or returns false if another process holds it. `claim` tells readers where the state is kept. */
   async take(path: string, claim?: Claim): Promise<boolean> {
     if (this.holds(path)) return true;
     const lock = await LockFile.take(path);
@@ -88,8 +84,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   const isFolder = (await stat(path)).isDirectory();
   const folder = isFolder ? path : dirname(path);
   const name = isFolder ? folderLockName : lockNameOf(path);
-  // The lock on a folder conflicts with the locks on its files. Maps each conflicting lock name to what it
-  // locks.
+  // The lock on a folder conflicts with the locks on its files. Maps each conflicting lock name to what it locks.
   const overlapping = new Map<string, string>(
     isFolder
       ? (await groupFilesIn(path)).map((file) => [lockNameOf(file), file])
@@ -114,8 +109,7 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
           throw new UnderstudyError('BadUsage', `${dir} is not writable (${codeOf(cause)}). ${useStateDir}`, {
             cause,
           });
-        // This lock is optional. If its file exists but cannot be opened, go on unless a controller announces
-        // itself.
+        // This lock is optional. If its file exists but cannot be opened, go on unless a controller announces itself.
         const exists = await succeeds(stat(join(dir, name)));
         return !(exists && (await isControllerRunning(path)));
       });
@@ -142,17 +136,13 @@ export async function claimPath(path: string, stateDir?: string): Promise<Claime
   };
 }
 
-/**
- * Renews the locks and the announcement after a `git clean` or link swap, until the returned function is
- * called.
- */
+/** Renews the locks and the announcement after a `git clean` or link swap, until the returned function is called. */
 async function keepClaim(
   path: string,
   claim: Claim,
   relock: () => Promise<void>,
 ): Promise<() => Promise<void>> {
-  // The announcement is a Unix socket on which any user can ask whether a controller runs, and where its
-  // state is.
+  // The announcement is a Unix socket on which any user can ask whether a controller runs, and where its state is.
   const announcement = new Announcement();
   const announce = (): Promise<void> => announcement.refresh(path, claim.stateDir);
   await announce();

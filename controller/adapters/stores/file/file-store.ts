@@ -27,8 +27,7 @@ const maxStartChecks = 100;
 /** A group's own files are checked synchronously, so the event loop gets a turn after this many groups. */
 const groupsPerTurn = 20;
 /**
- * The time (ms) between searches for ignored group files: `perMsSpent` times the last search's duration,
- * within limits.
+ * The time (ms) between searches for ignored group files: `perMsSpent` times the last search's duration, within limits.
  */
 const searchMs = { min: 5_000, max: 300_000, perMsSpent: 200 };
 
@@ -42,10 +41,7 @@ interface FileStoreOptions {
   readonly onSkipped?: (skipped: FileProblem) => void;
 }
 
-/**
- * The store for groups in one YAML file, or in all YAML files of a folder. It watches for edits and writes
- * status.
- */
+/** The store for groups in one YAML file, or in all YAML files of a folder. It watches for edits and writes status. */
 export class FileStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #path: string;
@@ -134,9 +130,7 @@ export class FileStore implements StorePort {
     return this.#owners.get(key)?.source.file;
   }
 
-  /**
-   * Returns the problems of the file and of its state, and names any other file that defines the same group.
-   */
+  /** Returns the problems of the file and of its state, and names any other file that defines the same group. */
   #problemOf(file: GroupFile): string | undefined {
     const name = file.group?.metadata.name;
     const owner = name === undefined ? undefined : this.#owners.get(name);
@@ -218,15 +212,12 @@ export class FileStore implements StorePort {
     return isChanging ? 'moving' : 'settled';
   }
 
-  /**
-   * Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed.
-   */
+  /** Chooses one file for every group name. A file in use stays in use. Returns the names whose file changed. */
   async #assignFiles(): Promise<string[]> {
     for (const [key, owner] of this.#owners) {
       if (this.#files.has(owner.source.file) && owner.source.group?.metadata.name === key) continue;
       this.#leavingKeys.add(key);
-      // Remove a deleted group's leases from its status file, since the watchdogs that enforce them may be
-      // removed.
+      // Remove a deleted group's leases from its status file, since the watchdogs that enforce them may be removed.
       if (![...this.#files.values()].some(({ group }) => group?.metadata.name === key))
         await owner.record.forgetLeases();
       await owner.settled();

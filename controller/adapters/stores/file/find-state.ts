@@ -12,8 +12,7 @@ import { peekStatusFile, type StatusRecord, statusFileOf } from './status-file.t
 const claimSchema = z.object({ folder: z.string(), stateDir: z.string(), time: z.number() });
 
 /**
- * Tells others where a controller keeps a folder's state. It is written into the lock files, and stays after
- * an exit.
+ * Tells others where a controller keeps a folder's state. It is written into the lock files, and stays after an exit.
  */
 export type Claim = z.infer<typeof claimSchema>;
 
@@ -48,8 +47,7 @@ export async function findStateDir(file: string, given?: string): Promise<string
 }
 
 /**
- * The newest readable status file of a group. Pass `group` if the file is valid, to rule out another group's
- * record.
+ * The newest readable status file of a group. Pass `group` if the file is valid, to rule out another group's record.
  */
 export async function recordFileOf(file: string, stateDir?: string, group?: FailoverGroup): Promise<string> {
   const dir = await findStateDir(file, stateDir);
@@ -66,8 +64,7 @@ export interface FoundRecord {
 }
 
 /**
- * Returns the record in the status file's temporary file if that is newer, as when a power loss has undone
- * the rename.
+ * Returns the record in the status file's temporary file if that is newer, as when a power loss has undone the rename.
  */
 export async function unrenamedRecord(path: string): Promise<StatusRecord | undefined> {
   const draft = await peekStatusFile(preparedDraftOf(path));
@@ -96,9 +93,8 @@ function isNewer(a: StatusRecord, b: StatusRecord): boolean {
 }
 
 /**
- * Returns the group's newest status record, from beside its file or from `others`. The former wins a tie,
- * because an edit by hand or by an older release keeps the revision. A copy that a rollback brings back has a
- * lower revision.
+ * Returns the group's newest status record, from beside its file or from `others`. The former wins a tie, because an
+ * edit by hand or by an older release keeps the revision. A copy that a rollback brings back has a lower revision.
  */
 export async function newestRecord(
   file: string,
@@ -106,8 +102,7 @@ export async function newestRecord(
   group?: FailoverGroup,
 ): Promise<FoundRecord | undefined> {
   const siblingPath = statusFileOf(file);
-  // Beside the file, the group's name or a shared server suffices. Elsewhere, a server and a name must both
-  // match.
+  // Beside the file, the group's name or a shared server suffices. Elsewhere, a server and a name must both match.
   const belongsToGroup = ({ path, record }: FoundRecord): boolean => {
     if (group === undefined) return true;
     const hasName = record.group === group.metadata.name;

@@ -5,17 +5,15 @@ import { basename, dirname } from 'node:path';
 const ownFiles = /\.status\.json(\.|$)|^\..*\.tmp$/;
 
 /**
- * Reports changes in the folders of the given paths, and in the folders that links there point to. So it
- * notices an edit in place, a file that is replaced by a rename, and a link that gets another target. Our own
- * writes are left out.
+ * Reports changes in the folders of the given paths, and in the folders that links there point to. So it notices an
+ * edit in place, a file that is replaced by a rename, and a link that gets another target. Our own writes are left out.
  */
 export class FolderWatch {
   readonly #onChange: () => void;
   readonly #watchers = new Map<string, FSWatcher>();
   #isClosed = false;
   /**
-   * What the watches were set up for. undefined: one is broken, or has reported a change that may have moved
-   * a link.
+   * What the watches were set up for. undefined: one is broken, or has reported a change that may have moved a link.
    */
   #watchKey: string | undefined;
 

@@ -10,10 +10,7 @@ import { danglingLink, isLink, parseUnlessStray, readGroupText } from './group-t
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
 
-/**
- * A file edited in place is read once it has not changed for this long (ms); one replaced by a rename, at
- * once.
- */
+/** A file edited in place is read once it has not changed for this long (ms); one replaced by a rename, at once. */
 const settleMs = 25;
 /** A file that is gone for less than this (ms) is being replaced. */
 const goneMs = 200;
@@ -22,10 +19,7 @@ const maxProblems = 20;
 
 export type PollResult = 'changed' | 'same' | 'gone' | 'pollAgain';
 
-/**
- * Polls one YAML file. Keeps its last valid group in use, and reports the problem if a newer version is
- * invalid.
- */
+/** Polls one YAML file. Keeps its last valid group in use, and reports the problem if a newer version is invalid. */
 export class GroupFile {
   readonly file: string;
   readonly kept: KeptText;
@@ -61,9 +55,7 @@ export class GroupFile {
     return this.#missingSince !== undefined;
   }
 
-  /**
-   * Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects.
-   */
+  /** Checks the file; costs one stat while nothing changes. `now` in ms of a monotonic clock. Never rejects. */
   async poll(now: number): Promise<PollResult> {
     const stamp = await stampOf(this.file);
     if (stamp === 'missing') return this.#noteMissing(now);
@@ -135,15 +127,10 @@ export class GroupFile {
   }
 }
 
-/**
- * Saves a file's last valid text, so that a controller that starts while the file is invalid can still fail
- * over.
- */
+/** Saves a file's last valid text, so that a controller that starts while the file is invalid can still fail over. */
 export class KeptText {
   readonly #file: string;
-  /**
-   * The status files that may have a text beside them: the current one first, then the copy beside the file.
-   */
+  /** The status files that may have a text beside them: the current one first, then the copy beside the file. */
   readonly #statusFiles: readonly [string, string, ...string[]];
   #writing: Promise<void> = Promise.resolve();
 
@@ -156,10 +143,7 @@ export class KeptText {
     ];
   }
 
-  /**
-   * The group last in force: a saved text counts only if it matches the newest status's `specHash`. Never
-   * rejects.
-   */
+  /** The group last in force: a saved text counts only if it matches the newest status's `specHash`. Never rejects. */
   async lastValid(): Promise<FailoverGroup | undefined> {
     const newest = await newestRecord(this.#file, this.#statusFiles);
     for (const record of newest === undefined ? [] : this.#statusFiles) {

@@ -4,9 +4,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 export const definedTwice = (first: string, second: string, { metadata }: FailoverGroup): string =>
   `${first} and ${second} both define the group ${metadata.name}. Remove one of them.`;
 
-/**
- * Checks that no two files of a folder define the same group. `add` throws UnderstudyError at the second one.
- */
+/** Checks that no two files of a folder define the same group. `add` throws UnderstudyError at the second one. */
 export class GroupNames {
   readonly #files = new Map<string, string>();
 

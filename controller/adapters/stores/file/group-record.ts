@@ -38,10 +38,7 @@ export class GroupRecord {
   #problem: string | undefined;
   /** The record was found elsewhere, and is not in the state directory yet. */
   #isCarriedOver = false;
-  /**
-   * No record was found, and the copy beside the group's file cannot be read. Writes are refused until it
-   * can.
-   */
+  /** No record was found, and the copy beside the group's file cannot be read. Writes are refused until it can. */
   #isCopyUnreadable = false;
   #copyStamp: unknown;
   readonly #writes = new PQueue({ concurrency: 1 });
@@ -80,8 +77,7 @@ export class GroupRecord {
   }
 
   /**
-   * Increments the generation if the spec has changed. A renamed group loses its leases, since hosts keep
-   * them by name.
+   * Increments the generation if the spec has changed. A renamed group loses its leases, since hosts keep them by name.
    */
   accept(group: FailoverGroup): void {
     const specHash = hashOf(group.spec);
@@ -105,10 +101,7 @@ export class GroupRecord {
     return this.#writes.add(() => this.#write(status, version));
   }
 
-  /**
-   * Removes the leases from status. Without its watchdog, a lease no longer proves that a node stops its
-   * programs.
-   */
+  /** Removes the leases from status. Without its watchdog, a lease no longer proves that a node stops its programs. */
   forgetLeases(): Promise<void> {
     return this.#writes.add(async () => {
       const { status } = this.#record;
@@ -117,10 +110,7 @@ export class GroupRecord {
     });
   }
 
-  /**
-   * Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is
-   * primary.
-   */
+  /** Restores a file that Git deleted or rolled back: after a restart, nothing else says which node is primary. */
   repair(): Promise<void> {
     return this.#writes.add(async () => {
       if (this.#version === unreadableVersion || Object.keys(this.#record.status).length === 0) return;

@@ -27,8 +27,7 @@ const resemblesGroup = (text: string): boolean =>
 const maxStrayLength = 16_384;
 
 /**
- * Parses one file of a folder. A stray file (another program's YAML) gets advice on excluding it, not schema
- * errors.
+ * Parses one file of a folder. A stray file (another program's YAML) gets advice on excluding it, not schema errors.
  */
 export function parseUnlessStray(text: string, file: string): ParsedGroup {
   const isParsed = text.length <= maxStrayLength || text.includes('FailoverGroup');

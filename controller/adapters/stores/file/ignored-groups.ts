@@ -1,7 +1,4 @@
-/**
- * Finds group files that the controller does not read, to warn of them. They may be drafts or another
- * controller's.
- */
+/** Finds group files that the controller does not read, to warn of them. They may be drafts or another controller's. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { terminalText } from '../../../ports/terminal-text.ts';
@@ -28,9 +25,7 @@ const mayHideGroup = (path: string): boolean =>
   searchedEndings.some((ending) => path.toLowerCase().endsWith(ending)) &&
   (path.includes('/') || !isGroupFileName(path));
 
-/**
- * The ignored groups among `paths`, which are relative to `folder`, the folder of the groups. Never rejects.
- */
+/** The ignored groups among `paths`, which are relative to `folder`, the folder of the groups. Never rejects. */
 export async function ignoredAmong(
   folder: string,
   paths: readonly string[],

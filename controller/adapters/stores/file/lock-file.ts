@@ -24,8 +24,7 @@ export const folderLockName = '.understudy.lock';
 export const lockNameOf = (file: string): string => `.${basename(file)}.lock`;
 
 /**
- * A file that is locked with flock(2). Only its owner and root can open it, so no other user can block a
- * controller.
+ * A file that is locked with flock(2). Only its owner and root can open it, so no other user can block a controller.
  */
 export class LockFile {
   readonly #descriptor: number;
@@ -78,9 +77,8 @@ export async function isLocked(path: string): Promise<boolean> {
 }
 
 /**
- * Locks the open file, or returns false if another process has the lock. flock(1) shares the open file
- * description with this process, so the lock outlasts it. The kernel releases the lock when this process
- * exits or crashes.
+ * Locks the open file, or returns false if another process has the lock. flock(1) shares the open file description with
+ * this process, so the lock outlasts it. The kernel releases the lock when this process exits or crashes.
  */
 async function tryLock(file: number): Promise<boolean> {
   const child = spawn('flock', ['-n', '3'], { stdio: ['ignore', 'ignore', 'ignore', file] });

@@ -10,10 +10,7 @@ import { applyOverlay, mergeOverlays, type Overlay, rebase } from './request-ove
 import type { StateDirs } from './state-dir.ts';
 import { statusFileOf } from './status-file.ts';
 
-/**
- * Ties together a group's YAML file, its status file (`record`) and the requests that commands have stored
- * for it.
- */
+/** Ties together a group's YAML file, its status file (`record`) and the requests that commands have stored for it. */
 export class ManagedGroup {
   readonly source: GroupFile;
   readonly record: GroupRecord;
@@ -59,10 +56,7 @@ export class ManagedGroup {
     this.record.accept(group);
   }
 
-  /**
-   * Picks up edits of the file and new requests, and repairs the status file. Returns whether the requests
-   * changed.
-   */
+  /** Picks up edits of the file and new requests, and repairs the status file. Returns whether the requests changed. */
   async refresh(): Promise<boolean> {
     const { file, group = this.#document } = this.source;
     const isChanged = await this.#refreshRequests({ file, group, stateDirs: [this.#dirs.current] });
@@ -77,9 +71,7 @@ export class ManagedGroup {
     await this.#writing;
   }
 
-  /**
-   * Rewrites a request file that is missing or outdated. Returns whether the requests changed. Never rejects.
-   */
+  /** Rewrites a request file that is missing or outdated. Returns whether the requests changed. Never rejects. */
   async #refreshRequests(place: RequestPlace): Promise<boolean> {
     const stamps = [place.group, requestFilesOf(place).map(stampOfSync)];
     if (isDeepStrictEqual(stamps, this.#lastStamps) && this.#damagedFile === undefined) return false;

@@ -5,10 +5,7 @@ import { userRoot } from './state-dir.ts';
 export const localFile = './failovergroup.yaml';
 /** Where the controller runs as a service, its groups are here (docs/two-hosts.md). */
 export const serviceFolder = '/var/lib/understudy-controller';
-/**
- * With this file, the database replaces the service's folder of groups, for the service and the commands
- * alike.
- */
+/** With this file, the database replaces the service's folder of groups, for the service and the commands alike. */
 export const serviceDatabaseFile = '/etc/understudy/store-url';
 
 /** Where `run --git` keeps its groups without --file. */
@@ -34,9 +31,8 @@ export function defaultPath(): string {
 }
 
 /**
- * Returns the flags with which a printed command selects this file's group. `implicitPath`: what commands
- * open without flags. `inFolder`: the flags that select the group within its folder. If absent, the file is
- * named with --file.
+ * Returns the flags with which a printed command selects this file's group. `implicitPath`: what commands open without
+ * flags. `inFolder`: the flags that select the group within its folder. If absent, the file is named with --file.
  */
 export function optionsForFile(
   file: string,

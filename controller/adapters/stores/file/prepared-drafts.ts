@@ -17,16 +17,14 @@ import { attempt } from '../../../ports/error-code.ts';
 import { flushPath } from '../../files/durable-write.ts';
 
 /**
- * The draft (temporary file) of `file`. Normally empty or missing; after a power loss it may hold a newer or
- * torn text.
+ * The draft (temporary file) of `file`. Normally empty or missing; after a power loss it may hold a newer or torn text.
  */
 export const preparedDraftOf = (file: string): string => join(dirname(file), `.${basename(file)}.next`);
 
 const { O_RDONLY, O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
 
 /**
- * Delay (ms) before the next draft is prepared, so that the actions that waited for a write get the disk and
- * CPU first.
+ * Delay (ms) before the next draft is prepared, so that the actions that waited for a write get the disk and CPU first.
  */
 const yieldMs = 30;
 
@@ -37,10 +35,9 @@ interface Draft {
 }
 
 /**
- * Replaces a file and its copy durably, with only one wait for the disk. `prepare` creates and syncs empty
- * temporary files (drafts) in advance. `commit` syncs the text into them and renames them, but does not wait
- * until the rename is durable. If a power loss undoes the rename, readers find the text in the draft
- * (`unrenamedRecord` in find-state.ts).
+ * Replaces a file and its copy durably, with only one wait for the disk. `prepare` creates and syncs empty temporary
+ * files (drafts) in advance. `commit` syncs the text into them and renames them, but does not wait until the rename is
+ * durable. If a power loss undoes the rename, readers find the text in the draft (`unrenamedRecord` in find-state.ts).
  */
 export class PreparedDrafts {
   readonly #files: readonly string[];
@@ -52,8 +49,7 @@ export class PreparedDrafts {
   }
 
   /**
-   * Creates empty drafts. Call it only after a successful write: an old draft may hold the newest text. Never
-   * rejects.
+   * Creates empty drafts. Call it only after a successful write: an old draft may hold the newest text. Never rejects.
    */
   async prepare(): Promise<void> {
     if (this.#drafts.length > 0) return;
@@ -66,8 +62,7 @@ export class PreparedDrafts {
   }
 
   /**
-   * True once the text is durable and in place. False: the file is unchanged, and needs `writeDurably`. Never
-   * rejects.
+   * True once the text is durable and in place. False: the file is unchanged, and needs `writeDurably`. Never rejects.
    */
   async commit(text: string): Promise<boolean> {
     const drafts = this.#drafts;
@@ -114,8 +109,7 @@ async function createDraft(file: string): Promise<Draft> {
 }
 
 /**
- * Opens the empty draft, and throws if it was replaced: root must not write through a link in the service's
- * directory.
+ * Opens the empty draft, and throws if it was replaced: root must not write through a link in the service's directory.
  */
 function openDraft(path: string, inode: number): number {
   const descriptor = openSync(path, O_WRONLY | O_NOFOLLOW | O_NONBLOCK);

@@ -17,9 +17,8 @@ import { createDefaultStateDir, serversOf, sharesServer } from './state-dir.ts';
 const fileSchema = z.object({ servers: z.array(z.string()), requests: overlaySchema });
 
 /**
- * Says where a group's requests (holds, drains and the like) are stored: in the state directory, which
- * survives Git, and beside its file, where a user without access to that directory can submit them. Readers
- * merge the copies.
+ * Says where a group's requests (holds, drains and the like) are stored: in the state directory, which survives Git,
+ * and beside its file, where a user without access to that directory can submit them. Readers merge the copies.
  */
 export interface RequestPlace {
   readonly file: string;
@@ -34,8 +33,7 @@ export function requestFilesOf({ file, group, stateDirs }: RequestPlace): string
 }
 
 /**
- * Reads and merges all copies. `damaged` names an unreadable copy, but only if no copy could be used. Never
- * rejects.
+ * Reads and merges all copies. `damaged` names an unreadable copy, but only if no copy could be used. Never rejects.
  */
 export async function readRequests(
   place: RequestPlace,
@@ -45,8 +43,7 @@ export async function readRequests(
   for (const [index, path] of requestFilesOf(place).entries()) {
     try {
       const { servers, requests } = fileSchema.parse(JSON.parse(await readFile(path, 'utf8')));
-      // A copy in a state directory may belong to an earlier group of this name, so it must share a Redis
-      // server.
+      // A copy in a state directory may belong to an earlier group of this name, so it must share a Redis server.
       if (index === 0 || sharesServer(place.group, servers)) overlays.push(requests);
     } catch (error) {
       if (codeOf(error) !== 'ENOENT' && (await succeeds(lstat(path)))) damaged = path;
@@ -120,8 +117,7 @@ export async function changeRequest(
   const isInUse =
     stateDir !== undefined || [lockNameOf(file), folderLockName].some((name) => existsSync(join(dir, name)));
   const isWritable = await succeeds(access(folder, constants.W_OK));
-  // Never store a request only in a state directory that no controller is known to read, since it could be
-  // lost.
+  // Never store a request only in a state directory that no controller is known to read, since it could be lost.
   const place = { file, group, stateDirs: isInUse || isWritable ? [dir] : [] };
   let isChanged = false;
   const errors = await updateRequests(place, (overlay) => {

@@ -7,9 +7,7 @@ const requestSchema = z.looseObject({
   added: z.array(z.string()),
   /** Entries of the group's file that commands replaced or withdrew. */
   hidden: z.array(z.string()),
-  /**
-   * About when (ms) it last changed. The newest copy counts. A withdrawal is kept, so no old copy revives it.
-   */
+  /** About when (ms) it last changed. The newest copy counts. A withdrawal is kept, so no old copy revives it. */
   revision: z.number(),
 });
 
@@ -37,10 +35,7 @@ const entriesInFile = (group: FailoverGroup, name: string): string[] =>
 const without = (entries: readonly string[], others: readonly string[]): string[] =>
   entries.filter((entry) => !others.includes(entry));
 
-/**
- * Forgets hidden entries that have left the file. A new value there cancels a request, except a hold or a
- * drain.
- */
+/** Forgets hidden entries that have left the file. A new value there cancels a request, except a hold or a drain. */
 export function rebase(overlay: Overlay, group: FailoverGroup): Overlay {
   const entries = Object.entries(overlay).map(([name, request]) => {
     const present = entriesInFile(group, name);
@@ -62,10 +57,7 @@ export function applyOverlay(overlay: Overlay, group: FailoverGroup): FailoverGr
   return { ...group, metadata: { ...group.metadata, annotations } };
 }
 
-/**
- * Returns an overlay that gives the annotation this value. An entry stays in `added` even if the file now has
- * it.
- */
+/** Returns an overlay that gives the annotation this value. An entry stays in `added` even if the file now has it. */
 export function withValue(
   overlay: Overlay,
   group: FailoverGroup,
@@ -81,10 +73,7 @@ export function withValue(
   return { ...overlay, [name]: request };
 }
 
-/**
- * Withdrawn requests outside understudy.dev/, such as tasks, expire in an hour: their unique names would pile
- * up.
- */
+/** Withdrawn requests outside understudy.dev/, such as tasks, expire in an hour: their unique names would pile up. */
 function isExpired([name, { added, hidden, revision }]: [string, Overlay[string]]): boolean {
   const isWithdrawn = added.length + hidden.length === 0;
   return isWithdrawn && !name.startsWith('understudy.dev/') && Date.now() - revision > 3_600_000;

@@ -29,16 +29,12 @@ export function userRoot(): string {
 
 const rootIn = (serviceDir: string): string => join(serviceDir, '.state');
 
-/**
- * Names the state directory of `folder`. Links stay unresolved, so the name is the same after one is swapped.
- */
+/** Names the state directory of `folder`. Links stay unresolved, so the name is the same after one is swapped. */
 function nameFor(folder: string): string {
   return `${basename(folder).slice(0, 40)}-${createHash('sha256').update(folder).digest('hex').slice(0, 16)}`;
 }
 
-/**
- * The state directory of a folder of groups without --state-dir: systemd's StateDirectory=, or the user's.
- */
+/** The state directory of a folder of groups without --state-dir: systemd's StateDirectory=, or the user's. */
 function defaultStateDir(folder: string): string {
   const systemdDirs = (process.env.STATE_DIRECTORY ?? '').split(':').filter((dir) => dir !== '');
   const dir = systemdDirs.find((one) => one !== folder) ?? systemdDirs[0];
@@ -56,10 +52,7 @@ export async function createDefaultStateDir(folder: string): Promise<string | un
   }
 }
 
-/**
- * Returns the folder's default state directories that exist: this user's, the service's and the folder
- * owner's.
- */
+/** Returns the folder's default state directories that exist: this user's, the service's and the folder owner's. */
 export async function knownStateDirs(folder: string): Promise<string[]> {
   const names = [folder, await realpath(folder).catch(() => folder)].map(nameFor);
   const roots = [userRoot(), ...serviceDirs.map(rootIn), ...(await ownerRoot(folder).catch(() => []))];
@@ -92,8 +85,7 @@ export function serversOf({ spec }: FailoverGroup): string[] {
 }
 
 /**
- * True if stored state has a server in common with the group. Only then may a later group of the same name
- * inherit it.
+ * True if stored state has a server in common with the group. Only then may a later group of the same name inherit it.
  */
 export function sharesServer(group: FailoverGroup, servers: readonly string[] | undefined): boolean {
   return servers === undefined || serversOf(group).some((server) => servers.includes(server));

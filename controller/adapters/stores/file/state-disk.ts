@@ -29,9 +29,7 @@ const levels = [
   },
 ] as const;
 
-/**
- * Reports a (nearly) full state disk. To avoid flapping, `lastReason` stays until twice its limit is free.
- */
+/** Reports a (nearly) full state disk. To avoid flapping, `lastReason` stays until twice its limit is free. */
 function stateDiskFinding(dir: string, lastReason?: string): Found | undefined {
   const disk = attempt(() => statfsSync(dir));
   // Report nothing here: the next failed write says what is wrong with the directory.
@@ -61,8 +59,7 @@ export function stateDiskFindings(dir: string): FindingSource {
 }
 
 /**
- * Adds the full-disk finding to the status that a command reads, since the controller may have been unable to
- * save it.
+ * Adds the full-disk finding to the status that a command reads, since the controller may have been unable to save it.
  */
 export function withFullDisk(status: Status, dir: string | undefined): Status {
   const finding = dir === undefined ? undefined : stateDiskFinding(dir);

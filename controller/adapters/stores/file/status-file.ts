@@ -35,9 +35,7 @@ export interface ReadStatus {
   readonly problem?: string;
 }
 
-/**
- * The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten.
- */
+/** The version of a file that cannot be read. No file on disk ever has this version, so none is overwritten. */
 export const unreadableVersion = 'unreadable';
 export const emptyRecord: StatusRecord = { generation: 0, specHash: '', status: {} };
 
@@ -48,10 +46,7 @@ export function statusFileOf(file: string, dir = dirname(file)): string {
 
 const versionOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
-/**
- * Reads the record. A file that cannot be parsed is moved aside; one that cannot be read stays. Never
- * rejects.
- */
+/** Reads the record. A file that cannot be parsed is moved aside; one that cannot be read stays. Never rejects. */
 export async function readStatusFile(file: string): Promise<ReadStatus> {
   try {
     const text = readOrAbsent(file);
@@ -101,9 +96,8 @@ export async function writeStatusFile(
 }
 
 /**
- * The size of a spare file that reserves disk space. Status is saved before any action, so a full disk would
- * prevent a failover. The file holds random bytes, since some file systems allocate no space for compressible
- * data.
+ * The size of a spare file that reserves disk space. Status is saved before any action, so a full disk would prevent a
+ * failover. The file holds random bytes, since some file systems allocate no space for compressible data.
  */
 const spareBytes = 262_144;
 const spareOf = (file: string): string => join(dirname(file), `.${basename(file)}.spare`);

@@ -20,10 +20,7 @@ export type ApiFaultCode =
    */
   | 'Unknown';
 
-/**
- * A failed request to the Kubernetes API. The message holds no secret, since it never quotes a request's
- * body.
- */
+/** A failed request to the Kubernetes API. The message holds no secret, since it never quotes a request's body. */
 export class ApiFault extends Error {
   readonly code: ApiFaultCode;
 
@@ -57,8 +54,7 @@ export function faultOfStatus(status: unknown, what: string): ApiFault {
 }
 
 /**
- * Node's codes for an untrusted certificate. The cluster's authority may have been replaced since the process
- * started.
+ * Node's codes for an untrusted certificate. The cluster's authority may have been replaced since the process started.
  */
 const untrustedCodes = new Set([
   'CERT_HAS_EXPIRED',
@@ -110,8 +106,7 @@ function messageIn(body: string): string | undefined {
 }
 
 /**
- * Repeats a read and its conditional write while somebody else writes in between, as client-go's
- * RetryOnConflict does.
+ * Repeats a read and its conditional write while somebody else writes in between, as client-go's RetryOnConflict does.
  */
 export async function retryOnConflict<T>(attempts: number, readAndWrite: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt += 1) {

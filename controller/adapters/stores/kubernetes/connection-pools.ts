@@ -51,9 +51,8 @@ export class ConnectionPools {
 }
 
 /**
- * Forces HTTP/1.1. Node's HTTP/2 (24.21, nghttp2_session_mem_send) can loop forever when requests are aborted
- * under load, as with a thousand groups and a slow API server. The process then hangs, and grows by 100 MB a
- * second.
+ * Forces HTTP/1.1. Node's HTTP/2 (24.21, nghttp2_session_mem_send) can loop forever when requests are aborted under
+ * load, as with a thousand groups and a slow API server. The process then hangs, and grows by 100 MB a second.
  */
 function disableHttp2(config: KubeConfig): void {
   const optionsOf = config.createDispatcherOptions.bind(config);

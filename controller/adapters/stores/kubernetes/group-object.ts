@@ -43,9 +43,7 @@ export interface GroupObject {
   readonly document:
     | { readonly ok: true; readonly group: FailoverGroup }
     | { readonly ok: false; readonly problem: string };
-  /**
-   * Set when the status is not as this version writes it: another version wrote it, or somebody edited it.
-   */
+  /** Set when the status is not as this version writes it: another version wrote it, or somebody edited it. */
   readonly statusProblem: string | undefined;
 }
 
@@ -82,10 +80,7 @@ export function readGroupObject(object: KubeObject): GroupObject {
   };
 }
 
-/**
- * The object with an earlier spec (JSON), if that is valid. Its annotations are current, so requests still
- * work.
- */
+/** The object with an earlier spec (JSON), if that is valid. Its annotations are current, so requests still work. */
 export function withSpec(object: KubeObject, spec: string | undefined): FailoverGroup | undefined {
   const read = attempt(() => readGroupObject({ ...object, spec: JSON.parse(spec ?? ''), status: undefined }));
   return read?.document.ok ? read.document.group : undefined;
@@ -110,9 +105,7 @@ function whyStalled(status: Status): Condition | undefined {
   return lacksSecret || needsPerson ? ready : failedRequest(status);
 }
 
-/**
- * Why a requested switchover was refused or rolled back. deploy/gitops/argo-cd/health.yaml reports that too.
- */
+/** Why a requested switchover was refused or rolled back. deploy/gitops/argo-cd/health.yaml reports that too. */
 function failedRequest(status: Status): Condition | undefined {
   const requested = conditionOf(status, 'PrimaryAsRequested');
   if (requested?.status !== 'False' || status.transition !== undefined) return undefined;
@@ -124,8 +117,7 @@ function failedRequest(status: Status): Condition | undefined {
 
 /** Converts status for the API server's `object`, and adds what the reconciler never sees. */
 export function toStored(status: Status, lastValidSpec: string | undefined, object: KubeObject): object {
-  // An old CRD rejects a status with a new condition type. It has neither of these two fields, nor this
-  // default.
+  // An old CRD rejects a status with a new condition type. It has neither of these two fields, nor this default.
   const { lastCheckTime, observedGeneration }: Status = object.status ?? {};
   const acceptsStalled = (status.primaryLastSeen ?? lastCheckTime) !== undefined || observedGeneration === 0;
   const failed = acceptsStalled ? whyStalled(status) : undefined;

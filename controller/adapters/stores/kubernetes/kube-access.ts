@@ -6,9 +6,7 @@ import { ApiFault, faultOfAnswer, faultOfNoAnswer, faultOfStatus, isUntrusted } 
 import { ConnectionPools } from './connection-pools.ts';
 import { HttpMethod, IsomorphicFetchHttpLibrary, KubeConfig, RequestContext, Watch } from './kube-library.ts';
 
-/**
- * The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply).
- */
+/** The Content-Type of a patch (https://kubernetes.io/docs/reference/using-api/api-concepts/#patch-and-apply). */
 export const PatchType = {
   Merge: 'application/merge-patch+json',
   Apply: 'application/apply-patch+yaml',
@@ -61,16 +59,12 @@ interface AccessOptions {
 
 const defaultTimeoutMs = 5_000;
 /**
- * The library aborts a watch that was idle for 30 s. The server ends each watch sooner, so only a dead one is
- * aborted.
+ * The library aborts a watch that was idle for 30 s. The server ends each watch sooner, so only a dead one is aborted.
  */
 const watchSeconds = 25;
 const watchSlackMs = 3_000;
 
-/**
- * The client for the Kubernetes API: requests and watches. Every request has a timeout, and connections are
- * pooled.
- */
+/** The client for the Kubernetes API: requests and watches. Every request has a timeout, and connections are pooled. */
 export class KubeAccess {
   readonly #config: KubeConfig;
   readonly #connections: ConnectionPools;
@@ -132,11 +126,9 @@ export class KubeAccess {
       this.#onCall({ method: call.method, resource: resourceOf(call.path), code });
     const request = new AbortController();
     const deadline = new Deadline(call.timeoutMs ?? this.#timeoutMs);
-    // A stall of this process extends only the default timeout of a read, because a write must not outlast
-    // the Lease.
+    // A stall of this process extends only the default timeout of a read, because a write must not outlast the Lease.
     const ignoresStalls = call.method === 'GET' && call.timeoutMs === undefined;
-    // A timeout closes only this connection: a late answer, as from a slow webhook, says nothing about the
-    // others.
+    // A timeout closes only this connection: a late answer, as from a slow webhook, says nothing about the others.
     const cancel = (ignoresStalls ? deadline.ignoreStalls() : deadline).onExpiry(() => request.abort());
     try {
       const { status, text } = await this.#send(call, request.signal).finally(cancel);
@@ -157,10 +149,9 @@ export class KubeAccess {
   }
 
   /**
-   * Runs one watch, with bookmarks, until the server ends it or `signal` is aborted. Rejects with ApiFault if
-   * it fails. A dead connection is noticed within 30 s. Returns 'cut' if it ended at least `watchSlackMs`
-   * early or late, because the server has shut down or this process was frozen. The caller then lists again,
-   * instead of resuming the watch.
+   * Runs one watch, with bookmarks, until the server ends it or `signal` is aborted. Rejects with ApiFault if it fails.
+   * A dead connection is noticed within 30 s. Returns 'cut' if it ended at least `watchSlackMs` early or late, because
+   * the server has shut down or this process was frozen. The caller then lists again, instead of resuming the watch.
    */
   async watch(
     path: string,
@@ -224,8 +215,7 @@ export class KubeAccess {
     for (const [name, value] of Object.entries(query)) url.searchParams.set(name, String(value));
     const context = new RequestContext(url.toString(), HttpMethod[method]);
     context.setHeaderParam('Accept', accept);
-    // Each 16 kB of gzip takes a turn of the event loop, so a list would never finish in an overloaded
-    // process.
+    // Each 16 kB of gzip takes a turn of the event loop, so a list would never finish in an overloaded process.
     context.setHeaderParam('Accept-Encoding', 'identity');
     context.setHeaderParam('User-Agent', 'understudy');
     if (body !== undefined) {

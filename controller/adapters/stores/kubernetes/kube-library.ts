@@ -5,9 +5,7 @@
  */
 import { registerHooks } from 'node:module';
 
-/**
- * config.js imports the index of all generated code for two names. It gets only the modules that define them.
- */
+/** config.js imports the index of all generated code for two names. It gets only the modules that define them. */
 const hooks = registerHooks({
   resolve(specifier, context, next) {
     const { parentURL = '' } = context;

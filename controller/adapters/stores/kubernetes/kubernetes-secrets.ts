@@ -18,26 +18,21 @@ import { Reflector } from './reflector.ts';
 
 /** How long (ms) a read waits for the list of its Secret. */
 const firstListMs = 5_000;
-/**
- * Each Secret needs a TLS connection. Hundreds of handshakes in one turn of the event loop would delay the
- * Lease.
- */
+/** Each Secret needs a TLS connection. Hundreds of handshakes in one turn of the event loop would delay the Lease. */
 const listsPerTurn = 8;
 
 interface Mirror {
   readonly reflector: Reflector;
   /**
-   * Resolves when the list is requested. Until then it waits in our own queue, which does not count toward
-   * the timeout.
+   * Resolves when the list is requested. Until then it waits in our own queue, which does not count toward the timeout.
    */
   readonly requested: Promise<void>;
   readonly listed: Promise<void>;
 }
 
 /**
- * Watches and caches the Secrets that groups name. A group can use only Secrets of its own namespace, and
- * none of the controller's files or environment: else anybody who may write a group could have those sent to
- * their own host.
+ * Watches and caches the Secrets that groups name. A group can use only Secrets of its own namespace, and none of the
+ * controller's files or environment: else anybody who may write a group could have those sent to their own host.
  */
 export class KubernetesSecrets implements SecretsPort {
   readonly inCluster = true;
@@ -51,8 +46,7 @@ export class KubernetesSecrets implements SecretsPort {
   /** By namespace/name/key. */
   readonly #watched = new Map<string, WatchedSecret>();
   /**
-   * Recent passwords, in memory. They survive a loss of leadership, and serve while the `PasswordStore` is
-   * unreadable.
+   * Recent passwords, in memory. They survive a loss of leadership, and serve while the `PasswordStore` is unreadable.
    */
   readonly #recentPasswords = new GroupPasswords();
   #passwords: PasswordStore | undefined;
@@ -119,8 +113,7 @@ export class KubernetesSecrets implements SecretsPort {
       const key = `${metadata.namespace ?? ''}/${secret?.name}/${secret?.key}`;
       return this.#watched.get(key)?.changes ?? 0;
     });
-    // If the saved previous passwords were loaded late, this changes the version, so that groups reconnect
-    // with them.
+    // If the saved previous passwords were loaded late, this changes the version, so that groups reconnect with them.
     return `${changes.join(' ')}${this.#passwords?.isLate === true ? ' late' : ''}`;
   }
 
@@ -129,9 +122,7 @@ export class KubernetesSecrets implements SecretsPort {
     this.#listener = listener;
   }
 
-  /**
-   * Forgets all other groups and their secrets, and ends the watch of each Secret that none of these names.
-   */
+  /** Forgets all other groups and their secrets, and ends the watch of each Secret that none of these names. */
   keepOnly(groups: readonly FailoverGroup[]): void {
     const placesOf = ({ spec, metadata }: FailoverGroup): string[] =>
       secretSourcesIn(spec).map(([, { secret }]) => `${metadata.namespace}/${secret?.name}/${secret?.key}`);
@@ -184,10 +175,7 @@ export class KubernetesSecrets implements SecretsPort {
   }
 }
 
-/**
- * Decodes a key's value without its outer blank lines: `kubectl create secret --from-file` keeps the final
- * newline.
- */
+/** Decodes a key's value without its outer blank lines: `kubectl create secret --from-file` keeps the final newline. */
 function valueIn(object: KubeObject | undefined, key: string): string | undefined {
   const data = (object?.data ?? {}) as Readonly<Record<string, unknown>>;
   const encoded = Object.hasOwn(data, key) ? data[key] : undefined;

@@ -24,9 +24,7 @@ import { PrunedStatuses } from './pruned-statuses.ts';
 import { Reflector, type ReflectorOptions } from './reflector.ts';
 import type { Annotations, Claim } from './shards/claim.ts';
 
-/**
- * Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides.
- */
+/** Each request in progress uses its own TLS connection: a thousand groups at once would exhaust both sides. */
 const maxConcurrentWrites = 16;
 /** A write that has waited longer than this (ms) for its turn is dropped: it was decided on old facts. */
 const maxWaitMs = 5_000;
@@ -39,8 +37,7 @@ interface CachedGroup {
   readonly raw: KubeObject;
   readonly object: GroupObject;
   /**
-   * The resourceVersion shown to the loop. It ignores changes of `lastCheckTime` alone, so they invalidate no
-   * decision.
+   * The resourceVersion shown to the loop. It ignores changes of `lastCheckTime` alone, so they invalidate no decision.
    */
   readonly version: string;
   /** The last valid document of this object; not of an earlier object with the same name. */
@@ -58,24 +55,17 @@ interface PendingWrite {
 }
 
 /**
- * The store for FailoverGroups in Kubernetes. It reads from a watch cache (the mirror), by `namespace/name`,
- * and never writes a spec. A status write is conditional on the resourceVersion that its decision was based
- * on.
+ * The store for FailoverGroups in Kubernetes. It reads from a watch cache (the mirror), by `namespace/name`, and never
+ * writes a spec. A status write is conditional on the resourceVersion that its decision was based on.
  */
 export class KubernetesStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #access: KubeAccess;
   readonly #reflector: Reflector;
   readonly #groups = new Map<string, CachedGroup>();
-  /**
-   * The version of our last write, by key, until the watch reports it. Events that arrive before that are
-   * older.
-   */
+  /** The version of our last write, by key, until the watch reports it. Events that arrive before that are older. */
   readonly #awaitedVersions = new Map<string, string>();
-  /**
-   * The writes in progress, with their keys. A group can have two, since a shard may annotate it during a
-   * pass.
-   */
+  /** The writes in progress, with their keys. A group can have two, since a shard may annotate it during a pass. */
   readonly #pendingWrites = new Map<PendingWrite, string>();
   readonly #writtenAt = new Map<string, number>();
   readonly #refreshes = new Map<string, Promise<Outcome>>();
@@ -103,9 +93,7 @@ export class KubernetesStore implements StorePort {
     });
   }
 
-  /**
-   * Fills the mirror without reporting changes yet: a standby keeps it warm. Resolves with the first list.
-   */
+  /** Fills the mirror without reporting changes yet: a standby keeps it warm. Resolves with the first list. */
   mirror(): Promise<void> {
     this.#started ??= this.#reflector.start();
     return this.#started;
@@ -182,9 +170,7 @@ export class KubernetesStore implements StorePort {
     return { key, generation, status, version, problem, ...retiring };
   }
 
-  /**
-   * The object's uid, also when its document is invalid. Events and owned objects refer to the group by it.
-   */
+  /** The object's uid, also when its document is invalid. Events and owned objects refer to the group by it. */
   uid(key: string): string | undefined {
     return this.#groups.get(key)?.object.uid;
   }
@@ -216,10 +202,7 @@ export class KubernetesStore implements StorePort {
     return refreshed === sent || refreshed === version ? outcome : this.#putStatus(key, status, refreshed);
   }
 
-  /**
-   * Translates the loop's `version` into the server's, which differs if only `lastCheckTime` has changed
-   * since.
-   */
+  /** Translates the loop's `version` into the server's, which differs if only `lastCheckTime` has changed since. */
   #resourceVersion(key: string, version: string): string {
     const cached = this.#groups.get(key);
     return cached?.version === version ? cached.object.version : version;
@@ -235,8 +218,7 @@ export class KubernetesStore implements StorePort {
     const validSpec = this.#groups.get(key)?.spec;
     const body = { apiVersion, kind, metadata, spec, status: toStored(status, validSpec, object) };
     this.#writtenAt.set(key, performance.now());
-    // These writes go first, because clients wait until a change of primary has finished or a write fence is
-    // lifted.
+    // These writes go first, because clients wait until a change of primary has finished or a write fence is lifted.
     const isUrgent = status.transition !== undefined || awaitsLift(status);
     const send = async (): Promise<KubeObject> => {
       const answer = await this.#access.call({ method: 'PUT', path, body });
@@ -249,8 +231,7 @@ export class KubernetesStore implements StorePort {
   }
 
   /**
-   * Whether `lastValidSpec` is due to be saved. After an upgrade, a steady group has no other reason to write
-   * status.
+   * Whether `lastValidSpec` is due to be saved. After an upgrade, a steady group has no other reason to write status.
    */
   #needsSpecSaved(key: string): boolean {
     const { object, spec } = this.#groups.get(key) ?? {};
@@ -260,8 +241,7 @@ export class KubernetesStore implements StorePort {
   }
 
   /**
-   * Adds our finalizer to the group, and saves `lastValidSpec` if that is due. It is unrelated to a shard's
-   * `Claim`.
+   * Adds our finalizer to the group, and saves `lastValidSpec` if that is due. It is unrelated to a shard's `Claim`.
    */
   async claim(key: string): Promise<Outcome> {
     const stored = this.#needsSpecSaved(key) ? this.get(key) : undefined;
@@ -273,10 +253,7 @@ export class KubernetesStore implements StorePort {
     return this.#setFinalizer(key, false);
   }
 
-  /**
-   * A merge patch of metadata alone. The server refuses it (409) when somebody else changed the object in
-   * between.
-   */
+  /** A merge patch of metadata alone. The server refuses it (409) when somebody else changed the object in between. */
   async #setFinalizer(key: string, isWanted: boolean): Promise<Outcome> {
     const object = this.#groups.get(key)?.object;
     if (object === undefined || object.finalizers.includes(finalizer) === isWanted) return { kind: 'done' };
@@ -301,10 +278,7 @@ export class KubernetesStore implements StorePort {
     return this.#write(key, () => this.#access.call({ method: 'PATCH', path, body, patch: PatchType.Merge }));
   }
 
-  /**
-   * Queues a write. The response goes into the mirror at once, so that the next pass sees what this one
-   * wrote.
-   */
+  /** Queues a write. The response goes into the mirror at once, so that the next pass sees what this one wrote. */
   async #write(key: string, send: () => Promise<KubeObject>, isUrgent = false): Promise<Outcome> {
     const queuedAt = performance.now();
     const sendInTime = async (): Promise<Outcome> =>
@@ -327,9 +301,8 @@ export class KubernetesStore implements StorePort {
   }
 
   /**
-   * Caches the response to a write, unless the watch is already ahead of it. resourceVersions cannot be
-   * ordered, so this goes by the versions `seen` during the write, and by whether a list changed the object
-   * meanwhile (`listed`).
+   * Caches the response to a write, unless the watch is already ahead of it. resourceVersions cannot be ordered, so
+   * this goes by the versions `seen` during the write, and by whether a list changed the object meanwhile (`listed`).
    */
   #cacheResponse(key: string, answer: KubeObject, { seen, listed }: PendingWrite): void {
     const version = answer.metadata.resourceVersion;
@@ -342,8 +315,7 @@ export class KubernetesStore implements StorePort {
     // Skip if the watch has reported this version or a deletion (undefined), or if nothing changed, so no
     // event will come.
     if (seen.has(version) || seen.has(undefined) || version === undefined || version === before) return;
-    // Removing the last finalizer deletes the object, and the watch then reports the deletion without this
-    // version.
+    // Removing the last finalizer deletes the object, and the watch then reports the deletion without this version.
     if (answer.metadata.deletionTimestamp !== undefined && !hasFinalizers(answer)) return;
     this.#cache(key, answer);
     this.#awaitedVersions.set(key, version);
@@ -355,8 +327,7 @@ export class KubernetesStore implements StorePort {
     for (const { seen } of flights) seen.add(version);
     const awaited = this.#awaitedVersions.get(key);
     if (this.#reflector.isListing) {
-      // Set `listed` only if the object changed. Otherwise each relist could overlap a write, and so cause
-      // another.
+      // Set `listed` only if the object changed. Otherwise each relist could overlap a write, and so cause another.
       for (const flight of flights) flight.listed ||= version !== this.#groups.get(key)?.object.version;
     } else if (awaited !== undefined && object !== undefined) {
       if (awaited === version) this.#awaitedVersions.delete(key);

@@ -7,10 +7,7 @@ import { Reflector } from './reflector.ts';
 /** client-go's own figures (k8s.io/client-go/tools/leaderelection, core components' defaults). */
 const times: ElectionTimes = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2_000, attemptMs: 4_000 };
 
-/**
- * If the server has accepted this many renewals and the watch has reported none, the watches' connections are
- * dead.
- */
+/** If the server has accepted this many renewals and the watch has reported none, the watches' connections are dead. */
 const maxUnseenRenewals = 3;
 
 /** Elects one leader among the controller's replicas, with a Kubernetes Lease. */

@@ -2,9 +2,8 @@ import { epochOn, isOrphan, type OwnedObject } from './endpoints/endpoint-object
 import type { KubeObject } from './kube-access.ts';
 
 /**
- * The merge patch that makes the live object match the wanted one; undefined when it does already. Labels,
- * annotations and a type of Service that others have set are left alone. A newer epoch alone is no reason to
- * write.
+ * The merge patch that makes the live object match the wanted one; undefined when it does already. Labels, annotations
+ * and a type of Service that others have set are left alone. A newer epoch alone is no reason to write.
  */
 export function patchFor(live: KubeObject, wanted: OwnedObject): object | undefined {
   const patch = wanted.kind === 'Service' ? servicePatch(live, wanted) : slicePatch(live, wanted);
@@ -27,8 +26,7 @@ function servicePatch(live: KubeObject, wanted: OwnedObject): object | undefined
   const { ports, ...fixed } = wanted.body.spec as ServiceSpec & { ports: readonly ServicePort[] };
   const samePorts = JSON.stringify(spec.ports?.map(portOf)) === JSON.stringify(ports.map(portOf));
   const hasSelector = Object.keys(spec.selector ?? {}).length > 0;
-  // Nobody can change clusterIP. If our headless Service has an address, the server refuses this, and that is
-  // reported.
+  // Nobody can change clusterIP. If our headless Service has an address, the server refuses this, and that is reported.
   const changedFields = Object.entries(fixed).filter(([name, value]) => spec[name] !== value);
   const change = {
     ...Object.fromEntries(changedFields),
@@ -70,8 +68,7 @@ function slicePatch(live: KubeObject, wanted: OwnedObject): object | undefined {
   const labels = labelPatch(live, wanted);
   const { metadata: meta, endpoints, ports } = wanted.body;
   const isSameContent = sliceKey(live.endpoints, live.ports) === sliceKey(endpoints, ports);
-  // An object without a readable epoch is written even if its content is right: only an epoch keeps older
-  // writers out.
+  // An object without a readable epoch is written even if its content is right: only an epoch keeps older writers out.
   if (labels === undefined && isSameContent && epochOn(live) !== undefined) return undefined;
   const { annotations } = meta as { annotations: object };
   return { metadata: { annotations, ...(labels === undefined ? {} : { labels }) }, endpoints, ports };

@@ -12,8 +12,7 @@ export interface Desired {
   readonly uid: string;
   readonly object: OwnedObject | undefined;
   /**
-   * Set while the group's Services are off. An object without an owner is then kept: somebody may have taken
-   * it over.
+   * Set while the group's Services are off. An object without an owner is then kept: somebody may have taken it over.
    */
   readonly sparesOrphan?: boolean;
 }
@@ -46,24 +45,18 @@ const maxCallMs = 32_000;
 const slotMs = 500;
 const firstBackoffMs = 50;
 const maxBackoffMs = 5_000;
-/**
- * How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes.
- */
+/** How long (ms) to wait after a change by somebody else, so that the watch catches up with our own writes. */
 const settleMs = 100;
 /** How long (ms) to wait before the next try when too little time is left on the lease. */
 const leaseRetryMs = 1_000;
 /** After this many conflicts in a row the write waits for a later try. */
 const maxConflicts = 5;
-/**
- * A server error or timeout is reported after this many failures in a row. A broken admission webhook causes
- * both.
- */
+/** A server error or timeout is reported after this many failures in a row. A broken admission webhook causes both. */
 const maxFailures = 6;
 
 /**
- * Reconciles one Service or EndpointSlice: creates, patches or deletes it if it differs from the desired
- * state. Writes are conditional on the resourceVersion, never replace a higher epoch, and need time left on
- * the leader's Lease.
+ * Reconciles one Service or EndpointSlice: creates, patches or deletes it if it differs from the desired state. Writes
+ * are conditional on the resourceVersion, never replace a higher epoch, and need time left on the leader's Lease.
  */
 export class ObjectReconciler {
   readonly #options: ReconcilerOptions;
@@ -120,8 +113,7 @@ export class ObjectReconciler {
     clearTimeout(this.#timer);
     if (this.#desired === undefined) return;
     if (!this.#isNameTaken() && this.#nextCall(this.#desired) === undefined) {
-      // Report only while leading: a deposed leader would report every object as written under a higher
-      // epoch.
+      // Report only while leading: a deposed leader would report every object as written under a higher epoch.
       if (this.#hasLeaseTime()) this.#options.emit(this.#stateEvent());
       return;
     }
@@ -177,8 +169,7 @@ export class ObjectReconciler {
   }
 
   /**
-   * Returns the write that is needed. undefined: the object is up to date, has another owner, or has a higher
-   * epoch.
+   * Returns the write that is needed. undefined: the object is up to date, has another owner, or has a higher epoch.
    */
   #nextCall({ uid, object, sparesOrphan }: Desired): ApiCall | undefined {
     const { path } = this.#options;
@@ -238,8 +229,7 @@ export class ObjectReconciler {
 }
 
 /**
- * The higher epoch that the live object was written under, or nothing. An orphan's epoch is that of an
- * earlier group.
+ * The higher epoch that the live object was written under, or nothing. An orphan's epoch is that of an earlier group.
  */
 function newerEpochOn({ epoch }: OwnedObject, live: KubeObject): number | undefined {
   const liveEpoch = isOrphan(live) ? undefined : epochOn(live);

@@ -34,9 +34,8 @@ function decode(data = ''): Entry | undefined {
 }
 
 /**
- * Saves the groups' recent Redis passwords in one Secret of the controller, while this controller leads. If a
- * group gets a new password while no leader runs, from whichever Secret, the next leader can still log in and
- * rotate it.
+ * Saves the groups' recent Redis passwords in one Secret of the controller, while this controller leads. If a group
+ * gets a new password while no leader runs, from whichever Secret, the next leader can still log in and rotate it.
  */
 export class PasswordStore {
   /** The Secret was first read after passwords had been handed out, so connections must be made again. */
@@ -62,10 +61,7 @@ export class PasswordStore {
     this.#collection = `/api/v1/namespaces/${options.namespace}/secrets`;
   }
 
-  /**
-   * Saves a group's password before it is used, and returns it with those before it, newest first. Never
-   * rejects.
-   */
+  /** Saves a group's password before it is used, and returns it with those before it, newest first. Never rejects. */
   async remember(uid: string, password: string): Promise<readonly string[]> {
     const passwords = newestPasswords([password], this.#recentPasswords.get(uid) ?? []);
     this.#recentPasswords.set(uid, passwords);

@@ -11,10 +11,7 @@ interface PrunedStatus {
 /** After this long (ms) the whole status is written again, since the CRD may have been updated. */
 const rememberMs = 60_000;
 
-/**
- * Remembers the status fields that an outdated CRD drops, and adds them back on a read, or every pass would
- * write.
- */
+/** Remembers the status fields that an outdated CRD drops, and adds them back on a read, or every pass would write. */
 export class PrunedStatuses {
   readonly #pruned = new Map<string, PrunedStatus>();
 
@@ -24,16 +21,14 @@ export class PrunedStatuses {
     if (field === undefined) this.#pruned.delete(key);
     else {
       const { primaryLastSeen, ...others } = written;
-      // Never restore a pruned primaryLastSeen: the planner would assume a newer CRD, and write conditions
-      // that fail.
+      // Never restore a pruned primaryLastSeen: the planner would assume a newer CRD, and write conditions that fail.
       const whole = primaryLastSeen === undefined || kept.primaryLastSeen === undefined ? others : written;
       this.#pruned.set(key, { written: whole, kept: JSON.stringify(kept), field, at: performance.now() });
     }
   }
 
   /**
-   * Restores the pruned fields if `shown` is still what the server kept of our last write. Otherwise returns
-   * `shown`.
+   * Restores the pruned fields if `shown` is still what the server kept of our last write. Otherwise returns `shown`.
    */
   unpruned(key: string, shown: Status): Status {
     const pruned = this.#pruned.get(key);

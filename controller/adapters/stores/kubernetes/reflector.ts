@@ -88,10 +88,7 @@ export class Reflector {
     return [...this.#objects.keys()];
   }
 
-  /**
-   * The change being reported comes from a list, not from the watch. It is no older than the request for that
-   * list.
-   */
+  /** The change being reported comes from a list, not from the watch. It is no older than the request for that list. */
   get isListing(): boolean {
     return this.#replacing;
   }

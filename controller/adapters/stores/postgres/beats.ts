@@ -7,21 +7,12 @@
  */
 import type { Statement } from './database.ts';
 
-/**
- * The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the
- * clock.
- */
+/** The increment of a sequence. It is less than the time (ms) between two renewals, so as not to outrun the clock. */
 const stepMs = 250;
-/**
- * A sequence further behind the clock than this (ms) catches up by setval. One that is this far ahead gets no
- * beat.
- */
+/** A sequence further behind the clock than this (ms) catches up by setval. One that is this far ahead gets no beat. */
 const maxDriftMs = 2_500;
 
-/**
- * A beating lease's revision is set this far (ms) ahead of the clock. Commands up to 0.4.0 read its age from
- * that.
- */
+/** A beating lease's revision is set this far (ms) ahead of the clock. Commands up to 0.4.0 read its age from that. */
 export const revisionAheadMs = 60_000;
 
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
@@ -35,16 +26,11 @@ export const sequence = `(SELECT named FROM to_regclass(${sequenceNameOf('group_
 
 export const lastBeat = `pg_sequence_last_value(${sequence})`;
 
-/**
- * A beat of the lease and a takeover both take this lock, so only one succeeds. A sequence itself cannot be
- * locked.
- */
+/** A beat of the lease and a takeover both take this lock, so only one succeeds. A sequence itself cannot be locked. */
 export const leaseLock = (group: string): string =>
   `SELECT pg_advisory_xact_lock(hashtext('understudy_state'), hashtext(${group}));`;
 
-/**
- * Tells the trigger below that this transaction checks the last beat, and so may change the lease's holder.
- */
+/** Tells the trigger below that this transaction checks the last beat, and so may change the lease's holder. */
 export const beatsChecked = 'SET LOCAL understudy.beats_checked = on;';
 
 const trigger = 'understudy_guard_lease';
@@ -66,8 +52,7 @@ export const beatStatement =
     // setval is always logged. So a server that has lost its synchronous standby, which may be promoted,
     // renews no lease.
     const mustLog = isLease ? "current_setting('synchronous_standby_names') <> ''" : 'false';
-    // LOCK makes a beat fail or wait whenever a write would. READ COMMITTED reads the row after the locks are
-    // granted.
+    // LOCK makes a beat fail or wait whenever a write would. READ COMMITTED reads the row after the locks are granted.
     return `SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
       LOCK understudy_state IN ROW EXCLUSIVE MODE; ${isLease ? leaseLock(quote(group)) : ''}
       WITH own AS MATERIALIZED (
@@ -91,17 +76,13 @@ const triggerBody = `BEGIN
 END`;
 
 /**
- * The trigger's condition. It parses only a lease's value: PostgreSQL refuses some escapes that other rows
- * may hold.
+ * The trigger's condition. It parses only a lease's value: PostgreSQL refuses some escapes that other rows may hold.
  */
 const isBlindTakeover = `CASE WHEN OLD.kind = 'lease' THEN OLD.value->>'beats' = 'true'
   AND OLD.value->>'holderIdentity' IS DISTINCT FROM NEW.value->>'holderIdentity'
   AND current_setting('understudy.beats_checked', true) IS DISTINCT FROM 'on' END`;
 
-/**
- * Makes every beat sequence readable, since 0.5.0 granted nothing. One unreadable sequence fails a whole
- * pg_dump.
- */
+/** Makes every beat sequence readable, since 0.5.0 granted nothing. One unreadable sequence fails a whole pg_dump. */
 const grantReading = `DECLARE name regclass; BEGIN
   FOR name IN SELECT seqrelid FROM pg_sequence JOIN pg_class ON oid = seqrelid
     WHERE relname ~ '^understudy_beat_[0-9a-f]+$' AND pg_table_is_visible(oid) AND pg_has_role(relowner, 'USAGE')
@@ -110,8 +91,7 @@ const grantReading = `DECLARE name regclass; BEGIN
 END`;
 
 /**
- * SQL that creates these rows' sequences and the trigger, if the role owns the table and may create objects
- * beside it.
+ * SQL that creates these rows' sequences and the trigger, if the role owns the table and may create objects beside it.
  */
 export const installStatement =
   (group: string, kinds: readonly string[]): Statement =>

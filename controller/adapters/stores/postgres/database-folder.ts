@@ -2,10 +2,7 @@ import type { FileStore, OpenFolder } from '../../../ports/files/file-store.ts';
 import { inBlocks } from '../../backup/chunks.ts';
 import type { Database, DatabaseFault, Statement } from './database.ts';
 
-/**
- * Size limit of a folder. Failover needs the same database, and PostgreSQL does not report its free disk
- * space.
- */
+/** Size limit of a folder. Failover needs the same database, and PostgreSQL does not report its free disk space. */
 const folderBytes = 1_073_741_824;
 const blockBytes = 524_288;
 const statementMs = 60_000;
@@ -18,10 +15,7 @@ export const foldersIn =
   (name) =>
     new DatabaseFolder(database.another(statementMs), name, limitBytes);
 
-/**
- * Stores snapshot files in PostgreSQL, as blocks in the table understudy_snapshots, which the first write
- * creates.
- */
+/** Stores snapshot files in PostgreSQL, as blocks in the table understudy_snapshots, which the first write creates. */
 class DatabaseFolder implements FileStore {
   readonly #database: Database;
   readonly #folder: string;

@@ -62,8 +62,7 @@ export class Database {
   }
 
   /**
-   * Returns the last statement's rows. Rejects with DatabaseFault within `limitMs`, including the wait in the
-   * queue.
+   * Returns the last statement's rows. Rejects with DatabaseFault within `limitMs`, including the wait in the queue.
    */
   run<Row>(statement: Statement, limitMs: number = this.#limitMs): Promise<readonly Row[]> {
     const { promise, resolve, reject } = Promise.withResolvers<readonly Row[]>();
@@ -86,10 +85,7 @@ export class Database {
     this.#disconnect();
   }
 
-  /**
-   * Reads the file, or else reuses its last text: a pipe can be read only once. Throws UnderstudyError
-   * without one.
-   */
+  /** Reads the file, or else reuses its last text: a pipe can be read only once. Throws UnderstudyError without one. */
   async readConnectionString(): Promise<string> {
     if (/postgres(ql)?:|password *=/.test(this.file))
       throw new UnderstudyError(

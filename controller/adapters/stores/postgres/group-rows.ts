@@ -18,10 +18,7 @@ const specSchema = z.looseObject({
 
 const statusSchema = z.looseObject({
   status: z.unknown(),
-  /**
-   * The document that the status is based on. It stays in force while a newer one is invalid for this
-   * release.
-   */
+  /** The document that the status is based on. It stays in force while a newer one is invalid for this release. */
   document: z.string().optional(),
 });
 
@@ -37,9 +34,7 @@ export interface GroupRows {
   readonly status: Status;
 }
 
-/**
- * Parses a spec row. A damaged row counts as an empty document, which is invalid, and not as a deleted group.
- */
+/** Parses a spec row. A damaged row counts as an empty document, which is invalid, and not as a deleted group. */
 export function specValueOf(row: Row | undefined): SpecValue {
   const none = { generation: 0, requests: {} };
   return row === undefined ? none : (specSchema.safeParse(row.value).data ?? { ...none, document: '' });

@@ -20,15 +20,11 @@ const degradedMs = 15_000;
 /** Beyond this many groups, leases share connections. */
 const leasePoolSize = 4;
 
-/**
- * Spec and status rows are never deleted and their revisions only grow, so a lower one reveals a database
- * restore.
- */
+/** Spec and status rows are never deleted and their revisions only grow, so a lower one reveals a database restore. */
 const isDurable = ({ kind }: RowKey): boolean => kind === 'spec' || kind === 'status';
 
 /**
- * Caches the PostgreSQL table by polling. If a database restore undoes a spec or status, it writes the newer
- * row back.
+ * Caches the PostgreSQL table by polling. If a database restore undoes a spec or status, it writes the newer row back.
  */
 export class Mirror {
   readonly table: Table;
@@ -62,9 +58,7 @@ export class Mirror {
     return performance.now() - this.#degradedAt < degradedMs;
   }
 
-  /**
-   * Loads what an earlier process saved in `copyFile`, then polls. `onPoll` gets each poll's fault, if any.
-   */
+  /** Loads what an earlier process saved in `copyFile`, then polls. `onPoll` gets each poll's fault, if any. */
   async start(onPoll: (fault: DatabaseFault | undefined) => void = () => undefined): Promise<void> {
     const { copyFile } = this.#options;
     for (const row of copyFile === undefined ? [] : await readRows(copyFile)) this.#cache(row);
@@ -99,14 +93,12 @@ export class Mirror {
   }
 
   /**
-   * Reads the table, and writes back what a restore undid. `viaRow` picks the connection. Rejects with
-   * DatabaseFault.
+   * Reads the table, and writes back what a restore undid. `viaRow` picks the connection. Rejects with DatabaseFault.
    */
   async refresh(limitMs?: number, viaRow?: RowKey): Promise<void> {
     const table = viaRow === undefined ? this.table : this.#tableFor(viaRow);
     const before = new Map(this.#rows);
-    // Only a process that has never seen the table creates it: doing so in the middle of a restore would
-    // break that.
+    // Only a process that has never seen the table creates it: doing so in the middle of a restore would break that.
     const rows = await (this.#hasSchema ? table.list(before, limitMs) : table.listOrCreate(before, limitMs));
     this.#hasSchema = true;
     const fetched = new Map(rows.map((row) => [idOf(row), row]));
@@ -132,10 +124,7 @@ export class Mirror {
     return row;
   }
 
-  /**
-   * Sends a heartbeat for a lease or a controller's row. That advances the row's sequence instead of
-   * rewriting it.
-   */
+  /** Sends a heartbeat for a lease or a controller's row. That advances the row's sequence instead of rewriting it. */
   async beat(before: Row, limitMs?: number): Promise<Row | undefined> {
     const beat = await this.#timed(this.#tableFor(before).beat(before, limitMs));
     if (beat === undefined) return undefined;
@@ -144,9 +133,7 @@ export class Mirror {
     return row;
   }
 
-  /**
-   * Creates the heartbeat sequences (beats.ts) for a controller's row and its group's lease, if the role may.
-   */
+  /** Creates the heartbeat sequences (beats.ts) for a controller's row and its group's lease, if the role may. */
   async allowBeats(key: RowKey): Promise<void> {
     await this.#tableFor(key).database.run(installStatement(key.group, [key.kind, 'lease']));
   }

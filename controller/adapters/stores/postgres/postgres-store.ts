@@ -30,10 +30,7 @@ interface CachedGroup {
   readonly documents: ReadonlyMap<string, ParsedGroup>;
 }
 
-/**
- * The store for groups in PostgreSQL. It reads and writes through `Mirror`, a polled cache that outlives the
- * store.
- */
+/** The store for groups in PostgreSQL. It reads and writes through `Mirror`, a polled cache that outlives the store. */
 export class PostgresStore implements StorePort {
   readonly #inForce = groupsInForce(this);
   readonly #mirror: Mirror;
@@ -86,9 +83,7 @@ export class PostgresStore implements StorePort {
     return { key, generation: rows.spec.generation, status: rows.status, version, problem: problemOf(rows) };
   }
 
-  /**
-   * Does nothing. No finalizer is needed: only `teardown` deletes a group, and it cleans up the nodes itself.
-   */
+  /** Does nothing. No finalizer is needed: only `teardown` deletes a group, and it cleans up the nodes itself. */
   async claim(): Promise<Outcome> {
     return { kind: 'done' };
   }

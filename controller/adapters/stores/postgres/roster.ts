@@ -36,14 +36,10 @@ export const membersIn = (rows: readonly Row[], group: string): Member[] =>
 /** A peer whose row has not changed for this long (ms) counts as gone, and `mayBeat` ignores it. */
 const returnMs = 60_000;
 /**
- * A database crash advances every sequence, like a beat of a dead peer. So ignore a beat after this much (ms)
- * silence.
+ * A database crash advances every sequence, like a beat of a dead peer. So ignore a beat after this much (ms) silence.
  */
 const maxGapMs = 15_000;
-/**
- * How often (ms) missing sequences are created. A fault restarts the wait, since pg_restore may be creating
- * them.
- */
+/** How often (ms) missing sequences are created. A fault restarts the wait, since pg_restore may be creating them. */
 const reinstallMs = 600_000;
 const lockRetryMs = 15_000;
 
@@ -52,16 +48,14 @@ interface LastObservation {
   /** When (ms) the row was first seen, or last seen to change. */
   readonly changedAt: number;
   /**
-   * When (ms) a new revision or a timely beat last proved the writer alive. The first sight of a row proves
-   * nothing.
+   * When (ms) a new revision or a timely beat last proved the writer alive. The first sight of a row proves nothing.
    */
   readonly heard?: { readonly identity: string; readonly at: number } | undefined;
 }
 
 /**
- * Tracks which controllers of a group are alive. Each renews its own row, by a rewrite or by a cheaper
- * "beat", a step of the row's own PostgreSQL sequence (beats.ts). A row that is seen to change is alive: no
- * clock is compared.
+ * Tracks which controllers of a group are alive. Each renews its own row, by a rewrite or by a cheaper "beat", a step
+ * of the row's own PostgreSQL sequence (beats.ts). A row that is seen to change is alive: no clock is compared.
  */
 export class Roster {
   readonly #mirror: Mirror;
@@ -119,14 +113,10 @@ export class Roster {
     });
   }
 
-  /**
-   * Sends a beat if beats are in use and the report is unchanged. Otherwise, or if that fails, rewrites the
-   * row.
-   */
+  /** Sends a beat if beats are in use and the report is unchanged. Otherwise, or if that fails, rewrites the row. */
   async #write(key: RowKey, member: Member): Promise<void> {
     const row = this.#mirror.get(key);
-    // `beats` tells the peers whether this controller uses beats. It is left out if it cannot read the row's
-    // sequence.
+    // `beats` tells the peers whether this controller uses beats. It is left out if it cannot read the row's sequence.
     const value = row?.beat === undefined ? member : { ...member, beats: this.mayBeat };
     const isBeating =
       row !== undefined && beatsIn(value) === true && JSON.stringify(value) === JSON.stringify(row.value);
@@ -134,20 +124,14 @@ export class Roster {
       await this.#mirror.put(key, value, { expected: 'any' });
   }
 
-  /**
-   * Creates missing sequences and the lease's trigger (beats.ts), at the start and after a restore that lacks
-   * them.
-   */
+  /** Creates missing sequences and the lease's trigger (beats.ts), at the start and after a restore that lacks them. */
   async #installBeats(key: RowKey): Promise<void> {
     if (performance.now() < this.#installAt) return;
     this.#installAt = performance.now() + reinstallMs;
     await this.#mirror.allowBeats(key);
   }
 
-  /**
-   * Deletes stale rows, as a restarted container may get a new name. Rows of nodes stay: the CLI lists those
-   * nodes.
-   */
+  /** Deletes stale rows, as a restarted container may get a new name. Rows of nodes stay: the CLI lists those nodes. */
   async #deleteStaleRows(): Promise<void> {
     for (const [kind, { changedAt }] of this.#observations) {
       const row = this.#mirror.get({ group: this.#group, kind });

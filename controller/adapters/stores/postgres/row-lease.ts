@@ -15,10 +15,7 @@ const unknownHolder = 'unknown';
 export const leaseRecordOf = ({ value }: Row): LeaseRecord =>
   leaseRecordSchema.safeParse(value).data ?? leaseRecordSchema.parse({ holderIdentity: unknownHolder });
 
-/**
- * Keeps a group's leader lease in a row. If possible, a renewal only advances a sequence: a "beat"
- * (beats.ts).
- */
+/** Keeps a group's leader lease in a row. If possible, a renewal only advances a sequence: a "beat" (beats.ts). */
 export class RowLease implements LeasePort<DatabaseFault> {
   readonly #mirror: Mirror;
   readonly #key: RowKey;
@@ -26,8 +23,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
   #maxRevision = 0;
 
   /**
-   * `mayBeat`: whether the peers would see beats. If it is wrong, the trigger in beats.ts still keeps the
-   * lease safe.
+   * `mayBeat`: whether the peers would see beats. If it is wrong, the trigger in beats.ts still keeps the lease safe.
    */
   constructor(mirror: Mirror, group: string, mayBeat: () => boolean = () => true) {
     this.#mayBeat = mayBeat;
@@ -85,9 +81,7 @@ export class RowLease implements LeasePort<DatabaseFault> {
     return cause instanceof DatabaseFault;
   }
 
-  /**
-   * Reads a row as a lease. After a database restore (a lower revision) its holder and duration are unknown.
-   */
+  /** Reads a row as a lease. After a database restore (a lower revision) its holder and duration are unknown. */
   #observe(row: Row | undefined): SeenLease | undefined {
     if (row === undefined) return undefined;
     this.#maxRevision = Math.max(this.#maxRevision, row.revision);

@@ -6,10 +6,7 @@ import { writeDurably } from '../../files/durable-write.ts';
 import { createDefaultStateDir, knownStateDirs } from '../file/state-dir.ts';
 import type { Row } from './table.ts';
 
-/**
- * A copy of the rows on the local disk. It undoes a restore of the database, and serves commands in an
- * outage.
- */
+/** A copy of the rows on the local disk. It undoes a restore of the database, and serves commands in an outage. */
 const fileSchema = z.object({
   rows: z.array(z.object({ group: z.string(), kind: z.string(), revision: z.int(), value: z.unknown() })),
 });
@@ -17,10 +14,7 @@ const fileSchema = z.object({
 const nameFor = (databaseFile: string): string =>
   `database-${createHash('sha256').update(databaseFile).digest('hex').slice(0, 16)}.json`;
 
-/**
- * Returns the file for a controller's local copy of the spec and status rows. undefined: it has no state
- * directory.
- */
+/** Returns the file for a controller's local copy of the spec and status rows. undefined: it has no state directory. */
 export async function ownCopyFile(databaseFile: string, stateDir?: string): Promise<string | undefined> {
   const dir = stateDir === undefined ? await createDefaultStateDir(databaseFile) : resolve(stateDir);
   return dir && join(dir, nameFor(databaseFile));

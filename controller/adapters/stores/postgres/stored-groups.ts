@@ -26,9 +26,7 @@ export function validGroup(
   return parsed.group;
 }
 
-/**
- * Changes a spec row by compare-and-swap, and retries on a conflict. Resolves with whether anything changed.
- */
+/** Changes a spec row by compare-and-swap, and retries on a conflict. Resolves with whether anything changed. */
 export async function changeSpec(
   table: Table,
   group: string,
@@ -89,10 +87,7 @@ export async function importGroup(
   await changeSpec(table, group, () => ({ document, generation: Math.max(generation, 1), requests }));
 }
 
-/**
- * Empties the group's rows. If they were deleted, controllers would assume a database restore and write them
- * back.
- */
+/** Empties the group's rows. If they were deleted, controllers would assume a database restore and write them back. */
 export async function deleteGroup(table: Table, group: string): Promise<void> {
   await changeSpec(table, group, () => ({ generation: 0, requests: {} }));
   await table.put({ group, kind: 'status' }, { status: {} } satisfies StatusValue, { expected: 'any' });

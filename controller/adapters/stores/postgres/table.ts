@@ -8,9 +8,8 @@ import { type Database, DatabaseFault } from './database.ts';
  * - `lease`: the fields of a Kubernetes Lease.
  * - `controller/NAME`: see roster.ts. Each controller renews its own every second.
  *
- * The last two can be renewed by a heartbeat ("beat"), which advances a sequence instead of writing the row
- * (beats.ts). A writer that can use the sequence adds the field `beats`: `true` if it renews by beats,
- * `false` if still by writes.
+ * The last two can be renewed by a heartbeat ("beat"), which advances a sequence instead of writing the row (beats.ts).
+ * A writer that can use the sequence adds the field `beats`: `true` if it renews by beats, `false` if still by writes.
  */
 export interface RowKey {
   readonly group: string;
@@ -18,9 +17,7 @@ export interface RowKey {
 }
 
 export interface Stamp {
-  /**
-   * Grows with every write. It starts from the database's clock (ms), so none is used again after a restore.
-   */
+  /** Grows with every write. It starts from the database's clock (ms), so none is used again after a restore. */
   readonly revision: number;
   /** The row's last heartbeat: the value of its sequence, if it has one. See beats.ts. */
   readonly beat?: number | undefined;
@@ -44,10 +41,7 @@ export interface Condition {
   readonly exactly?: number;
   /** Writes only while the group's lease names this holder. */
   readonly leaseHolder?: string | undefined;
-  /**
-   * For a takeover: writes only if this is still the lease's last beat, so its holder has not renewed it
-   * since.
-   */
+  /** For a takeover: writes only if this is still the lease's last beat, so its holder has not renewed it since. */
   readonly lastBeat?: number | undefined;
   readonly limitMs?: number;
 }
@@ -70,10 +64,7 @@ const stampOf = ({ revision, beat }: StoredStamp): Stamp => ({
   ...(beat === null ? {} : { beat: Number(beat) }),
 });
 
-/**
- * A row's age (ms), by its last beat or write. A beat far in the future is stale: a renewal would have reset
- * it.
- */
+/** A row's age (ms), by its last beat or write. A beat far in the future is stale: a renewal would have reset it. */
 const ageOf = ({ value, revision, beat }: Row, at: number): number =>
   beat === undefined || beatsIn(value) === undefined ? at - revision : Math.abs(at - beat);
 
@@ -94,8 +85,7 @@ export class NoSchema extends DatabaseFault {
 }
 
 /**
- * Reads and writes understudy_state, in the first schema of the role's search_path. Methods reject with
- * DatabaseFault.
+ * Reads and writes understudy_state, in the first schema of the role's search_path. Methods reject with DatabaseFault.
  */
 export class Table {
   readonly database: Database;
@@ -135,10 +125,7 @@ export class Table {
     );
   }
 
-  /**
-   * Rejects unless the table exists or may be created. That needs CREATE on one schema, and no other
-   * privilege.
-   */
+  /** Rejects unless the table exists or may be created. That needs CREATE on one schema, and no other privilege. */
   async checkCreatable(): Promise<void> {
     const [found] = await this.database.run<{ allowed: boolean | null; role: string }>(
       () => `SELECT to_regclass('understudy_state') IS NOT NULL OR has_schema_privilege(current_schema(), 'CREATE') AS allowed,
@@ -167,10 +154,7 @@ export class Table {
     return this.list(known);
   }
 
-  /**
-   * Renews a row by a heartbeat, and returns the beat. undefined: use `put` instead (`beatStatement` says
-   * when).
-   */
+  /** Renews a row by a heartbeat, and returns the beat. undefined: use `put` instead (`beatStatement` says when). */
   async beat(row: Row, limitMs?: number): Promise<number | undefined> {
     const [found] = await this.database.run<{ beat: string }>(
       beatStatement(row.group, row.kind, row.revision),
@@ -179,10 +163,7 @@ export class Table {
     return found && Number(found.beat);
   }
 
-  /**
-   * Compare-and-swap; undefined if the condition fails. A value with `beats` also sets the sequence to the
-   * clock.
-   */
+  /** Compare-and-swap; undefined if the condition fails. A value with `beats` also sets the sequence to the clock. */
   async put({ group, kind }: RowKey, value: unknown, condition: Condition): Promise<Stamp | undefined> {
     const { expected, above = 0, exactly, leaseHolder, lastBeat: seenBeat, limitMs } = condition;
     const aheadMs = kind === 'lease' && beatsIn(value) === true ? revisionAheadMs : 0;

@@ -37,9 +37,7 @@ const rewatchMs = 500;
 export const apiFor = ({ kubeconfig, context }: KubeChoice): KubeAccess =>
   KubeAccess.from(kubeconfig, { context });
 
-/**
- * Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError.
- */
+/** Opens a group in Kubernetes for a CLI command, with the rights of the kubeconfig. Throws UnderstudyError. */
 export async function openClusterGroup(choice: ClusterChoice): Promise<GroupAccess> {
   const { namespace } = choice;
   const api = apiFor(choice);
@@ -236,15 +234,11 @@ async function callApi<T = KubeObject>(api: KubeAccess, call: ApiCall): Promise<
 /** Longer than the interval (ms) at which a leader renews its Lease and a standby tries to take it. */
 const renewalMs = 3_000;
 
-/**
- * Whether a controller pod holds a Lease under which it may manage the group. True also if Leases cannot be
- * listed.
- */
+/** Whether a controller pod holds a Lease under which it may manage the group. True also if Leases cannot be listed. */
 export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeObject): Promise<boolean> {
   const { holder, challenge } = claimOn(group);
-  // Each shard (the controllers with one label selector) has a Lease. Both values begin with
-  // NAMESPACE/LEASE-NAME. Always include the unsharded Lease: a controller without a selector ignores the
-  // annotations that a shard has left.
+  // Each shard (the controllers with one label selector) has a Lease. Both values begin with NAMESPACE/LEASE-NAME.
+  // Always include the unsharded Lease: a controller without a selector ignores the annotations that a shard has left.
   const names = [leaseName, ...[holder, challenge].flatMap((shard) => shard?.split(/[/ ]/)[1] ?? [])];
   const leases = async (): Promise<readonly SeenLease[]> =>
     (await Promise.all(names.map((name) => leasesNamed(api, name)))).flat();
@@ -252,8 +246,7 @@ export async function mayHaveLeader(api: Pick<KubeAccess, 'call'>, group: KubeOb
     const before = await leases();
     if (before.length === 0) return false;
     if (before.some(hasHolder)) return true;
-    // No Lease looks held, but our clock may be wrong, or another controller may soon take over. Wait for a
-    // renewal.
+    // No Lease looks held, but our clock may be wrong, or another controller may soon take over. Wait for a renewal.
     await delay(renewalMs);
     return (await leases()).some(({ version }) => before.every((lease) => lease.version !== version));
   } catch (cause) {

@@ -31,8 +31,7 @@ const tools = [
 ] as const;
 
 /**
- * Returns the GitOps tool (Argo CD or Flux) that would undo this edit. A sync ignores fields that the
- * manifest omits.
+ * Returns the GitOps tool (Argo CD or Flux) that would undo this edit. A sync ignores fields that the manifest omits.
  */
 export function revertingTool(object: KubeObject, edit: SpecEdit): string | undefined {
   const { labels, annotations, managedFields = [] } = object.metadata as Metadata;

@@ -44,10 +44,7 @@ type DatabaseChoice = Pick<GroupChoice, 'masker' | 'group' | 'stateDir'> & { rea
 const pollMs = 100;
 const noGroup = 'The database has no group. To store one, run: understudy apply -f FILE';
 
-/**
- * Opens a group in PostgreSQL. If the database is down, reads the local controller's copy. Throws
- * UnderstudyError.
- */
+/** Opens a group in PostgreSQL. If the database is down, reads the local controller's copy. Throws UnderstudyError. */
 export async function openDatabaseGroup(choice: DatabaseChoice): Promise<GroupAccess> {
   const view = await DatabaseView.open(choice.databaseFrom, choice);
   try {
@@ -165,8 +162,7 @@ function accessTo(view: DatabaseView, choice: DatabaseChoice): GroupAccess {
         const before = applyOverlay(value.requests, declared).metadata.annotations?.[annotation] ?? '';
         const after = edit(before);
         if (after === before) return value;
-        // Drop withdrawn requests. The file store keeps them so that no older copy revives them, but a row
-        // has no copy.
+        // Drop withdrawn requests. The file store keeps them so that no older copy revives them, but a row has no copy.
         const requests = Object.entries(withValue(value.requests, declared, [annotation, after]));
         return {
           ...value,
@@ -216,8 +212,7 @@ interface Sharing {
 }
 
 /**
- * Returns a writer for the password file of every controller. It uses SSH, so the database never holds the
- * password.
+ * Returns a writer for the password file of every controller. It uses SSH, so the database never holds the password.
  */
 async function sharedSecret(source: SecretSource, sharing: Sharing): Promise<WritableSecret> {
   const local = await writableFile(source, '/');

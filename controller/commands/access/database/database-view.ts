@@ -12,10 +12,7 @@ import { whileOpen } from '../../../ports/while-open.ts';
 
 const limitMs = 5_000;
 
-/**
- * Opens the table for a command. Throws UnderstudyError if the file cannot be read. The caller closes its
- * database.
- */
+/** Opens the table for a command. Throws UnderstudyError if the file cannot be read. The caller closes its database. */
 async function openTable(file: string, warn: GroupChoice['warn']): Promise<Table> {
   const database = new Database(file, limitMs);
   const warning = connectionWarning(await database.readConnectionString());
@@ -32,10 +29,7 @@ export async function usingTable<T>(
   return whileOpen(table.database, () => use(table));
 }
 
-/**
- * Reads the PostgreSQL rows for a CLI command. Falls back to the local controller's copy if the database is
- * down.
- */
+/** Reads the PostgreSQL rows for a CLI command. Falls back to the local controller's copy if the database is down. */
 export class DatabaseView {
   readonly table: Table;
   rows: readonly ListedRow[] = [];
@@ -46,10 +40,7 @@ export class DatabaseView {
     this.table = table;
   }
 
-  /**
-   * Reads the rows, or else the copy. Without a copy, throws UnderstudyError, unless the table is just
-   * missing.
-   */
+  /** Reads the rows, or else the copy. Without a copy, throws UnderstudyError, unless the table is just missing. */
   static async open(
     file: string,
     { stateDir, warn }: Pick<GroupChoice, 'stateDir' | 'warn'> = {},
@@ -78,10 +69,7 @@ export class DatabaseView {
       .join();
   }
 
-  /**
-   * Reads the rows again. Rejects with DatabaseFault, and always does once the view has fallen back to the
-   * copy.
-   */
+  /** Reads the rows again. Rejects with DatabaseFault, and always does once the view has fallen back to the copy. */
   async refresh(): Promise<void> {
     if (this.fault !== undefined) throw this.fault;
     this.rows = await this.table.list(new Map(this.rows.map((row) => [idOf(row), row])));
@@ -102,10 +90,7 @@ export class DatabaseView {
     return holderIdentity === '' ? undefined : holderIdentity.replace(/_\w+$/, '');
   }
 
-  /**
-   * Why database faults keep costing the leader its lease, as it reports in its own row. undefined: they do
-   * not.
-   */
+  /** Why database faults keep costing the leader its lease, as it reports in its own row. undefined: they do not. */
   leaderProblem(group: string): string | undefined {
     const row = rowOf(this.rows, group, 'lease');
     if (row === undefined || this.leader(group) === undefined) return undefined;

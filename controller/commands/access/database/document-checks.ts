@@ -8,15 +8,10 @@ import type { ListedRow } from '../../../adapters/stores/postgres/table.ts';
 import { hasSameRedis } from '../../../loop/pass/retire.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
-/**
- * If the standby fails with the leader on it, nothing renews the primary's lease until the other controller
- * leads.
- */
+/** If the standby fails with the leader on it, nothing renews the primary's lease until the other controller leads. */
 const minLeaseSeconds = pairFailover.leaseSeconds;
 
-/**
- * Throws UnderstudyError unless the spec means the same on every machine, and its lease outlasts an election.
- */
+/** Throws UnderstudyError unless the spec means the same on every machine, and its lease outlasts an election. */
 export function checkPortable({ spec }: FailoverGroup, location: string): void {
   const leaseSeconds = leaseSecondsOf(spec);
   const isShort = leaseSeconds > 0 && leaseSeconds < minLeaseSeconds;

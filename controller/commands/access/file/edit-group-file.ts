@@ -36,16 +36,10 @@ const obstacles: Readonly<Record<string, string>> = {
  */
 const irreplaceable: readonly string[] = ['EACCES', 'EROFS', 'EPERM', 'EBUSY'];
 
-/**
- * The temporary file (draft) of an edit, which is also its lock. The controller's file watcher ignores such
- * names.
- */
+/** The temporary file (draft) of an edit, which is also its lock. The controller's file watcher ignores such names. */
 const draftOf = (target: string): string => join(dirname(target), `.${basename(target)}.edit.tmp`);
 
-/**
- * Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot
- * write.
- */
+/** Keeps commands from editing a file during `work`, unless it is a link into a folder that this user cannot write. */
 export async function underEditLock(file: string, work: () => Promise<void>): Promise<void> {
   const temporary = draftOf(await realpath(file));
   const draft = await openExclusively(temporary).catch(() => undefined);
@@ -56,20 +50,14 @@ export async function underEditLock(file: string, work: () => Promise<void>): Pr
   }
 }
 
-/**
- * Sets spec.primary and spec.paused in YAML. A field that already has the value, if only by default, is left
- * alone.
- */
+/** Sets spec.primary and spec.paused in YAML. A field that already has the value, if only by default, is left alone. */
 export function editedSpec(text: string, spec: SpecEdit, { primary, paused }: SpecEdit): string {
   const moved =
     primary === undefined || primary === spec.primary ? text : setSpecField(text, 'primary', primary);
   return paused === undefined || paused === spec.paused ? moved : setSpecField(moved, 'paused', paused);
 }
 
-/**
- * Writes the edited text to the draft and puts that in the file's place. The draft is gone afterwards in any
- * case.
- */
+/** Writes the edited text to the draft and puts that in the file's place. The draft is gone afterwards in any case. */
 async function editThroughDraft(file: string, edit: (text: string) => string): Promise<boolean> {
   const target = await realpath(file);
   const temporary = draftOf(target);
@@ -106,10 +94,7 @@ async function editThroughDraft(file: string, edit: (text: string) => string): P
   }
 }
 
-/**
- * Pads with newlines until the file is cut, so that a reader finds neither an empty file nor the old text's
- * end.
- */
+/** Pads with newlines until the file is cut, so that a reader finds neither an empty file nor the old text's end. */
 async function overwrite(target: string, bytes: Buffer, oldLength: number): Promise<void> {
   // The file grows first, so that a full disk fails the edit before it has touched the text.
   if (bytes.length > oldLength) await appendFile(target, '\n'.repeat(bytes.length - oldLength));

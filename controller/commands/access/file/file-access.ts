@@ -56,8 +56,7 @@ export async function openFileGroup(choice: GroupChoice): Promise<GroupAccess> {
 }
 
 /**
- * True if the controller takes the group from Git. Checks status too: the annotation stays when Git is no
- * longer used.
+ * True if the controller takes the group from Git. Checks status too: the annotation stays when Git is no longer used.
  */
 async function followsGit(
   group: GroupAccess['group'],
@@ -168,10 +167,7 @@ async function isRevertedByGit(file: string, edit: SpecEdit): Promise<boolean> {
   }
 }
 
-/**
- * Deletes status and requests, which a later group on the same servers would inherit. No controller may be
- * running.
- */
+/** Deletes status and requests, which a later group on the same servers would inherit. No controller may be running. */
 export async function deleteState(file: string, group: string, stateDir: string | undefined): Promise<void> {
   const folder = dirname(file);
   for (const dir of [

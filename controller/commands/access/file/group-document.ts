@@ -34,9 +34,7 @@ export async function optionsHere(file: string, name: string | undefined): Promi
   return optionsForFile(file, usualPath, files.includes(file) ? optionsAmong(files.length, name) : undefined);
 }
 
-/**
- * Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line.
- */
+/** Finds and reads the chosen group. Throws UnderstudyError (GroupInvalid) with every problem and its line. */
 export async function readGroup(choice: GroupChoice): Promise<GroupDocument> {
   const path = resolve(choice.file);
   const { isFolder, documents } = await readDocuments(path);

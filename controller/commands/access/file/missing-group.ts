@@ -13,9 +13,7 @@ import { firstSteps } from '../../../serve/render/first-steps.ts';
 
 const maxListed = 10;
 
-/**
- * The error for a path that cannot be read. If the default file is missing, the user may have no group yet.
- */
+/** The error for a path that cannot be read. If the default file is missing, the user may have no group yet. */
 export async function pathError(path: string, cause: unknown): Promise<UnderstudyError> {
   const error = unreadablePath(path, cause);
   if (codeOf(cause) !== 'ENOENT' || resolve(path) !== resolve(localFile)) return error;

@@ -39,10 +39,7 @@ export async function editReversibly(file: string, edit: SpecEdit, stateDir?: st
   return true;
 }
 
-/**
- * Applies this edit and the earlier ones to the original. `saved` is used only if those edits turn it into
- * `text`.
- */
+/** Applies this edit and the earlier ones to the original. `saved` is used only if those edits turn it into `text`. */
 export function editFromOriginal(
   text: string,
   saved: string | undefined,

@@ -10,10 +10,7 @@ import { writeFailure } from '../../../ports/error-code.ts';
 import type { WritableSecret } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 
-/**
- * Returns a writer for a secret's file. For a systemd credential, it writes the source and restarts the
- * service.
- */
+/** Returns a writer for a secret's file. For a systemd credential, it writes the source and restarts the service. */
 export async function writableFile(source: SecretSource, folder: string): Promise<WritableSecret> {
   if (source.file === undefined) {
     throw new UnderstudyError(
@@ -22,9 +19,8 @@ export async function writableFile(source: SecretSource, folder: string): Promis
     );
   }
   const pathInSpec = resolve(folder, source.file);
-  // A credential is a copy that systemd makes when the service starts. `loadedFrom` is its LoadCredential=
-  // source. Without one, a missing credential of understudy.service stands for the file of that name in
-  // /etc/understudy.
+  // A credential is a copy that systemd makes when the service starts. `loadedFrom` is its LoadCredential= source.
+  // Without one, a missing credential of understudy.service stands for the file of that name in /etc/understudy.
   const loadedFrom = await originOf(pathInSpec, unitText);
   const file = loadedFrom === undefined ? secretOrigin(pathInSpec) : pathInSpec;
   const service = serviceOf(file);

@@ -97,10 +97,7 @@ export async function givenPassword(file: string | undefined): Promise<string | 
 /** The file from which the service reads the password (deploy/systemd/understudy.service). */
 const passwordFile = `${secretsFolder}/redis-password`;
 
-/**
- * Saves the Redis password for the controller without printing it. By default it comes from a host's Redis
- * config.
- */
+/** Saves the Redis password for the controller without printing it. By default it comes from a host's Redis config. */
 async function savePassword(
   hosts: readonly SurveyedHost[],
   inspection: SurveyOptions,
@@ -146,10 +143,7 @@ export function groupName(given: string | undefined, hosts: readonly SurveyedHos
   return isCommon ? start : 'main';
 }
 
-/**
- * Returns a function from group name to output path. Throws early, before any SSH, if `place` is an existing
- * file.
- */
+/** Returns a function from group name to output path. Throws early, before any SSH, if `place` is an existing file. */
 function outputPathFor(place: string): (name: string) => string {
   const path = resolve(place);
   const isFolder = existsSync(path) && statSync(path).isDirectory();
@@ -165,9 +159,7 @@ function checkNew(file: string): void {
     );
 }
 
-/**
- * Throws if a group in the folder already has one of these servers: two groups would undo each other's work.
- */
+/** Throws if a group in the folder already has one of these servers: two groups would undo each other's work. */
 export async function checkUnmanaged(folder: string, hosts: readonly SurveyedHost[]): Promise<void> {
   const { documents } = await listDocuments({ file: folder }).catch(() => ({ documents: [] }));
   for (const { location: file, parsed } of documents) {

@@ -59,8 +59,7 @@ export async function adoptServers(options: AdoptOptions, given: string | undefi
       const tls = usesTls ? options : undefined;
       return serversDraft(name, hosts, groupSchemaUrl(), { namespace, paused, auth, tls });
     },
-    // The group refers to the password where it came from. One from a URL has no such place, so it gets a
-    // file.
+    // The group refers to the password where it came from. One from a URL has no such place, so it gets a file.
     savePassword: async (file) => {
       if (given !== undefined || inUrl === undefined) return undefined;
       await putFile(passwordFile(file), `${inUrl}\n`, 0o600);

@@ -20,8 +20,7 @@ export interface ServerUrls {
 export const isUrl = (place: string): boolean => place.includes('://');
 
 /**
- * Parses the URLs of Redis and Valkey. One of them may give the login for all. No error quotes a URL, for its
- * password.
+ * Parses the URLs of Redis and Valkey. One of them may give the login for all. No error quotes a URL, for its password.
  */
 export function parseServerUrls(places: readonly string[], hasOtherPassword: boolean): ServerUrls {
   const urls = places.map((place, at) => {

@@ -8,8 +8,7 @@ import { whyPending } from '../../operations/who-acts.ts';
 import { type CommandOutcome, done, refused, timedOut } from '../outcome.ts';
 
 /**
- * Lets a group that has lost its status adopt the "mark" of its servers: the group ID that each has in
- * `masterauth`.
+ * Lets a group that has lost its status adopt the "mark" of its servers: the group ID that each has in `masterauth`.
  */
 export async function acceptMarkCommand(
   access: GroupAccess,

@@ -86,10 +86,7 @@ export async function answerCommand(
   });
 }
 
-/**
- * How long (ms) another obstacle must last to count. Status may still show one that the answer has just
- * removed.
- */
+/** How long (ms) another obstacle must last to count. Status may still show one that the answer has just removed. */
 const obstacleMs = 5_000;
 
 /** Waits until the group serves again or, without `--wait`, until another obstacle needs the operator. */
@@ -112,9 +109,8 @@ function effectOf(
 const dropSeconds = 10;
 
 /**
- * An answer that was already used in this epoch has expired, and writing it again would change nothing. The
- * controller drops it once the annotation has another value. Resolves with whether the answer can be given
- * again.
+ * An answer that was already used in this epoch has expired, and writing it again would change nothing. The controller
+ * drops it once the annotation has another value. Resolves with whether the answer can be given again.
  */
 async function clearExpired(access: GroupAccess, annotation: string, value: string): Promise<boolean> {
   const isUsable = ({ expiredOverrides = [] }: Status): boolean =>

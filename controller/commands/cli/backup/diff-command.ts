@@ -10,10 +10,7 @@ import { type CopyOptions, usingKeysOfCopy } from './keys-of-copy.ts';
 /** Maximum number of key names in a printed list; --json prints all. */
 const maxShown = 50;
 
-/**
- * Lists the keys of a backup or preserved snapshot that are missing or different on the primary. Changes
- * nothing.
- */
+/** Lists the keys of a backup or preserved snapshot that are missing or different on the primary. Changes nothing. */
 export async function diffCommand(
   terminal: Terminal,
   access: GroupAccess,

@@ -45,10 +45,7 @@ export async function dismissCommand(
   return (failures.length === 0 ? done : failed)(text, { runBy, dismissed, failed: failures });
 }
 
-/**
- * Resolves the arguments to explicit IDs, so that a snapshot that is preserved meanwhile is never deleted
- * unseen.
- */
+/** Resolves the arguments to explicit IDs, so that a snapshot that is preserved meanwhile is never deleted unseen. */
 async function selectedIds(access: GroupAccess, { ids, all = false }: DismissOptions): Promise<string[]> {
   const listHint = `To list them, run: ${operatorCommand(access, 'backups')}`;
   if (all === ids.length > 0)

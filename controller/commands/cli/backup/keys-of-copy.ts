@@ -21,10 +21,7 @@ export interface CopyOptions extends OutputOptions {
   readonly redisUser?: string | undefined;
 }
 
-/**
- * Opens a backup or preserved snapshot (the copy) and the primary, and runs `work` on both. Throws
- * UnderstudyError.
- */
+/** Opens a backup or preserved snapshot (the copy) and the primary, and runs `work` on both. Throws UnderstudyError. */
 export function usingKeysOfCopy<T>(
   terminal: Terminal,
   access: GroupAccess,

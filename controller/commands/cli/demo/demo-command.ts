@@ -110,9 +110,7 @@ function checkRequirements({ record }: DemoFlags): void {
   }
 }
 
-/**
- * Runs `understudy demo`: shows a switchover, a failover and a hung program on two temporary Redis servers.
- */
+/** Runs `understudy demo`: shows a switchover, a failover and a hung program on two temporary Redis servers. */
 export async function demoCommand(terminal: Terminal, flags: DemoFlags): Promise<ExitCode> {
   checkRequirements(flags);
   const interrupted = abortOnSignals();

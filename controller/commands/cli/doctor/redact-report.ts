@@ -7,10 +7,7 @@ const quotedOutput = /(Its last words:|The log of \S+ ends with:).*/s;
 /** A shorter secret occurs inside other text by chance. */
 const minPartLength = 4;
 
-/**
- * Any word of a fence's command may be a password, so the whole command becomes one value that counts as a
- * secret.
- */
+/** Any word of a fence's command may be a password, so the whole command becomes one value that counts as a secret. */
 function joinCommands<Report>(report: Report, found: Set<string>): Report {
   const joined = (field: string, value: unknown): unknown => {
     if (!['command', 'powerOn'].includes(field) || !Array.isArray(value)) return value;

@@ -28,9 +28,7 @@ const checkSeconds = 2;
 /** Time (ms) that the controller gets for the actions that follow a drain. */
 const settleMs = 1_000;
 
-/**
- * Moves the primary and the programs away from a node, and keeps them away, so that it can be switched off.
- */
+/** Moves the primary and the programs away from a node, and keeps them away, so that it can be switched off. */
 export async function drainCommand(
   terminal: Terminal,
   access: GroupAccess,
@@ -139,8 +137,7 @@ const otherDrains = (value: string, node: string): readonly TimedName[] =>
   activeDrains(value).filter(({ name }) => name !== node);
 
 /**
- * True once the drain is recorded, another node is a working primary, and every program is proved to run only
- * there.
+ * True once the drain is recorded, another node is a working primary, and every program is proved to run only there.
  */
 function canBeShutDown(status: Status, node: string): boolean {
   const { drainedNodes = [], currentPrimary, failedAttempt } = status;

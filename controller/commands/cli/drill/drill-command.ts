@@ -46,8 +46,7 @@ export const drillObstacle = (access: GroupAccess, status: Status, kind: DrillKi
   whyNoDrill({ ...recordedNow(access, status), spec: access.group.spec }, kind);
 
 /**
- * Runs `understudy drill`: has the controller cause a failure or switchover and undo it, and reports what
- * clients saw.
+ * Runs `understudy drill`: has the controller cause a failure or switchover and undo it, and reports what clients saw.
  */
 export async function drillCommand(
   terminal: Terminal,

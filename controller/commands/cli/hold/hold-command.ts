@@ -18,9 +18,7 @@ interface HoldOptions {
   readonly timeout: number;
 }
 
-/**
- * Runs `understudy hold`: stops one unit on every node until it is released. The other units keep running.
- */
+/** Runs `understudy hold`: stops one unit on every node until it is released. The other units keep running. */
 export async function holdCommand(access: GroupAccess, options: HoldOptions): Promise<CommandOutcome> {
   const unit = namedUnit(access, options.unit);
   const until = options.forMs === undefined ? {} : { until: wholeSecond(Date.now() + options.forMs) };
@@ -98,9 +96,7 @@ const otherHolds = ({ group: { spec } }: GroupAccess, value: string, unit: strin
       (hold.until === undefined || Date.now() < Date.parse(hold.until)),
   );
 
-/**
- * Finds a unit in the spec or in `more`. The suffix .service or .timer is optional. Throws UnderstudyError.
- */
+/** Finds a unit in the spec or in `more`. The suffix .service or .timer is optional. Throws UnderstudyError. */
 function namedUnit({ group: { spec } }: GroupAccess, name: string, more: readonly TimedName[] = []): string {
   const names = [...spec.units, ...more].map((unit) => unit.name);
   const fullName = [name, `${name}.service`, `${name}.timer`].find((one) => names.includes(one));

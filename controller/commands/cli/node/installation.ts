@@ -37,10 +37,7 @@ export async function installationOf(
   };
 }
 
-/**
- * Lists what else the controller may use on a node: warm units, heartbeats, checks, `sameFiles` and the
- * virtual IP.
- */
+/** Lists what else the controller may use on a node: warm units, heartbeats, checks, `sameFiles` and the virtual IP. */
 function allowlistArgs({ units, address }: FailoverGroup['spec']): string[] {
   const args = units.flatMap(({ name, standby, check, sameFiles = [], heartbeat }) => {
     const target = heartbeat?.file?.path ?? heartbeat?.http?.url;
@@ -61,10 +58,7 @@ const peersOf = ({ address, nodes }: FailoverGroup['spec'], nodeName: string): s
     ? []
     : nodes.flatMap(({ name, redis }) => (name === nodeName ? [] : [`peer=${redis.host}`]));
 
-/**
- * The Redis credentials for an uninstall. Unreadable secrets are omitted: the node then prints what is left
- * to do.
- */
+/** The Redis credentials for an uninstall. Unreadable secrets are omitted: the node then prints what is left to do. */
 async function redisAccess(
   { group, secrets }: Pick<GroupAccess, 'group' | 'secrets'>,
   redisPort: number | undefined,

@@ -30,10 +30,7 @@ export interface NodeOptions extends GroupFlags {
   readonly node: string;
   /** The admin user on the node: root, or a user with passwordless sudo. */
   readonly as: string;
-  /**
-   * Private key file of that user. Default: the controller's key, then the operator's. An ssh-agent is tried
-   * too.
-   */
+  /** Private key file of that user. Default: the controller's key, then the operator's. An ssh-agent is tried too. */
   readonly identity?: string | undefined;
   /** The user that is created for the controller. */
   readonly user: string;
@@ -42,8 +39,7 @@ export interface NodeOptions extends GroupFlags {
 }
 
 /**
- * Runs `node install` or `uninstall`: adds or removes understudy-node, the only command the controller's key
- * may run.
+ * Runs `node install` or `uninstall`: adds or removes understudy-node, the only command the controller's key may run.
  */
 export async function nodeCommand(
   terminal: Terminal,
@@ -124,10 +120,7 @@ function withKey(login: SshLogin, path: string, field: string): SshLogin {
   return { ...login, read, places: { ...login.places, privateKey: `${field} (${path})` } };
 }
 
-/**
- * The login with each key that may work: the one in the spec, then those that ssh(1) would try without
- * asking.
- */
+/** The login with each key that may work: the one in the spec, then those that ssh(1) would try without asking. */
 async function loginsToTry(login: SshLogin): Promise<readonly SshLogin[]> {
   const userLogins = usualKeys()
     .filter((path) => existsSync(path))
@@ -189,8 +182,7 @@ async function acceptNewHostKey(
 }
 
 /**
- * Reads the known_hosts file. A missing or empty one gets a header line first, since other code rejects an
- * empty file.
+ * Reads the known_hosts file. A missing or empty one gets a header line first, since other code rejects an empty file.
  */
 async function ensureKnownHosts(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(() => '');

@@ -4,9 +4,7 @@ import { type CommandOutcome, done, failed } from '../outcome.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-/**
- * Sends a test message to one sink or to all, through the controller if possible, and reports the responses.
- */
+/** Sends a test message to one sink or to all, through the controller if possible, and reports the responses. */
 export async function notifyTestCommand(
   terminal: Terminal,
   access: GroupAccess,

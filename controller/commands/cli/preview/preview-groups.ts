@@ -71,10 +71,7 @@ export async function previewGroups(path: string, choice: GroupChoice): Promise<
   return previews;
 }
 
-/**
- * Throws UnderstudyError if a proposed file is the one in force: compared with itself, it would pass every
- * check.
- */
+/** Throws UnderstudyError if a proposed file is the one in force: compared with itself, it would pass every check. */
 async function checkNotInForce(
   groups: readonly ProposedGroup[],
   documents: readonly ListedDocument[],

@@ -38,16 +38,10 @@ export async function rehearseCommand(
   return rehearsalOutcome(access, { ...health, findings }, rehearsal);
 }
 
-/**
- * How long (s) to wait for status to drop an obstacle that the checks and this command's probe no longer
- * show.
- */
+/** How long (s) to wait for status to drop an obstacle that the checks and this command's probe no longer show. */
 const catchUpSeconds = 10;
 
-/**
- * Returns the group's health. If the checks ran, but only the controller reaches some node, status alone is
- * used.
- */
+/** Returns the group's health. If the checks ran, but only the controller reaches some node, status alone is used. */
 async function healthAfterChecks(access: GroupAccess, rehearsal: Rehearsal): Promise<GroupHealth> {
   const { results } = rehearsal;
   const view = await reliableProbe(access).catch((error: unknown) => {
@@ -84,9 +78,7 @@ function fileFindings(
 
 const endedByCheck: readonly string[] = [Reason.CheckFailed, Reason.CandidateUnproven];
 
-/**
- * Lists what keeps a failover from succeeding. Ignores `CheckNotRun`, because the checks have just been run.
- */
+/** Lists what keeps a failover from succeeding. Ignores `CheckNotRun`, because the checks have just been run. */
 function obstaclesIn(health: Partial<GroupHealth> | Status, skipsFailedChecks: boolean): readonly Advice[] {
   const { findings = [], conditions = [] } = health;
   const own = findings.filter(({ condition }) => condition === 'FailoverReady');

@@ -24,10 +24,7 @@ import { untilTrue } from '../../operations/follow-status.ts';
 import { runTask } from '../run-task.ts';
 import type { Terminal } from '../terminal.ts';
 
-/**
- * How long to wait for the controller to take the request, or to restart. It exceeds the lifetime of a
- * request.
- */
+/** How long to wait for the controller to take the request, or to restart. It exceeds the lifetime of a request. */
 const waitSeconds = 65;
 /** How long (ms) to wait for a cancellation to be stored. After that, a second signal ends the command. */
 const storeTimeoutMs = 5_000;
@@ -37,8 +34,7 @@ export interface FollowedRestore extends RestoreResult {
   /** The last observed state of the restore while it ran. */
   readonly running?: Restore | undefined;
   /**
-   * True if an earlier restore had lost the only copy of its data, so this one stopped no program and took no
-   * backup.
+   * True if an earlier restore had lost the only copy of its data, so this one stopped no program and took no backup.
    */
   readonly isSecondAttempt: boolean;
 }
@@ -139,9 +135,8 @@ async function awaitResult(
 const heartbeatMs = 5_000;
 
 /**
- * Reads, writes and serves the backups for the controller, when only this command can reach them
- * (`request.supplier`). It writes its results and a heartbeat into the request. The controller still makes
- * every change to the nodes.
+ * Reads, writes and serves the backups for the controller, when only this command can reach them (`request.supplier`).
+ * It writes its results and a heartbeat into the request. The controller still makes every change to the nodes.
  */
 async function supplyBackup(access: GroupAccess, update: (change: Partial<RestoreRequest>) => void) {
   const nodes = await connectNodes(access);
@@ -149,8 +144,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   let latestStatus: Status = {};
   const pollJob = () => {
     const job = poller.take(access.group, latestStatus, byName).restoreJob;
-    // `ahead` names the first part of the backup for --undo. A 0.4.0 controller rejects it, and sets no
-    // `wantsAhead`.
+    // `ahead` names the first part of the backup for --undo. A 0.4.0 controller rejects it, and sets no `wantsAhead`.
     return job === undefined || latestStatus.restores?.open?.wantsAhead === true
       ? job
       : { ...job, ahead: undefined };
@@ -176,17 +170,13 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   };
 }
 
-/**
- * Joins the --undo backup into one RDB for scripts. The controller does so, unless the CLI stored it
- * (`supplied`).
- */
+/** Joins the --undo backup into one RDB for scripts. The controller does so, unless the CLI stored it (`supplied`). */
 export async function finishUndoBackup(
   terminal: Terminal,
   access: GroupAccess,
   { ahead, bytes, supplied, directory }: Restore,
 ): Promise<void> {
-  // `ahead` names the first part, if there are two. A controller of 0.4.0 omits it, but splits only large
-  // backups.
+  // `ahead` names the first part, if there are two. A controller of 0.4.0 omits it, but splits only large backups.
   if (ahead === undefined && !isLarge(bytes)) return;
   const { group, secrets } = access;
   const joined =

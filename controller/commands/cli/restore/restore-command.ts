@@ -38,9 +38,7 @@ export async function restoreCommand(terminal: Terminal, options: RestoreOptions
   );
 }
 
-/**
- * Describes a misleading combination of flags, such as one that would replace all data instead of some keys.
- */
+/** Describes a misleading combination of flags, such as one that would replace all data instead of some keys. */
 function mistakeIn({ id, keys, undo, replace }: RestoreOptions): string | undefined {
   if (undo === true && (id !== undefined || keys !== undefined))
     return '--undo brings all data back as it was before the last restore, so it takes no backup and no --keys.';
@@ -82,8 +80,7 @@ async function restoreWhole(
 }
 
 /**
- * Runs the restore. With --to, or if the controller cannot read the backup, this command serves it as the
- * `supplier`.
+ * Runs the restore. With --to, or if the controller cannot read the backup, this command serves it as the `supplier`.
  */
 async function runRestore(
   access: GroupAccess,
@@ -129,8 +126,7 @@ async function willStopBriefly(access: GroupAccess, status: Status): Promise<boo
 }
 
 /**
- * Explains what a restore risks and keeps. A group that lost the only copy of the last restore already
- * refuses writes.
+ * Explains what a restore risks and keeps. A group that lost the only copy of the last restore already refuses writes.
  */
 async function consequences(access: GroupAccess, status: Status, undo: string): Promise<string> {
   const lostCopy = isClosedByRestore(status) ? status.internal?.onlyCopy : undefined;
@@ -228,18 +224,14 @@ function noController({ controllerAdvice: { absent, start } }: GroupAccess): Com
 }
 
 /**
- * True if the group is Ready, or its programs run and a node is down, which prevents Ready. A loading node is
- * not down.
+ * True if the group is Ready, or its programs run and a node is down, which prevents Ready. A loading node is not down.
  */
 const isSettled = (status: Status): boolean =>
   isTrue(status, 'Ready') ||
   (isTrue(status, 'UnitsPlaced') &&
     (status.nodes ?? []).some(({ reachable, reason }) => !reachable && reason !== 'loading'));
 
-/**
- * Waits for the group to recover from the restore, and builds the command's result. Throws if the restore
- * failed.
- */
+/** Waits for the group to recover from the restore, and builds the command's result. Throws if the restore failed. */
 async function outcomeOf(
   access: GroupAccess,
   result: FollowedRestore,
@@ -287,9 +279,6 @@ async function outcomeOf(
   return done(`${primary} is primary with the data of ${id}.${hint}`, { id, primary, before });
 }
 
-/**
- * A restore ends before writes resume. Takes a saved config as the sign that they have, or 3 s if none is
- * saved.
- */
+/** A restore ends before writes resume. Takes a saved config as the sign that they have, or 3 s if none is saved. */
 const acceptsWrites = ({ configNotSaved = [], currentPrimary = '' }: Status, waitedMs: number): boolean =>
   !configNotSaved.includes(currentPrimary) || waitedMs > 3_000;

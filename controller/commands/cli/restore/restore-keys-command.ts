@@ -38,10 +38,7 @@ export async function restoreKeysCommand(
   return done(text, { id, ...result });
 }
 
-/**
- * Marks the snapshots' key counts in status as outdated. A failure is only a warning: the keys are back
- * either way.
- */
+/** Marks the snapshots' key counts in status as outdated. A failure is only a warning: the keys are back either way. */
 async function outdateComparisons(terminal: Terminal, access: GroupAccess): Promise<void> {
   try {
     if ((await access.record()).status.preserved === undefined) return;

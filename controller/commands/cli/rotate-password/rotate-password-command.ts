@@ -34,8 +34,7 @@ type Rotation = NonNullable<Status['passwordRotation']>;
 const refusalSeconds = 3;
 
 /**
- * Rotates the Redis password and lists the programs that still use the previous one. Never starts a second
- * rotation.
+ * Rotates the Redis password and lists the programs that still use the previous one. Never starts a second rotation.
  */
 export async function rotatePasswordCommand(
   terminal: Terminal,
@@ -74,8 +73,7 @@ async function startRotation(terminal: Terminal, options: RotateOptions, target:
 const userOf = ({ group }: GroupAccess): string => groupUser(group.spec);
 
 /**
- * Lists clients that connected before the rotation. They used the previous password, whatever their settings
- * say now.
+ * Lists clients that connected before the rotation. They used the previous password, whatever their settings say now.
  */
 async function outdatedClients(
   target: GroupAccess,
@@ -124,10 +122,7 @@ async function progressText({ formerUntil }: Rotation, target: GroupAccess): Pro
   return `Not every node uses the new password yet${who}: all take the former one until then.`;
 }
 
-/**
- * Says where the new password is. Programs on the standby need it too, since a failover may start them
- * unattended.
- */
+/** Says where the new password is. Programs on the standby need it too, since a failover may start them unattended. */
 async function locationText(target: GroupAccess): Promise<string> {
   const secret = await passwordSecret(target).catch(() => undefined);
   const user = userOf(target);

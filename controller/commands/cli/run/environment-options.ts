@@ -16,10 +16,7 @@ const otherVariables = ['file', 'state-dir', 'database-from', 'restore-address']
 /** Variables meant for programs. They must not be reported as misspellings of UNDERSTUDY_GIT. */
 const unitVariables = ['gate', 'unit'].map(variableOf);
 
-/**
- * Options that work together. If one is invalid, all are dropped, so that no feature runs without its
- * protection.
- */
+/** Options that work together. If one is invalid, all are dropped, so that no feature runs without its protection. */
 const features = [
   { prefix: 'http', check: checkPortOptions, without: 'The web UI and the metrics are off.' },
   { prefix: 'sentinel', check: checkPortOptions, without: 'The Sentinel port is closed.' },
@@ -58,10 +55,7 @@ export function applyEnvironment(command: Command): Mistakes {
   return mistakes;
 }
 
-/**
- * Reads /etc/default/understudy, or returns ''. The mirror variable marks our current unit, which loads that
- * file.
- */
+/** Reads /etc/default/understudy, or returns ''. The mirror variable marks our current unit, which loads that file. */
 function readOptionsFile(): string {
   try {
     const isService = /\/understudy\.service$/m.test(readFileSync('/proc/self/cgroup', 'utf8'));
@@ -72,9 +66,7 @@ function readOptionsFile(): string {
   }
 }
 
-/**
- * Reports each line of the options file that sets a variable which systemd has not passed on to this process.
- */
+/** Reports each line of the options file that sets a variable which systemd has not passed on to this process. */
 export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Mistakes {
   const mistakes: Mistakes = new Map();
   for (const [at, line] of text.split('\n').entries()) {
@@ -87,8 +79,7 @@ export function skippedLines(text: string, environment: NodeJS.ProcessEnv): Mist
 }
 
 /**
- * Strips a trailing comment from the variable. systemd keeps it, and after a quoted value drops the space
- * before the #.
+ * Strips a trailing comment from the variable. systemd keeps it, and after a quoted value drops the space before the #.
  */
 function removeComment(name: string, mistakes: Mistakes): void {
   const text = process.env[name] ?? '';

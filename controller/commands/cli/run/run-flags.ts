@@ -96,8 +96,7 @@ const wildcardAddress = (text: string): string => parseAddress(text, '0.0.0.0');
 const addresses = (text: string): readonly string[] => text.split(',').map((one) => localAddress(one.trim()));
 
 /**
- * Rejects an empty selector, so that an unset shell variable cannot select every group. The API server checks
- * the rest.
+ * Rejects an empty selector, so that an unset shell variable cannot select every group. The API server checks the rest.
  */
 function selector(text: string): string {
   if (text.trim() !== '') return text;

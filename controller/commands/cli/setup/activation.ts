@@ -28,9 +28,8 @@ import { choiceOf } from './service-group.ts';
 import { type SetupRecord, writeRecord } from './setup-record.ts';
 
 /**
- * Ends a setup: waits for the controller, resumes a new group, waits until a failover would succeed, and runs
- * `doctor`. Returns undefined if setup must run again, because the spec has changed or a removed primary has
- * handed over.
+ * Ends a setup: waits for the controller, resumes a new group, waits until a failover would succeed, and runs `doctor`.
+ * Returns undefined if setup must run again, because the spec has changed or a removed primary has handed over.
  */
 export function activate(
   session: Session,
@@ -63,10 +62,7 @@ export function activate(
   });
 }
 
-/**
- * Runs doctor. Its findings do not fail the setup: a fence over SSH works only once the new key is
- * authorized.
- */
+/** Runs doctor. Its findings do not fail the setup: a fence over SSH works only once the new key is authorized. */
 function runFinalChecks(
   { terminal, flags }: Session,
   choice: GroupChoice,
@@ -118,8 +114,7 @@ const unreachableIn = ({ situation }: GroupView): string[] =>
     .map(({ name }) => name);
 
 /**
- * Probes until all nodes answer or the attempts run out, because a plan omits the programs of a node that
- * timed out.
+ * Probes until all nodes answer or the attempts run out, because a plan omits the programs of a node that timed out.
  */
 async function completeProbe(access: GroupAccess): Promise<GroupView> {
   for (let attempt = 1; ; attempt += 1) {
@@ -183,8 +178,7 @@ async function awaitFailoverReady(
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
       (isStandbyReady(spec, status) ||
-        // Without a lease, only a fence can complete the protection, and its key may be authorized after the
-        // setup.
+        // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
         (spec.failover.leaseSeconds === 0 && isBlockedOnlyBy(status, Object.values(fenceFaults))))
     );
   });

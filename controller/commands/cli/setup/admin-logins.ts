@@ -54,8 +54,7 @@ export async function usingSession<T>(
 }
 
 /**
- * Resolves a host through ssh_config, without connecting. Rejects one behind a proxy, which the controller
- * cannot use.
+ * Resolves a host through ssh_config, without connecting. Rejects one behind a proxy, which the controller cannot use.
  */
 export async function destinationOf(place: string, options: readonly string[] = []): Promise<Destination> {
   const config = await sshConfigOf(place, options);
@@ -69,8 +68,7 @@ export async function destinationOf(place: string, options: readonly string[] = 
 const showKeyCommand = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 
 /**
- * Logs in to each host as the operator, who confirms new and changed host keys. `controllerKeys` is a
- * known_hosts path.
+ * Logs in to each host as the operator, who confirms new and changed host keys. `controllerKeys` is a known_hosts path.
  */
 export async function logIn(
   session: Session,
@@ -99,8 +97,7 @@ export async function logIn(
 }
 
 /**
- * Asks to trust a changed host key, then logs in. --yes is not enough: an impostor would get the password and
- * all data.
+ * Asks to trust a changed host key, then logs in. --yes is not enough: an impostor would get the password and all data.
  */
 async function confirmChangedKey(
   session: Session,
@@ -129,8 +126,7 @@ async function confirmChangedKey(
 }
 
 /**
- * Logs in only with a known host key: the address may be another machine's by now. Returns the login, or why
- * it failed.
+ * Logs in only with a known host key: the address may be another machine's by now. Returns the login, or why it failed.
  */
 export async function knownLogin(
   session: Session,
@@ -155,8 +151,7 @@ export async function confirmNewKeys(
 ): Promise<void> {
   const lines = all.filter(({ knownFrom }) => knownFrom === undefined).flatMap(fingerprintLines);
   if (lines.length === 0 || flags.yes === true) return;
-  // Do not ask if the run can only list its changes: it sends the hosts no secret, unless --password-from
-  // gives one.
+  // Do not ask if the run can only list its changes: it sends the hosts no secret, unless --password-from gives one.
   const onlyLists = flags.dryRun === true || !terminal.isInteractive;
   if (onlyLists && flags.passwordFrom === undefined) return;
   const question = [advice, ...lines].join('\n  ');
@@ -238,10 +233,7 @@ export interface HostKeys {
   readonly isReplacement?: boolean;
 }
 
-/**
- * Finds a host's keys in the controller's known_hosts, else in the operator's, else (or with 'shown') by
- * asking it.
- */
+/** Finds a host's keys in the controller's known_hosts, else in the operator's, else (or with 'shown') by asking it. */
 export async function hostKeysOf(
   config: SshConfig,
   controllerFile: string | undefined,

@@ -28,10 +28,7 @@ const summaries = {
   stop: 'Stop the programs that have left the spec, since nothing guards them any more',
 };
 
-/**
- * Stops and disables programs that have left the spec. A renamed one would otherwise run beside its
- * successor.
- */
+/** Stops and disables programs that have left the spec. A renamed one would otherwise run beside its successor. */
 export async function droppedProgramChanges(
   group: FailoverGroup,
   nodes: readonly NodeState[],

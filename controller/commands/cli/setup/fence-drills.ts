@@ -29,10 +29,7 @@ export interface FenceOffer extends Target {
   readonly run: (step: DrillStep) => Promise<CommandOutcome>;
 }
 
-/**
- * After a successful setup, reports faulty power fences, or offers `drill power-off` for those that are
- * untested.
- */
+/** After a successful setup, reports faulty power fences, or offers `drill power-off` for those that are untested. */
 export async function offerFenceDrills(outcome: CommandOutcome, offer: FenceOffer): Promise<CommandOutcome> {
   const { spec, status, found } = offer;
   if (found.some(isFenceFault))
@@ -88,9 +85,7 @@ async function offerDrills(
   return outcome;
 }
 
-/**
- * Asks whether to run the drills. Only a person may start one: --yes covers only the changes of the setup.
- */
+/** Asks whether to run the drills. Only a person may start one: --yes covers only the changes of the setup. */
 export const askOperator =
   (terminal: Terminal, { yes }: ChangeFlags): FenceOffer['agrees'] =>
   async (text) =>
@@ -108,8 +103,7 @@ export const runStep =
     usingGroup(choice, async (access) => {
       terminal.err(`\n${operatorCommand(access, command, argument)}\n`);
       const kind = command === 'drill' ? argument : command;
-      // Wait for the standby's sync and the next fence check. After a timeout, the command says what is
-      // missing.
+      // Wait for the standby's sync and the next fence check. After a timeout, the command says what is missing.
       await untilTrue(access, settleSeconds, (status) => !drillObstacle(access, status, kind));
       const outcome = await (command === 'drill'
         ? drillCommand(terminal, access, { kind, yes: true, targetSeconds: defaultTargetSeconds })

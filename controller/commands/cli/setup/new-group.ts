@@ -43,8 +43,7 @@ export async function surveyOptions(
 }
 
 /**
- * The flags for repeating this command. Omits --yes: a remedy adds a guess, such as a port, that the operator
- * must see.
+ * The flags for repeating this command. Omits --yes: a remedy adds a guess, such as a port, that the operator must see.
  */
 export const setupArguments = (flags: SetupFlags): string[] => optionsOf({ ...flags, yes: undefined });
 
@@ -55,10 +54,7 @@ export interface DraftedGroup extends ServiceGroup {
   readonly leftOut?: readonly string[];
 }
 
-/**
- * Inspects the hosts as `adopt` does, and drafts a group or returns the blockers as an outcome. Writes
- * nothing.
- */
+/** Inspects the hosts as `adopt` does, and drafts a group or returns the blockers as an outcome. Writes nothing. */
 export async function newGroup(
   { terminal, flags }: Session,
   logins: readonly AdminLogin[],
@@ -102,10 +98,7 @@ export async function newGroup(
   return { ...drafted, leftOut: hosts.filter(hasUntiedContainer).map(untiedContainerText) };
 }
 
-/**
- * Throws UnderstudyError for a file outside the service's reach. A copy that setup made would miss the
- * renewals.
- */
+/** Throws UnderstudyError for a file outside the service's reach. A copy that setup made would miss the renewals. */
 function checkServiceCanRead(flags: SetupFlags): void {
   for (const key of ['caFrom', 'clientCertFrom', 'clientKeyFrom'] as const) {
     const file = flags[key];

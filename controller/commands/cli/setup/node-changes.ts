@@ -48,8 +48,7 @@ export interface NodeState {
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
 const restartDropIn = (group: FailoverGroup): string => `${dropInFolder(group)}/understudy-restart.conf`;
 /**
- * The drop-in that turns off systemd's restarts of Redis. Without retries, Redis has to wait for the network
- * at boot.
+ * The drop-in that turns off systemd's restarts of Redis. Without retries, Redis has to wait for the network at boot.
  */
 const restartSettings = [
   '[Unit]',
@@ -64,10 +63,7 @@ export const isProgram = (unit: string): boolean => !unit.startsWith('understudy
 export const programsOf = ({ spec }: FailoverGroup): string[] =>
   spec.units.map(({ name }) => name).filter(isProgram);
 
-/**
- * Identifies a machine by boot ID and PID namespace: clones share a machine ID, and containers may share a
- * boot ID.
- */
+/** Identifies a machine by boot ID and PID namespace: clones share a machine ID, and containers may share a boot ID. */
 export const printIdentity =
   'echo identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/pid)';
 
@@ -127,10 +123,7 @@ export async function inspectNode(
   };
 }
 
-/**
- * True if the controller logs in as the restricted user. With an ordinary login, the node script is piped
- * over SSH.
- */
+/** True if the controller logs in as the restricted user. With an ordinary login, the node script is piped over SSH. */
 const needsInstallation = ({ ssh, user }: Pick<NodeState, 'ssh' | 'user'>): boolean => ssh.user === user;
 
 export function installedParts({ metadata: { name }, spec }: FailoverGroup, { user }: NodeState): string[] {
@@ -159,10 +152,7 @@ export function installedParts({ metadata: { name }, spec }: FailoverGroup, { us
 const partsKeptOnRemoval = ({ metadata: { name }, spec }: FailoverGroup): string[] =>
   spec.address === undefined ? [] : [`/etc/sysctl.d/60-understudy-${name}.conf`];
 
-/**
- * Runs `node install`, or `node uninstall` if `removal` gives that command's extra arguments. Returns what
- * changed.
- */
+/** Runs `node install`, or `node uninstall` if `removal` gives that command's extra arguments. Returns what changed. */
 export function runInstaller(
   choice: GroupChoice,
   node: NodeState,
@@ -191,8 +181,7 @@ function changesOf(result: Installed): string[] {
 
 /** Lists the groups to uninstall: the active one first, before its lease expires. */
 export function removalsOn({ isInstalled, otherGroups }: NodeState, own: Installation): Installation[] {
-  // Uninstall the other groups without access to Redis, so that their outdated settings cannot reach
-  // redis.conf.
+  // Uninstall the other groups without access to Redis, so that their outdated settings cannot reach redis.conf.
   const { redis: _access, ...filesOnly } = own;
   return isInstalled
     ? [own, ...otherGroups.map((group) => ({ ...filesOnly, group }))]
@@ -224,10 +213,7 @@ function refuseSecondGroup({ metadata, spec }: FailoverGroup, node: NodeState): 
   );
 }
 
-/**
- * Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds
- * it.
- */
+/** Lists the changes that setup makes on a node. Restart=no is optional, so only the node's first setup adds it. */
 export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirstSetup: boolean): Change[] {
   const { file, group, database } = serviceGroup;
   const { name: on, login, enabledUnits, missingUnits } = node;
@@ -238,8 +224,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
       `${on} has no ${missingUnits.join(', ')}. Install it there, or correct ${database === undefined ? file : 'the spec'}. Nothing was changed.`,
     );
   const changes: Change[] = [];
-  // Before the installation: if setup is interrupted after that, the next run no longer treats the node as
-  // new.
+  // Before the installation: if setup is interrupted after that, the next run no longer treats the node as new.
   if ((isFirstSetup || node.isNew) && node.restartsRedis)
     changes.push({
       on,

@@ -38,9 +38,7 @@ import {
 } from './service-group.ts';
 import { emptyRecord, type RecordedNode, type SetupRecord } from './setup-record.ts';
 
-/**
- * The plan for cleaning up machines that an earlier setup installed, and that are no longer in `spec.nodes`.
- */
+/** The plan for cleaning up machines that an earlier setup installed, and that are no longer in `spec.nodes`. */
 export interface NodeRemovals {
   readonly changes: readonly Change[];
   /** Removed nodes that cannot be reached over SSH. The next setup tries again. */
@@ -56,8 +54,7 @@ const isSameEndpoint = (one: Endpoint, other: Endpoint | undefined): boolean =>
   one.host === other?.host && one.port === other.port;
 
 /**
- * Lists the nodes of the last setup that have left the spec. Compares addresses, since names may be changed
- * or reused.
+ * Lists the nodes of the last setup that have left the spec. Compares addresses, since names may be changed or reused.
  */
 async function removedFrom({ spec }: FailoverGroup, { nodes, logins }: SetupRecord): Promise<RecordedNode[]> {
   const fromLogin = async ([name, place]: [string, string]): Promise<RecordedNode> => {
@@ -132,9 +129,7 @@ async function stillInGroup(access: GroupAccess, removed: readonly RecordedNode[
   return removed.filter(({ redis }) => nodes.some((node) => isSameEndpoint(redis, node.redis)));
 }
 
-/**
- * How long setup waits for a removed primary to hand over. That may take a full resync, plus `trialSeconds`.
- */
+/** How long setup waits for a removed primary to hand over. That may take a full resync, plus `trialSeconds`. */
 const handOverSeconds = 180;
 
 /** Waits until the removed nodes have left the group. Returns the outcome if one of them stays. */
@@ -182,10 +177,7 @@ async function checkSafeToRemove(choice: GroupChoice, removed: readonly NodeStat
   );
 }
 
-/**
- * Plans to uninstall Understudy from a removed node and to stop its Redis. `check` runs again just before
- * that.
- */
+/** Plans to uninstall Understudy from a removed node and to stop its Redis. `check` runs again just before that. */
 function uninstallChange(
   found: ServiceGroup,
   node: NodeState,
@@ -212,10 +204,7 @@ function uninstallChange(
   };
 }
 
-/**
- * Plans to remove the controller that the node runs if the store is a database, unless another group uses the
- * node.
- */
+/** Plans to remove the controller that the node runs if the store is a database, unless another group uses the node. */
 async function controllerRemoval(
   { flags }: Session,
   { group, database }: ServiceGroup,
@@ -239,8 +228,7 @@ async function controllerRemoval(
 }
 
 /**
- * Returns a refusal while a removed node replicates: it would satisfy `min-replicas-to-write` on an isolated
- * primary.
+ * Returns a refusal while a removed node replicates: it would satisfy `min-replicas-to-write` on an isolated primary.
  */
 export async function refuseIfReplicating(
   access: GroupAccess,

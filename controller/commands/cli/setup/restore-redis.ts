@@ -9,10 +9,9 @@ import type { SetupRecord } from './setup-record.ts';
 type Settings = SetupRecord['settings'];
 
 /**
- * Undoes the stopped controller's CONFIG SETs, for teardown. `atSetup` has the original values, in case
- * status lacks them. `left` has warnings about what was not restored. `resets` has the originals that the
- * uninstaller sets again and corrects in redis.conf. It omits a setting that keeps another value, such as one
- * that the user has set since.
+ * Undoes the stopped controller's CONFIG SETs, for teardown. `atSetup` has the original values, in case status lacks
+ * them. `left` has warnings about what was not restored. `resets` has the originals that the uninstaller sets again and
+ * corrects in redis.conf. It omits a setting that keeps another value, such as one that the user has set since.
  */
 export function restoreRedis(
   choice: GroupChoice,

@@ -71,8 +71,7 @@ export async function passwordChanges(
 }
 
 /**
- * Removes a host's keys from the text of a known_hosts file. A line that also serves other hosts stays valid
- * for them.
+ * Removes a host's keys from the text of a known_hosts file. A line that also serves other hosts stays valid for them.
  */
 export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' | 'port'>): string {
   const lines = text.split('\n').flatMap((line) => {
@@ -83,8 +82,7 @@ export function withoutHost(text: string, { host, port }: Pick<HostKeys, 'host' 
 }
 
 /**
- * Plans to add the missing host keys of the nodes, their fences and the backup server to the controller's
- * known_hosts.
+ * Plans to add the missing host keys of the nodes, their fences and the backup server to the controller's known_hosts.
  */
 export async function hostKeyChanges(
   spec: FailoverGroupSpec,
@@ -93,8 +91,7 @@ export async function hostKeyChanges(
 ): Promise<Change[]> {
   const file = await secretFile(spec.ssh?.knownHostsFrom);
   if (file === undefined) return [];
-  // The operator has confirmed new host keys for these nodes, so their old keys are deleted and the new ones
-  // added.
+  // The operator has confirmed new host keys for these nodes, so their old keys are deleted and the new ones added.
   const rebuilt = spec.nodes.flatMap(({ ssh }, index) =>
     ssh && logins[index]?.hostKeys.isReplacement ? ssh : [],
   );

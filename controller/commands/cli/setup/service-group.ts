@@ -124,8 +124,7 @@ export async function groupOfHosts(
 }
 
 /**
- * Returns the SSH destination of a node: `place` if ssh_config resolves it to the node's address, else that
- * address.
+ * Returns the SSH destination of a node: `place` if ssh_config resolves it to the node's address, else that address.
  */
 export async function destinationAt(place: string, ssh: NonNullable<NodeSpec['ssh']>): Promise<Destination> {
   const config = await sshConfigOf(place);
@@ -153,8 +152,7 @@ export async function logInToNodes(
 }
 
 /**
- * Returns a secret's path, with a systemd credential traced to its source file. Undefined if the secret is
- * not a file.
+ * Returns a secret's path, with a systemd credential traced to its source file. Undefined if the secret is not a file.
  */
 export async function secretFile(
   source: SecretSource | undefined,

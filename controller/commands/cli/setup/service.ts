@@ -7,9 +7,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { type Change, thisMachine } from './changes.ts';
 import { putFile, textOf } from './local-files.ts';
 
-/**
- * The systemd service that runs the controller on this machine. This file plans its installation and removal.
- */
+/** The systemd service that runs the controller on this machine. This file plans its installation and removal. */
 export const service = 'understudy.service';
 export const optionsFile = '/etc/default/understudy';
 const units = ['understudy-secrets.service', service];
@@ -81,8 +79,7 @@ async function isOutdated(): Promise<boolean> {
 }
 
 /**
- * Plans to install, enable and start the service. New secrets restart it: a drop-in may pass them with
- * LoadCredential=.
+ * Plans to install, enable and start the service. New secrets restart it: a drop-in may pass them with LoadCredential=.
  */
 export async function serviceChanges(hasNewSecrets: boolean): Promise<Change[]> {
   const changes = await unitChanges();

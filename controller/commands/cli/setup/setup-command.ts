@@ -35,9 +35,7 @@ import {
 } from './service-group.ts';
 import { emptyRecord, readRecord, recordFile, type SetupRecord, writeRecord } from './setup-record.ts';
 
-/**
- * Runs `setup`: compares the machines with what the group needs, lists the changes, asks, and applies them.
- */
+/** Runs `setup`: compares the machines with what the group needs, lists the changes, asks, and applies them. */
 export async function setupCommand(
   terminal: Terminal,
   places: readonly string[],
@@ -113,8 +111,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   const changes = [
     ...store.fetch,
     ...secrets,
-    // Clean up removed nodes and programs before the record drops them, and before a program's successor may
-    // start.
+    // Clean up removed nodes and programs before the record drops them, and before a program's successor may start.
     ...removals.changes,
     ...(await droppedProgramChanges(found.group, nodes, previous)),
     ...recordChanges,
@@ -129,8 +126,7 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   ];
   const effects = [...git.effects, ...(record.isUnfinished && flags.paused !== true ? [resumeStep] : [])];
   const listed = [...changes, ...effects];
-  // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another
-  // setup.
+  // Each step returns undefined to go on. `activate` does so only if the group has changed and needs another setup.
   const outcome =
     (await makeChanges(session, changes, effects)) ??
     (await activate(session, store, record, removals, containers.length === 0)) ??
@@ -149,17 +145,13 @@ async function install(session: Session, git: GitPlan, leftOut: readonly string[
   );
 }
 
-/**
- * Sorts the primary's changes last, since a new program or virtual IP starts as soon as the primary knows it.
- */
+/** Sorts the primary's changes last, since a new program or virtual IP starts as soon as the primary knows it. */
 async function primaryLast(found: DraftedGroup, changes: readonly Change[]): Promise<Change[]> {
   const primary = found.draft === undefined && (await primaryOrBlocker(choiceOf(found)));
   return changes.toSorted((one, other) => Number(one.on === primary) - Number(other.on === primary));
 }
 
-/**
- * Runs the setup again, because a commit, an edit or a handover has changed the group during the first run.
- */
+/** Runs the setup again, because a commit, an edit or a handover has changed the group during the first run. */
 async function setUpAgain(first: Session, group: string, made: readonly Listed[]): Promise<CommandOutcome> {
   first.terminal.err('The group has changed. Inspecting the hosts again.\n');
   const session = {
@@ -178,10 +170,7 @@ const resumeStep = {
   details: imposedSettings.map(({ name, when, lasting }) => `${name}: ${when ?? lasting}`),
 };
 
-/**
- * Builds the record for a later setup or teardown. Original settings in the previous record are never
- * overwritten.
- */
+/** Builds the record for a later setup or teardown. Original settings in the previous record are never overwritten. */
 async function nextRecord(
   { group, draft }: DraftedGroup,
   nodes: readonly NodeState[],
@@ -197,8 +186,7 @@ async function nextRecord(
   const isFirstSetup = previous === undefined && nodes.every(({ isNew }) => isNew);
   const programs = programsOf(group);
   return {
-    // A new group starts paused. Setup resumes a group only while this is true, so it leaves an operator's
-    // pause alone.
+    // A new group starts paused. Setup resumes a group only while this is true, so it leaves an operator's pause alone.
     isUnfinished: group.spec.paused && (draft !== undefined || (previous?.isUnfinished ?? isFirstSetup)),
     logins: Object.fromEntries(nodes.map(({ name, login }) => [name, login.place])),
     settings: { ...found, ...settings },

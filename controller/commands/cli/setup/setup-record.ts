@@ -23,17 +23,14 @@ const schema = z.object({
   /** Programs that the first setup found disabled on every node. */
   disabled: z.array(z.string()).default([]),
   programs: z.array(z.string()).default([]),
-  /**
-   * The nodes of the last setup, and removed ones that it could not reach. Older records have only `logins`.
-   */
+  /** The nodes of the last setup, and removed ones that it could not reach. Older records have only `logins`. */
   nodes: z.array(node).optional(),
   /** The primary when teardown stopped the controller. */
   lastPrimary: z.string().optional(),
 });
 
 /**
- * What setup saves for a later setup or teardown, which cannot learn it from the machines. Written before the
- * changes.
+ * What setup saves for a later setup or teardown, which cannot learn it from the machines. Written before the changes.
  */
 export type SetupRecord = z.infer<typeof schema>;
 
@@ -47,8 +44,7 @@ export const emptyRecord: SetupRecord = schema.parse({
 export const recordFile = (group: string): string => `${secretsFolder}/${group}.setup.json`;
 
 /**
- * Reads the record, or parses `copy`, the text of another machine's. Undefined for a group that was installed
- * by hand.
+ * Reads the record, or parses `copy`, the text of another machine's. Undefined for a group that was installed by hand.
  */
 export async function readRecord(group: string, copy?: string): Promise<SetupRecord | undefined> {
   const text = copy ?? (await textOf(recordFile(group)));
@@ -63,10 +59,7 @@ export async function readRecord(group: string, copy?: string): Promise<SetupRec
 export const writeRecord = (group: string, record: SetupRecord): Promise<void> =>
   putFile(recordFile(group), `${JSON.stringify(record, null, 2)}\n`, 0o600);
 
-/**
- * Merges a renamed group's records, given newest first. The oldest settings win: later setups saw changed
- * values.
- */
+/** Merges a renamed group's records, given newest first. The oldest settings win: later setups saw changed values. */
 export function joinedRecord(records: readonly (SetupRecord | undefined)[]): SetupRecord {
   const [latest = emptyRecord, ...earlier] = records.filter((one) => one !== undefined);
   const all = [latest, ...earlier];

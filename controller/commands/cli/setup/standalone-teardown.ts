@@ -164,9 +164,7 @@ async function isClaimed(file: string, stateDir: string | undefined): Promise<bo
   return false;
 }
 
-/**
- * Plans to take the group from its controllers. Its spec and status stay, so that a teardown can continue.
- */
+/** Plans to take the group from its controllers. Its spec and status stay, so that a teardown can continue. */
 function withdrawal(leaving: Leaving): Change {
   const { file, group, database, stateDir, status } = leaving;
   const apply = async (): Promise<void> => {
@@ -179,8 +177,7 @@ function withdrawal(leaving: Leaving): Change {
         throw new UnderstudyError('EditFailed', 'The primary has changed. Nothing was removed.');
       if (database !== undefined) await copyToFile({ ...leaving, database });
       await rename(file, hidden).catch((cause: unknown) => {
-        // Without a controller, the servers can be released from a file that stays. The uninstaller needs
-        // more.
+        // Without a controller, the servers can be released from a file that stays. The uninstaller needs more.
         if (!leaving.hasController && withSshOnly(group).spec.nodes.length === 0) return;
         const message = `${file} cannot be renamed (${codeOf(cause)}), so nothing was changed. Run this as a user who may write to its folder, or stop the controller first.`;
         throw new UnderstudyError('EditFailed', message, { cause });

@@ -66,8 +66,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
   return usingSession(terminal, flags, async (session) => {
     const sshGroup = withSshOnly(group);
     const logins = await logInToNodes(session, { ...found, group: sshGroup }, []);
-    // If a node has another group on this Redis unit, and the service does not run it, it is this group's old
-    // name.
+    // If a node has another group on this Redis unit, and the service does not run it, it is this group's old name.
     const isPreviousName = (name: string): boolean => others.every((one) => one.group.metadata.name !== name);
     const nodes = (await inspectNodes(sshGroup, logins)).map((node) => ({
       ...node,
@@ -79,8 +78,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
       record: joinedRecord(await Promise.all(names.map((name) => readRecord(name)))),
     };
     const resets = async () => ((await readRecord(group.metadata.name)) ?? removal.record).settings;
-    // Clean up nodes that have left the spec, unless an interrupted teardown has done so (its file ends in
-    // .removing).
+    // Clean up nodes that have left the spec, unless an interrupted teardown has done so (its file ends in .removing).
     const removed = await nodeRemovals(
       session,
       removal,
@@ -116,8 +114,7 @@ export async function teardownCommand(terminal: Terminal, flags: ChangeFlags): P
 }
 
 /**
- * Plans to stop following Git if this is the last group. Otherwise checks that the repository no longer has
- * the group.
+ * Plans to stop following Git if this is the last group. Otherwise checks that the repository no longer has the group.
  */
 async function leaveGit(removal: Teardown, { own, nodes }: Machines): Promise<Change[]> {
   const { database, others } = removal;
@@ -126,9 +123,7 @@ async function leaveGit(removal: Teardown, { own, nodes }: Machines): Promise<Ch
   return [];
 }
 
-/**
- * Plans to move a group from the database to a file on this machine, since the later steps work on that file.
- */
+/** Plans to move a group from the database to a file on this machine, since the later steps work on that file. */
 async function leaveDatabase(removal: Teardown, machines: Machines): Promise<Change[]> {
   const { database, others } = removal;
   if (database === undefined)
@@ -156,10 +151,7 @@ async function findTeardown(given: ChangeFlags): Promise<Omit<Teardown, 'record'
   return { ...found, file, primary, others: all.filter((one) => one.file !== file) };
 }
 
-/**
- * Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's
- * file.
- */
+/** Plans to stop the controller so that it cannot interfere, restore Redis's settings, and hide the group's file. */
 async function releaseGroup(removal: Teardown): Promise<Change> {
   const { file, group, stateDir, record, primary, others } = removal;
   const notes =
@@ -203,10 +195,7 @@ async function releaseGroup(removal: Teardown): Promise<Change> {
   };
 }
 
-/**
- * Deletes the secrets that setup creates, unless the operator keeps them elsewhere or another group uses
- * them.
- */
+/** Deletes the secrets that setup creates, unless the operator keeps them elsewhere or another group uses them. */
 async function fileRemoval(
   { file, group: { spec }, others }: Teardown,
   names: readonly string[],

@@ -12,8 +12,7 @@ import { lastRecord } from './status-command.ts';
 const columns = ['namespace', 'group', 'primary', 'ready', 'failoverready', 'reason'];
 
 /**
- * Runs `status --all-namespaces`: prints a line per group, from its recorded status. Exit code 0 when all are
- * ready.
+ * Runs `status --all-namespaces`: prints a line per group, from its recorded status. Exit code 0 when all are ready.
  */
 export async function statusOfAll(
   terminal: Terminal,

@@ -67,8 +67,7 @@ export function probeReport(view: GroupView, page: Page): StatusReport {
 }
 
 /**
- * Reports recorded status after a failed probe, or rethrows an unexpected error. No `access`: the group did
- * not open.
+ * Reports recorded status after a failed probe, or rethrows an unexpected error. No `access`: the group did not open.
  */
 export async function recordReport(
   choice: GroupChoice,
@@ -88,8 +87,7 @@ export async function recordReport(
     )
     .join('');
   const [record] = records;
-  // Recorded status decides the exit code if the controller is remote, or reaches nodes that this command
-  // cannot.
+  // Recorded status decides the exit code if the controller is remote, or reaches nodes that this command cannot.
   if (access && record && (access.isRemote === true || error instanceof HiddenNodesError)) {
     const health = recordedHealth(record, now);
     const document = { ...groupDocument(access, record, health), probeProblem: error.message };

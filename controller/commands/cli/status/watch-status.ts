@@ -9,8 +9,7 @@ import type { Terminal } from '../terminal.ts';
 import { probeReport, recordReport } from './status-command.ts';
 
 const refreshMs = 1_000;
-// ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear
-// below.
+// ECMA-48 and xterm: alternate screen, no cursor, no wrapping; home, clear to the end of the line, clear below.
 const screen = {
   open: '\u001b[?1049h\u001b[?25l\u001b[?7l',
   home: '\u001b[H',
@@ -43,10 +42,7 @@ export async function watchStatus(terminal: Terminal, choice: GroupChoice): Prom
   return lastPage.code;
 }
 
-/**
- * Overwrites the previous frame line by line, to avoid flicker. Lines beyond the terminal's height are
- * dropped.
- */
+/** Overwrites the previous frame line by line, to avoid flicker. Lines beyond the terminal's height are dropped. */
 function frame(text: string, rows: number): string {
   const lines = terminalOutput(text, true).trimEnd().split('\n').slice(0, rows);
   return `${screen.home}${lines.map((line) => `${line}${screen.clearLine}`).join('\r\n')}${screen.clearBelow}`;

@@ -36,10 +36,7 @@ interface CheckedMove {
   readonly refusal: RequestRefusal | undefined;
 }
 
-/**
- * Predicts from a fresh probe whether a switchover would be refused. If the controller sees more nodes, it
- * decides.
- */
+/** Predicts from a fresh probe whether a switchover would be refused. If the controller sees more nodes, it decides. */
 export async function checkMove(access: GroupAccess, to: string, isForced = false): Promise<CheckedMove> {
   try {
     const view = await (access.isRemote === true ? reliableProbe(access) : probeBeforeChange(access));
@@ -70,10 +67,7 @@ async function checkByStatus(access: GroupAccess, to: string): Promise<CheckedMo
   };
 }
 
-/**
- * Requests the switchover unless `checkMove` refused it, and prints its progress from status until it has
- * ended.
- */
+/** Requests the switchover unless `checkMove` refused it, and prints its progress from status until it has ended. */
 export async function movePrimary(
   terminal: Terminal,
   access: GroupAccess,

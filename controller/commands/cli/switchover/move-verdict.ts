@@ -8,10 +8,7 @@ import { waitsForPerson } from '../../../../reconcilers/transition/failed-attemp
 
 export type MoveVerdict =
   | { readonly kind: 'done'; readonly record?: TransitionRecord }
-  /**
-   * The switchover failed. The old primary is back, which clears `failedAttempt.back`, and its programs
-   * started.
-   */
+  /** The switchover failed. The old primary is back, which clears `failedAttempt.back`, and its programs started. */
   | {
       readonly kind: 'rolledBack';
       readonly reason: string;
@@ -29,14 +26,12 @@ export type MoveVerdict =
   | { readonly kind: 'superseded'; readonly reason: string; readonly message: string };
 
 /**
- * Reads from status how the switchover to `to` ended; undefined while it runs. `before` is the status at the
- * request.
+ * Reads from status how the switchover to `to` ended; undefined while it runs. `before` is the status at the request.
  */
 export function moveVerdict(before: Status, status: Status, to: string): MoveVerdict | undefined {
   if (status.transition !== undefined) return undefined;
   const { currentPrimary, lastRequestedPrimary, lastTransition, failedAttempt, history = [] } = status;
-  // Count a transition that was already open at the request: the same switchover may have been requested
-  // before.
+  // Count a transition that was already open at the request: the same switchover may have been requested before.
   const firstEpoch = before.transition?.epoch ?? (before.epoch ?? 0) + 1;
   const record =
     lastTransition !== undefined && lastTransition.epoch >= firstEpoch ? lastTransition : undefined;
@@ -68,10 +63,7 @@ function refusedWrites({ outage, findings = [] }: Status): MoveVerdict | undefin
   return { kind: 'failed', reason: cause.reason, message: cause.message };
 }
 
-/**
- * Returns the refusal that the `PrimaryAsRequested` condition shows, once the controller has read the edited
- * spec.
- */
+/** Returns the refusal that the `PrimaryAsRequested` condition shows, once the controller has read the edited spec. */
 function refusalOf(before: Status, status: Status): MoveVerdict | undefined {
   const asRequested = conditionOf(status, 'PrimaryAsRequested');
   // A failback edits no spec, and only the controller can refuse it over files.

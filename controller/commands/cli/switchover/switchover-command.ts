@@ -29,17 +29,13 @@ async function submit(access: GroupAccess, node: string): Promise<CommandOutcome
   return requestedOutcome(access, { kind: 'switchover', node });
 }
 
-/**
- * Handles a switchover to the current primary. Resets `spec.primary`, or a pending request would still move
- * it.
- */
+/** Handles a switchover to the current primary. Resets `spec.primary`, or a pending request would still move it. */
 async function keepPrimary(access: GroupAccess, node: string): Promise<CommandOutcome> {
   const before = access.group.spec.primary;
   const edited = before !== node && (await access.editSpec({ primary: node }));
   const note = edited ? ` ${access.location} named ${before} as spec.primary; it names ${node} now.` : '';
   const cancelled = edited ? before : undefined;
-  // `withdrawn` is the former name of `cancelled`. It stays for scripts that were written for release
-  // c05b4ec.
+  // `withdrawn` is the former name of `cancelled`. It stays for scripts that were written for release c05b4ec.
   const details = { outcome: 'alreadyThere', to: node, cancelled, withdrawn: cancelled };
   return done(`${node} is already primary.${note}`, details);
 }

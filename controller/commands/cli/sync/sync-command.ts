@@ -23,10 +23,7 @@ export interface SyncFlags extends Pick<TimeoutFlags, 'timeout' | 'json'> {
 
 type Say = (step: string) => void;
 
-/**
- * Runs `sync`: asks the controller to fetch from Git, and waits until the commit has taken effect in each
- * group.
- */
+/** Runs `sync`: asks the controller to fetch from Git, and waits until the commit has taken effect in each group. */
 export async function syncCommand(
   terminal: Terminal,
   options: GroupChoice & SyncFlags,
@@ -71,10 +68,7 @@ async function firstGroup(options: GroupChoice & SyncFlags, say: Say): Promise<s
   );
 }
 
-/**
- * Returns the CLI arguments that select all groups of this command, not only the group that stored the
- * request.
- */
+/** Returns the CLI arguments that select all groups of this command, not only the group that stored the request. */
 function selectorArgs(
   { commandOptions: args = [] }: GroupAccess,
   { file, group }: GroupChoice,
@@ -130,8 +124,7 @@ async function followGroups(
 }
 
 /**
- * Waits for the commit to take effect. Rereads the group on every change: a later commit or command may
- * overtake it.
+ * Waits for the commit to take effect. Rereads the group on every change: a later commit or command may overtake it.
  */
 export async function followGroup(access: GroupAccess, seconds: number, say: Say): Promise<CommandOutcome> {
   let { group } = access;

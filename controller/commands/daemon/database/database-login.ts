@@ -6,8 +6,7 @@ import type { Chains } from '../store-logins.ts';
 const timeoutMs = 10_000;
 
 /**
- * Tests a new login to PostgreSQL, and returns its TLS certificate chains for the expiry check. Rejects if it
- * fails.
+ * Tests a new login to PostgreSQL, and returns its TLS certificate chains for the expiry check. Rejects if it fails.
  */
 export async function tryDatabaseLogin(connectionString: string): Promise<Chains> {
   const { client, config } = await connectPostgres(connectionString, timeoutMs, { mustWrite: true });

@@ -19,10 +19,7 @@ export async function isDatabaseHere(database: Database): Promise<boolean> {
   return isLocal(host) || isOwnMachine(host);
 }
 
-/**
- * Logs database outages. After each, rechecks if PostgreSQL runs here (`isHere`), for the DatabaseOnNode
- * finding.
- */
+/** Logs database outages. After each, rechecks if PostgreSQL runs here (`isHere`), for the DatabaseOnNode finding. */
 export class DatabaseMonitor {
   isHere = false;
   readonly #database: Database;

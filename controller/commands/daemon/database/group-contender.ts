@@ -63,9 +63,8 @@ const handoverCheckMs = 100;
 const noReach: Reach = { redis: [], hosts: [] };
 
 /**
- * Competes for the leadership of one group in the database. As the leader it runs the reconcile loop. As a
- * follower it only probes, so that its faults show before it is needed. Both report the nodes they reach to
- * their peers (`Roster`).
+ * Competes for the leadership of one group in the database. As the leader it runs the reconcile loop. As a follower it
+ * only probes, so that its faults show before it is needed. Both report the nodes they reach to their peers (`Roster`).
  */
 export class GroupContender {
   readonly #key: string;
@@ -110,8 +109,7 @@ export class GroupContender {
     const name = this.#options.identity ?? (await this.#ownNode()) ?? hostname();
     const identity = `${name}_${randomBytes(8).toString('hex')}`;
     this.#member = { identity, reach: noReach };
-    // `mayBeat` says whether the lease may be renewed without rewriting its row
-    // (docs/design/database.md#beats).
+    // `mayBeat` says whether the lease may be renewed without rewriting its row (docs/design/database.md#beats).
     const election = new Election(new RowLease(mirror, this.#key, () => this.#roster.mayBeat), {
       identity,
       times: nodeElectionTimes,
@@ -177,9 +175,7 @@ export class GroupContender {
     this.#member = { ...this.#member, reach, problem };
   }
 
-  /**
-   * Runs the reconcile loop for one term as leader, and hands over to a peer when `Succession` prefers it.
-   */
+  /** Runs the reconcile loop for one term as leader, and hands over to a peer when `Succession` prefers it. */
   async #lead(term: Term): Promise<void> {
     const { mirror, log, probeMs, over, note, findingSources, portFindings, specSource } = this.#options;
     const [key, secrets, { identity }] = [this.#key, this.#secrets, this.#member];

@@ -59,9 +59,8 @@ export function reuseSshLogins(
 }
 
 /**
- * Wraps `connect` so that a new leader's first probe waits only `firstProbeMs` for a node that was just
- * unreachable. The primary may be refusing writes until the first pass. Later probes limit that wait by
- * themselves.
+ * Wraps `connect` so that a new leader's first probe waits only `firstProbeMs` for a node that was just unreachable.
+ * The primary may be refusing writes until the first pass. Later probes limit that wait by themselves.
  */
 export function expectUnreachable(connect: ConnectGroup, seen: readonly NodeObservation[]): ConnectGroup {
   const unreachable = new Set(

@@ -23,14 +23,10 @@ const graceMs = 15_000;
 const peerReasons: readonly string[] = [Reason.PeerControllerMissing, Reason.PeerControllerImpaired];
 
 /**
- * The leader's warnings that no peer controller could take over, or that the database or backups depend on
- * one machine.
+ * The leader's warnings that no peer controller could take over, or that the database or backups depend on one machine.
  */
 export class PeerFindings {
-  /**
-   * The start (ms) of the grace period: when a peer was last fit, that is, had our secrets and reached our
-   * nodes.
-   */
+  /** The start (ms) of the grace period: when a peer was last fit, that is, had our secrets and reached our nodes. */
   #fitAt: number | undefined;
   #hasSeenReadyPeer = false;
 
@@ -47,13 +43,11 @@ export class PeerFindings {
     const fit = livePeers.filter(
       (peer) => covers(peer.reach, own.reach) && secretMismatch(own, peer) === undefined,
     );
-    // No peer is blamed while a host is unreachable: other findings report that, and a partition limits its
-    // reach too.
+    // No peer is blamed while a host is unreachable: other findings report that, and a partition limits its reach too.
     const isHostLost = spec.nodes.some(({ name }) => !own.reach.hosts.includes(name));
     this.#fitAt = Math.max(isHostLost ? now : (this.#fitAt ?? now), ...fit.map(({ heardAt }) => heardAt));
     this.#hasSeenReadyPeer ||= fit.length > 0;
-    // The grace period has no findings, except that a new leader repeats its predecessor's until it knows
-    // better.
+    // The grace period has no findings, except that a new leader repeats its predecessor's until it knows better.
     if (now - this.#fitAt < graceMs)
       return this.#hasSeenReadyPeer || isHostLost
         ? []
@@ -97,8 +91,7 @@ export class PeerFindings {
 }
 
 /**
- * Reports a peer that could not use a fence. Only the leader checks fences, so this would show only after a
- * takeover.
+ * Reports a peer that could not use a fence. Only the leader checks fences, so this would show only after a takeover.
  */
 function fenceFindings({ peers, now }: Controllers): Finding[] {
   const peer = peers.find(
@@ -164,9 +157,8 @@ function fenceProblemOf(
 }
 
 /**
- * Describes this controller's secrets for its peers. `passwordTag` is an HMAC of the Redis password, keyed
- * with the SSH key, so it reveals nothing to a reader of the database. Its first part shows whether two tags
- * have the same key.
+ * Describes this controller's secrets for its peers. `passwordTag` is an HMAC of the Redis password, keyed with the SSH
+ * key, so it reveals nothing to a reader of the database. Its first part shows whether two tags have the same key.
  */
 export async function secretReport({ spec }: FailoverGroup): Promise<SecretReport> {
   const sources = secretSourcesIn(spec);

@@ -42,8 +42,7 @@ export interface DatabaseRunOptions extends Omit<RunOptions, 'file'> {
 const firstPollMs = 500;
 
 /**
- * Runs the controller on a PostgreSQL store until SIGTERM, even if that is down at the start. Throws
- * UnderstudyError.
+ * Runs the controller on a PostgreSQL store until SIGTERM, even if that is down at the start. Throws UnderstudyError.
  */
 export async function runWithDatabase(options: DatabaseRunOptions): Promise<void> {
   checkPortOptions(options);
@@ -141,8 +140,7 @@ export async function runWithDatabase(options: DatabaseRunOptions): Promise<void
     firstRead.resolve();
     if (!shutdown.signal.aborted) monitor.notePoll(fault);
   });
-  // If the database hangs, route clients from the rows cached on disk. Wait first: they may lack a recent
-  // failover.
+  // If the database hangs, route clients from the rows cached on disk. Wait first: they may lack a recent failover.
   if (store.keys().length > 0) setTimeout(firstRead.resolve, firstPollMs).unref();
   log.write('info', 'started', {
     detail: `the database in ${databaseFrom}; copy in ${copyFile ?? 'memory only'}`,
@@ -169,10 +167,7 @@ function stateDirOf(copyFile: string | undefined): string {
   );
 }
 
-/**
- * Starts a `GroupContender`, which competes to lead a group, for each new group, and stops those of deleted
- * groups.
- */
+/** Starts a `GroupContender`, which competes to lead a group, for each new group, and stops those of deleted groups. */
 function syncContenders(contenders: Map<string, GroupContender>, options: ContenderOptions): void {
   const names = groupNamesIn(options.mirror.rows());
   for (const [key, contender] of contenders) {

@@ -8,10 +8,7 @@ import type { Chains } from '../store-logins.ts';
 
 const timeoutMs = 10_000;
 
-/**
- * Returns the certificate chains of the API server and the kubeconfig's user. Rejects if the TLS connection
- * fails.
- */
+/** Returns the certificate chains of the API server and the kubeconfig's user. Rejects if the TLS connection fails. */
 export async function apiCertificates(cluster: Cluster | null, user: User | null): Promise<Chains> {
   const [ca, cert] = await Promise.all([
     pemOf(cluster?.caFile, cluster?.caData),

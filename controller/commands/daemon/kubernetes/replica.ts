@@ -38,25 +38,18 @@ export interface ReplicaOptions
   readonly log: Log;
   readonly metrics: Metrics;
   readonly note?: (event: ControllerEvent) => void;
-  /**
-   * Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's
-   * machine.
-   */
+  /** Wraps the connections of the loop, for tests. Absent: a wrapper that refuses hosts on the controller's machine. */
   readonly over?: ((connect: ConnectGroup) => ConnectGroup) | undefined;
 }
 
 /** How long (ms) to wait at the end for unsent Events. */
 const flushMs = 1_000;
-/**
- * An outage is one log line, not one a second: a fault is logged again only after a pause of this length
- * (ms).
- */
+/** An outage is one log line, not one a second: a fault is logged again only after a pause of this length (ms). */
 const faultQuietMs = 30_000;
 
 /**
- * One pod of the controller in Kubernetes. Its mirrors (watch caches) last as long as the process, so that a
- * standby pod can take over at once. Everything that acts is created for one term (period as leader) and ends
- * with it.
+ * One pod of the controller in Kubernetes. Its mirrors (watch caches) last as long as the process, so that a standby
+ * pod can take over at once. Everything that acts is created for one term (period as leader) and ends with it.
  */
 export class Replica {
   readonly store: KubernetesStore;
@@ -110,8 +103,7 @@ export class Replica {
 
   /** Starts the watches, and resolves when the groups have been listed. Throws UnderstudyError. */
   async mirror(): Promise<void> {
-    // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The
-    // log says so.
+    // Not awaited: the controller also works in a cluster that refuses it Services and EndpointSlices. The log says so.
     void this.#publisher.start();
     const fault = await Promise.race([this.store.mirror(), this.#rejection.promise]);
     if (fault === undefined) return;
@@ -201,10 +193,7 @@ export class Replica {
   }
 }
 
-/**
- * A healthy Kubernetes watch is never idle for more than 25 s: then the server closes it, and a new one
- * begins.
- */
+/** A healthy Kubernetes watch is never idle for more than 25 s: then the server closes it, and a new one begins. */
 const maxFreshMs = 30_000;
 const maxStaleMs = 60_000;
 

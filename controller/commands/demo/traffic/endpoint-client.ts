@@ -9,17 +9,13 @@ export interface SentinelDiscovery {
   endpoints: readonly Endpoint[];
 }
 
-/**
- * The settings of a writer's Redis client. A benchmark uses the same ones for every tool that it compares.
- */
+/** The settings of a writer's Redis client. A benchmark uses the same ones for every tool that it compares. */
 export interface ClientSettings {
   endpoints: readonly Endpoint[];
   /** If set, each new connection asks these Sentinels for the primary, and +switch-master closes it. */
   sentinels?: SentinelDiscovery;
   password?: string;
-  /**
-   * Delay before the next endpoint is tried, by the number of consecutive failures. The last value repeats.
-   */
+  /** Delay before the next endpoint is tried, by the number of consecutive failures. The last value repeats. */
   backoffMs: readonly number[];
   connectTimeoutMs: number;
   commandTimeoutMs: number;
@@ -29,14 +25,11 @@ const warmUpRounds = 20;
 
 export const DEFAULT_BACKOFF_MS: readonly number[] = [1, 2, 4, 7, 10];
 
-/**
- * The result of a write. `unknown`: it was sent and got no reply, so it may have been applied, or still be.
- */
+/** The result of a write. `unknown`: it was sent and got no reply, so it may have been applied, or still be. */
 export type WriteOutcome = { kind: 'acked' } | { kind: 'refused' | 'unsent' | 'unknown'; error: string };
 
 /**
- * A Redis client like an application's. It writes to one endpoint, and after any error backs off and tries
- * the next.
+ * A Redis client like an application's. It writes to one endpoint, and after any error backs off and tries the next.
  */
 export class EndpointClient {
   readonly #settings: ClientSettings;
@@ -96,8 +89,7 @@ export class EndpointClient {
       if (error instanceof Error && error.message.startsWith("Stream isn't writeable")) {
         return { kind: 'unsent', error: 'closed' };
       }
-      // An error reply from Redis proves that the write was not applied. After any other error the outcome is
-      // unknown.
+      // An error reply from Redis proves that the write was not applied. After any other error the outcome is unknown.
       const isErrorReply = error instanceof Error && error.name === 'ReplyError';
       return { kind: isErrorReply ? 'refused' : 'unknown', error: errorKind(error) };
     }

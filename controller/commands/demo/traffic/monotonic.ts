@@ -1,6 +1,5 @@
 /**
- * Returns CLOCK_MONOTONIC in ms. Linux counts it from boot, so it is comparable between processes, but not
- * machines.
+ * Returns CLOCK_MONOTONIC in ms. Linux counts it from boot, so it is comparable between processes, but not machines.
  */
 export function monotonicMs(): number {
   return Number(process.hrtime.bigint()) / 1e6;

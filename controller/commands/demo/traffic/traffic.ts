@@ -41,10 +41,7 @@ export interface TrafficReport {
 export interface TrafficOptions
   extends Pick<ClientSettings, 'endpoints' | 'sentinels' | 'password'>,
     Partial<Omit<TrafficSettings, 'client'>> {
-  /**
-   * A command prefix for the writer process, such as `nsenter --net=…` to run it in another network
-   * namespace.
-   */
+  /** A command prefix for the writer process, such as `nsenter --net=…` to run it in another network namespace. */
   behind?: readonly string[];
   /** Overrides how the clients reconnect. A benchmark must use the same values for every tool. */
   client?: Partial<Omit<ClientSettings, 'endpoints' | 'sentinels' | 'password'>>;

@@ -6,8 +6,7 @@ import { monotonicMs } from './monotonic.ts';
 import type { TrafficReport, TrafficSettings } from './traffic.ts';
 
 /**
- * Runs concurrent writers against Redis, and records when each write was acknowledged, to measure downtime
- * and loss.
+ * Runs concurrent writers against Redis, and records when each write was acknowledged, to measure downtime and loss.
  */
 export class WriterPool {
   readonly #writerLogs: AckLog[];
@@ -30,9 +29,7 @@ export class WriterPool {
     this.#notify();
   }
 
-  /**
-   * Reports on a time window. By default it runs from the first acknowledgement until now, or until `stop`.
-   */
+  /** Reports on a time window. By default it runs from the first acknowledgement until now, or until `stop`. */
   report(range: Partial<Window>): TrafficReport {
     const times = this.#ackTimes();
     const now = monotonicMs();
@@ -74,10 +71,7 @@ export class WriterPool {
     }
   }
 
-  /**
-   * Writes one key at a time until stopped. A refused key is tried again, but not one whose outcome is
-   * unknown.
-   */
+  /** Writes one key at a time until stopped. A refused key is tried again, but not one whose outcome is unknown. */
   async #write(writer: number, log: AckLog, settings: TrafficSettings): Promise<void> {
     const client = new EndpointClient(settings.client);
     let seq = 0;
@@ -104,9 +98,7 @@ export class WriterPool {
 
 const FIRST_CAPACITY = 1 << 18;
 
-/**
- * One writer's acknowledgements, in order. Typed arrays, so that garbage collection makes no gaps of its own.
- */
+/** One writer's acknowledgements, in order. Typed arrays, so that garbage collection makes no gaps of its own. */
 class AckLog {
   #times = new Float64Array(FIRST_CAPACITY);
   #seqs = new Uint32Array(FIRST_CAPACITY);

@@ -2,8 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { frameColumns, frameLines } from './frame.ts';
 
 const csi = '\x1b[';
-// With synchronised output, a terminal shows a frame only when it is complete. Other terminals ignore both
-// codes.
+// With synchronised output, a terminal shows a frame only when it is complete. Other terminals ignore both codes.
 const [beginFrame, endFrame] = [`${csi}?2026h`, `${csi}?2026l`];
 const [enter, leave] = [`${csi}?1049h${csi}?25l${csi}2J`, `${csi}?25h${csi}?1049l`];
 
@@ -60,8 +59,7 @@ export class CastRecorder {
   }
 
   /**
-   * Adds output (`o`) or a named marker (`m`). Players can jump to a marker, and the renderer takes a
-   * screenshot there.
+   * Adds output (`o`) or a named marker (`m`). Players can jump to a marker, and the renderer takes a screenshot there.
    */
   record(code: 'o' | 'm', data: string): void {
     const seconds = Number(((performance.now() - this.#start) / 1_000).toFixed(6));

@@ -9,9 +9,7 @@ import type { Masker } from '../../../ports/secret.ts';
 /** Base64 adds a third, and the rest is for the envelope. */
 const maxBytes = maxResultLength * 0.7;
 
-/**
- * Masks and compresses the newest decisions that fit. Brotli's window spans several, and they differ little.
- */
+/** Masks and compresses the newest decisions that fit. Brotli's window spans several, and they differ little. */
 export async function packDecisions(kept: readonly KeptDecision[], masker: Masker): Promise<string> {
   const texts: string[] = [];
   for (const { situation, decided } of kept) {

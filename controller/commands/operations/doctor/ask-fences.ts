@@ -9,8 +9,7 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 const limitSeconds = 30;
 
 /**
- * Asks each power fence if its node is off. An "off" triggers a new probe: the node may just have stopped or
- * booted.
+ * Asks each power fence if its node is off. An "off" triggers a new probe: the node may just have stopped or booted.
  */
 export async function askFences(
   nodes: readonly Pick<GroupNode, 'name' | 'fence'>[],

@@ -90,8 +90,7 @@ export async function examineGroup(
 }
 
 /**
- * Drops direct access to a Redis that timed out. A frozen one accepts connections, so each query would time
- * out too.
+ * Drops direct access to a Redis that timed out. A frozen one accepts connections, so each query would time out too.
  */
 function withoutUnreachableRedis(node: GroupNode, group: GroupFacts): GroupNode {
   const { direct: _, ...rest } = node;
@@ -103,10 +102,7 @@ function unconnectedExamination({ status }: Context, { message }: UnderstudyErro
   return examination(sortedFindings([...recordedFindings(status, Date.now(), agreedWall), unconnected]));
 }
 
-/**
- * Lists only the recorded findings: checks on a probe that missed a working node would treat that node as
- * lost.
- */
+/** Lists only the recorded findings: checks on a probe that missed a working node would treat that node as lost. */
 function recordedExamination(status: Status, probeProblem: string): Examination {
   const message = `${probeProblem} Only the controller's findings are listed.`;
   const skipped = toReportedFinding({}, { reason: 'not-examined', message });

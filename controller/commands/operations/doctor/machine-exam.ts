@@ -1,18 +1,13 @@
 import type { MachineExam } from '../../../../reconcilers/doctor/examined-group.ts';
 
-/**
- * The names of the peers whose Redis the host cannot connect to, from lines of the form `reaches ADDRESS no`.
- */
+/** The names of the peers whose Redis the host cannot connect to, from lines of the form `reaches ADDRESS no`. */
 export const cutOffFrom = (lines: readonly string[], peers: ReadonlyMap<string, string>): readonly string[] =>
   lines.flatMap((line) => {
     const [, address = '', reached] = /^reaches (\S+) (\w+)$/.exec(line) ?? [];
     return reached === 'no' ? (peers.get(address) ?? []) : [];
   });
 
-/**
- * Parses the output of deploy/node/examine.sh. `script` is our node script's version; `peers` names each
- * HOST:PORT.
- */
+/** Parses the output of deploy/node/examine.sh. `script` is our node script's version; `peers` names each HOST:PORT. */
 export function machineExam(
   lines: readonly string[],
   peers: ReadonlyMap<string, string>,

@@ -194,8 +194,7 @@ export function linksFromHere(hosts: readonly SurveyedHost[]): Promise<readonly 
 const programsOf = (hosts: readonly SurveyedHost[]): string[] => foundPrograms(hosts).map(({ unit }) => unit);
 
 /**
- * Sets the SSH address for the controller, which ignores ssh_config: the host's own, unless a port is
- * forwarded to it.
+ * Sets the SSH address for the controller, which ignores ssh_config: the host's own, unless a port is forwarded to it.
  */
 async function resolveSshAddress(host: SurveyedHost, place: string): Promise<SurveyedHost> {
   const config = await sshConfigOf(place);

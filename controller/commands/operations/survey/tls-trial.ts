@@ -11,9 +11,8 @@ export const givenTls = (files: TlsFiles): Promise<RedisTls> =>
   readTls(files, async (file, key) => ({ pem: await textIn(file, flagOf(key)), name: file, file }));
 
 /**
- * Connects to the host's Redis as the controller will, but sends no password. A certificate seldom has the
- * host's address, so its `name` is tried too. A Redis that this machine cannot reach passes: the controller
- * may run elsewhere.
+ * Connects to the host's Redis as the controller will, but sends no password. A certificate seldom has the host's
+ * address, so its `name` is tried too. A Redis that this machine cannot reach passes: the controller may run elsewhere.
  */
 export async function tryTls(
   { address, redis }: SurveyedHost,

@@ -15,8 +15,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { untilTrue } from '../follow-status.ts';
 
 /**
- * How long (ms) a controller has to accept a task. Only this timeout reveals an earlier release, which
- * ignores tasks.
+ * How long (ms) a controller has to accept a task. Only this timeout reveals an earlier release, which ignores tasks.
  */
 const acceptMs = 10_000;
 /** How often (s) a waiting command checks that the controller still runs. */
@@ -25,8 +24,7 @@ const livenessCheckSeconds = 5;
 type Control = Pick<TaskContext, 'say'> & { readonly signal?: AbortSignal };
 
 /**
- * Asks the controller to run a task, such as a backup. Returns the result, or why it was not taken. Throws
- * its error.
+ * Asks the controller to run a task, such as a backup. Returns the result, or why it was not taken. Throws its error.
  */
 export async function askController(
   access: GroupAccess,

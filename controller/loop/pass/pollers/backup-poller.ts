@@ -38,10 +38,7 @@ interface Source {
   readonly signal: AbortSignal;
 }
 
-/**
- * Runs scheduled backups in the background. Each pass calls `take` to start a due backup and get the last
- * result.
- */
+/** Runs scheduled backups in the background. Each pass calls `take` to start a due backup and get the last result. */
 export class BackupPoller {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
@@ -86,8 +83,7 @@ export class BackupPoller {
     // Wait briefly, so that a drill due at the same minute goes first: it would cut the backup's connection.
     const waitsForDrill =
       group.spec.drill !== undefined && onWall(wall, clocks.now) - (due?.at ?? 0) < drillFirstMs;
-    // While a restore makes the nodes refuse writes, they may have old data, which must not become the latest
-    // backup.
+    // While a restore makes the nodes refuse writes, they may have old data, which must not become the latest backup.
     const hasData = currentPrimary !== undefined && !isClosedByRestore(status);
     const mayRun = hasData && !waitsForDrill && mayStart({ status, ...clocks }, 'scheduledBackup');
     const secrets = this.#secrets;
@@ -125,10 +121,7 @@ export class BackupPoller {
     });
   }
 
-  /**
-   * After a failure, looks once for a good backup made while no controller ran. Skips those for --undo
-   * (`before`).
-   */
+  /** After a failure, looks once for a good backup made while no controller ran. Skips those for --undo (`before`). */
   async #adoptNewerBackup(failure: { readonly time: string }, source: Omit<Source, 'nodes'>): Promise<void> {
     const listing = await knownBackups(source).catch(() => undefined);
     const newest = listing?.backups.find(

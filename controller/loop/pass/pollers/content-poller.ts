@@ -8,8 +8,7 @@ import { InSyncProbes } from './in-sync-probes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
 
 /**
- * A disconnected replica and its primary, if replication IDs cannot relate their data, as after a restart
- * from an AOF.
+ * A disconnected replica and its primary, if replication IDs cannot relate their data, as after a restart from an AOF.
  */
 export interface Pair {
   readonly replica: string;
@@ -17,13 +16,10 @@ export interface Pair {
   readonly replicaRunId: string;
   readonly primaryRunId: string;
   /**
-   * The replica's replication ID and, unless it is promoted, its offset. A change of any field starts a new
-   * comparison.
+   * The replica's replication ID and, unless it is promoted, its offset. A change of any field starts a new comparison.
    */
   readonly position: string;
-  /**
-   * The replica is a primary by now, so no keys are compared. See `promotedPair` for what is checked instead.
-   */
+  /** The replica is a primary by now, so no keys are compared. See `promotedPair` for what is checked instead. */
   readonly isPromoted?: boolean;
 }
 
@@ -34,10 +30,7 @@ interface Comparison {
   readonly result: ContentResult;
 }
 
-/**
- * Compares the keys of each `Pair` in the background, so that the planner knows whether a resync would lose
- * data.
- */
+/** Compares the keys of each `Pair` in the background, so that the planner knows whether a resync would lose data. */
 export class ContentPoller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Comparison>;
@@ -102,9 +95,8 @@ function changesOf(node: string, seen: Observation): number | undefined {
 }
 
 /**
- * True if a node's comparison must be dropped. Without a pair, as when a node misses a probe, only
- * `different` is kept. A failure may only mean that a node was unreachable, so it is also retried after a
- * reconnect, which replaces `nodes`.
+ * True if a node's comparison must be dropped. Without a pair, as when a node misses a probe, only `different` is kept.
+ * A failure may only mean that a node was unreachable, so it is also retried after a reconnect, which replaces `nodes`.
  */
 function isOutdated(
   comparison: Comparison | undefined,
@@ -115,8 +107,7 @@ function isOutdated(
     return pair === undefined && comparison?.result.state !== 'different';
   const { result, changes } = comparison;
   if (result.state !== 'different') return result.state !== 'equal' && comparison.nodes !== nodes;
-  // A promoted pair's result may say that `primary` had no write since its start. Its first write makes that
-  // untrue.
+  // A promoted pair's result may say that `primary` had no write since its start. Its first write makes that untrue.
   return pair.isPromoted === true && result.isPrimaryUnchanged && changes !== changesOf(pair.primary, seen);
 }
 
@@ -139,8 +130,7 @@ export function pairOf(
   // So is a replica that knows its primary by another address than the spec's.
   const source = (upstream?.name ?? name) === name ? onlyPrimary(seen) : upstream;
   if (source?.redis.state !== 'answers' || source.redis.role !== 'primary') return undefined;
-  // An empty replica whose link was never up is new. If the link was up, its primary emptied it, so it is
-  // compared.
+  // An empty replica whose link was never up is new. If the link was up, its primary emptied it, so it is compared.
   if (redis.keys === 0 && redis.linkDownSeconds === undefined) return undefined;
   if (compare(ledger, redis, source.redis).kind !== 'unknown') return undefined;
   return {
@@ -158,9 +148,8 @@ function onlyPrimary({ nodes }: Observation): NodeObservation | undefined {
 }
 
 /**
- * Pairs a promoted replica with a primary that restarted from an AOF, whose offset does not show if it has
- * had writes. The job asks it that. If only the promoted node has had writes, it stays primary. If both have,
- * an operator chooses.
+ * Pairs a promoted replica with a primary that restarted from an AOF, whose offset does not show if it has had writes.
+ * The job asks it that. If only the promoted node has had writes, it stays primary. If both have, an operator chooses.
  */
 function promotedPair(replica: string, own: PrimaryView, { seen, ledger }: PairContext): Pair | undefined {
   if (own.previousReplicationId === undefined) return undefined;

@@ -57,8 +57,7 @@ const batchSize = 1_000;
 type WriteLog = { readonly acked: readonly string[]; readonly gapMs: number } | { readonly problem: string };
 
 /**
- * Writes keys to whichever node accepts them, until `shouldStop`. Returns the acknowledged keys and the
- * longest gap.
+ * Writes keys to whichever node accepts them, until `shouldStop`. Returns the acknowledged keys and the longest gap.
  */
 async function writeUntil(
   shouldStop: () => boolean,
@@ -90,9 +89,7 @@ async function writeUntil(
   return acked.length === 0 ? { problem: 'No node took a write.' } : { acked, gapMs };
 }
 
-/**
- * Builds the test client's report. It is valid only if the client started in the drill's first step, `Watch`.
- */
+/** Builds the test client's report. It is valid only if the client started in the drill's first step, `Watch`. */
 async function reportOf(
   { startTime, step }: Drill,
   writeLog: WriteLog,

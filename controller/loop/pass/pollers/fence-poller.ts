@@ -10,8 +10,7 @@ const minPollMs = 1_000;
 const maxPollMs = 30_000;
 
 /**
- * A node's reachability. It ignores Redis on a live host, since checking fences after a crash would slow the
- * failover.
+ * A node's reachability. It ignores Redis on a live host, since checking fences after a crash would slow the failover.
  */
 const machineState = ({ redis, host }: NodeObservation): string =>
   host.state === 'answers' ? host.state : `${redis.state} ${host.state}`;
@@ -32,10 +31,7 @@ interface FencePoll {
 export class FencePoller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
-  /**
-   * All nodes' `machineState`. A change speeds up checks: a container may have moved off its fence's
-   * hypervisor.
-   */
+  /** All nodes' `machineState`. A change speeds up checks: a container may have moved off its fence's hypervisor. */
   #reachability = { picture: '', since: 0 };
 
   constructor(lifetime: Lifetime) {

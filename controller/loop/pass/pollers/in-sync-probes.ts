@@ -1,7 +1,4 @@
-/**
- * Helps to prove from the AOFs that a restarted primary lost no write. Offsets cannot: its replication ID is
- * new.
- */
+/** Helps to prove from the AOFs that a restarted primary lost no write. Offsets cannot: its replication ID is new. */
 import type { Observation, RedisView, ServerView } from '../../../../reconcilers/facts/observation.ts';
 import type { AofSizes, SinceInSync } from '../../../ports/group-nodes.ts';
 
@@ -20,16 +17,10 @@ const hasStableAof = (redis: RedisView | undefined): redis is ServerWithAof =>
   !redis.isAofRewriting &&
   !redis.isAofFailing;
 
-/**
- * Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same
- * offset.
- */
+/** Remembers the AOF sizes of each replica and its primary at the last probe that showed both at the same offset. */
 export class InSyncProbes {
   readonly #probes = new Map<string, InSyncProbe>();
-  /**
-   * A wall-clock time before this probe read its sizes. They are useless if the AOF was rewritten after that
-   * time.
-   */
+  /** A wall-clock time before this probe read its sizes. They are useless if the AOF was rewritten after that time. */
   #previousProbeAt = 0;
   #previousTick = 0;
 
@@ -46,10 +37,7 @@ export class InSyncProbes {
     }
   }
 
-  /**
-   * Returns the sizes from which `hasSameAppends` compares the two AOFs. If undefined, the caller compares
-   * keys.
-   */
+  /** Returns the sizes from which `hasSameAppends` compares the two AOFs. If undefined, the caller compares keys. */
   since(pair: { replica: string; primary: string }, { nodes }: Observation): SinceInSync | undefined {
     const probe = this.#probes.get(pair.replica);
     const viewOf = (node: string): RedisView | undefined => nodes.find(({ name }) => name === node)?.redis;
@@ -57,8 +45,7 @@ export class InSyncProbes {
     if (probe?.primaryName !== pair.primary || !hasStableAof(viewOf(pair.primary))) return undefined;
     if (!hasStableAof(replica) || replica.role !== 'replica' || replica.runId !== probe.replica.runId)
       return undefined;
-    // If the wall clock has been set back, a later AOF rewrite bears an earlier time. So move `time` back by
-    // as much.
+    // If the wall clock has been set back, a later AOF rewrite bears an earlier time. So move `time` back by as much.
     const time = Math.min(probe.time, Date.now() - (performance.now() - probe.tick));
     return { ...probe, time, appendedBytes: replica.aofBytes - probe.replica.aofBytes };
   }

@@ -3,9 +3,7 @@ import type { Clock } from '../../../ports/clock.ts';
 /** What all background work of one group shares. */
 export interface Lifetime {
   readonly clock: Clock;
-  /**
-   * Aborted when the group is no longer managed or this controller stops leading, but never by a reconnect.
-   */
+  /** Aborted when the group is no longer managed or this controller stops leading, but never by a reconnect. */
   readonly signal: AbortSignal;
   /** Requests a reconcile pass of the group. */
   readonly wake: () => void;
@@ -71,8 +69,7 @@ export class Jobs<Result> {
   }
 
   /**
-   * Gets or creates the job of this name. A different `subject` cancels and replaces it, so no stale result
-   * is used.
+   * Gets or creates the job of this name. A different `subject` cancels and replaces it, so no stale result is used.
    */
   of(name: string, subject = ''): Job<Result> {
     if (this.#jobs.get(name)?.subject !== subject) this.cancel(name);

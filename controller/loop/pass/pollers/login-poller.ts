@@ -9,10 +9,7 @@ export const loginPauses = {
   healthy: 300,
   /** A renewed certificate shows only in a new handshake. */
   expiring: 60,
-  /**
-   * A rejected attempt raises the finding `ConnectionsRejected` for 30 s. Retry sooner, or the finding would
-   * flap.
-   */
+  /** A rejected attempt raises the finding `ConnectionsRejected` for 30 s. Retry sooner, or the finding would flap. */
   failing: 20,
   /** Each attempt leaves lines in the host's log. */
   failingSsh: 60,
@@ -26,9 +23,7 @@ export const confirmingFailures = 2;
 type Target = keyof FailedLogins;
 type Fault = NonNullable<FailedLogins[Target]>;
 
-/**
- * The state of the test logins with one set of credentials. Groups with the same SSH login (`id`) share it.
- */
+/** The state of the test logins with one set of credentials. Groups with the same SSH login (`id`) share it. */
 interface Attempts {
   readonly id: string | undefined;
   /** The last attempt's job, which belongs to the group that started it. */
@@ -93,10 +88,7 @@ export class LoginPoller {
     return failedLogins === undefined ? {} : { failedLogins };
   }
 
-  /**
-   * Returns the login's state. If a connection was lost and a later probe is answered, a new login has
-   * succeeded.
-   */
+  /** Returns the login's state. If a connection was lost and a later probe is answered, a new login has succeeded. */
   #attemptsOf(login: NewLogin<Fault>, { begunAt = never }: Observation): Attempts {
     const attempts = this.#attempts.get(login) ?? this.#shareAttempts(login);
     const connectedAt = this.#lostAt.get(login) ?? this.#createdAt;

@@ -61,10 +61,7 @@ const maxProblemLength = 300;
 
 interface Poll {
   readonly view: HeartbeatView;
-  /**
-   * The first reading that showed the current `stamp`, which is the timestamp stored in the heartbeat's
-   * source.
-   */
+  /** The first reading that showed the current `stamp`, which is the timestamp stored in the heartbeat's source. */
   readonly first: (Beat & { readonly stamp: number }) | undefined;
   readonly isSlow: boolean;
 }
@@ -75,8 +72,7 @@ interface Beat {
 }
 
 /**
- * Two readings of one timestamp should give the same `beatAt`. If not, the source's clock has stepped: keep
- * the first.
+ * Two readings of one timestamp should give the same `beatAt`. If not, the source's clock has stepped: keep the first.
  */
 function steadyBeat({ beatAt, tookMs }: Beat, beat: Beat): Beat {
   // Some sources count in whole seconds.
@@ -104,8 +100,7 @@ export class HeartbeatPoller {
     return group.spec.units.flatMap((unit) => {
       const { name, heartbeat } = unit;
       if (heartbeat === undefined) return [];
-      // Keyed by source: after an edit of the spec, a reading of the old source must not count for the new
-      // one.
+      // Keyed by source: after an edit of the spec, a reading of the old source must not count for the new one.
       const poll = this.#polls.of(name, sourceHash(heartbeat));
       const isEager = hasResumed || (isDown && poll.result?.isSlow !== true);
       const periodMs = Math.min(
@@ -180,8 +175,7 @@ const slowPollMs = 30_000;
 const fastPollMs = 5_000;
 
 /**
- * Polls the hosts in the background for the results of the `check` units ("rehearsals") and the hashes of
- * `sameFiles`.
+ * Polls the hosts in the background for the results of the `check` units ("rehearsals") and the hashes of `sameFiles`.
  */
 class RehearsalPoller {
   readonly #clock: Clock;
@@ -215,8 +209,7 @@ class RehearsalPoller {
   }
 
   /**
-   * Makes all polls due if a warm program has a new PID on any node, which may mean a deployment. Ignores
-   * crash loops.
+   * Makes all polls due if a warm program has a new PID on any node, which may mean a deployment. Ignores crash loops.
    */
   noteStarts({ units }: FailoverGroupSpec, { nodes }: Memory): void {
     const pids = units

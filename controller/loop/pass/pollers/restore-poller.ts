@@ -11,8 +11,7 @@ import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Job, type Lifetime } from './jobs.ts';
 
 /**
- * Runs restore jobs against the group's backup store. Their code is loaded on demand: most controllers never
- * restore.
+ * Runs restore jobs against the group's backup store. Their code is loaded on demand: most controllers never restore.
  */
 export const storedBackups =
   (
@@ -27,8 +26,7 @@ export const storedBackups =
   };
 
 /**
- * Runs the background work of a restore's current step, and cancels it when the step changes. A new process
- * reruns it.
+ * Runs the background work of a restore's current step, and cancels it when the step changes. A new process reruns it.
  */
 export class RestorePoller {
   readonly #work: RestoreWork;

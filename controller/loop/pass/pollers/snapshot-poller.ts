@@ -23,19 +23,13 @@ const [firstBackoffMs, maxBackoffMs] = [1_000, 3_600_000];
 interface Attempts {
   readonly node: string;
   readonly path: string;
-  /**
-   * Infinity if the node cannot delete snapshots: the planner then stops waiting, and reports the snapshot.
-   */
+  /** Infinity if the node cannot delete snapshots: the planner then stops waiting, and reports the snapshot. */
   failures: number;
   /**
-   * The earliest time (ms) for the next attempt. Infinity once the snapshot is deleted, or its node cannot
-   * delete it.
+   * The earliest time (ms) for the next attempt. Infinity once the snapshot is deleted, or its node cannot delete it.
    */
   dueAt: number;
-  /**
-   * The last comparison. It is valid only for its `basis`: the epoch, the primary's process and the last
-   * restore.
-   */
+  /** The last comparison. It is valid only for its `basis`: the epoch, the primary's process and the last restore. */
   proof?: { readonly content: SnapshotContent; readonly basis: string } | undefined;
 }
 
@@ -86,10 +80,7 @@ export class SnapshotPoller {
     };
   }
 
-  /**
-   * Resets backoffs and results after a reconnect: new connections may succeed where the previous ones
-   * failed.
-   */
+  /** Resets backoffs and results after a reconnect: new connections may succeed where the previous ones failed. */
   forgetAttempts(): void {
     this.#attempts = this.#attempts.filter((entry) => entry === this.#running?.of);
   }

@@ -24,8 +24,7 @@ const selectPrefix = '*2\r\n$6\r\nSELECT\r\n';
 const leadingSelect = /^(?:\*1\r\n\$5\r\nMULTI\r\n)?(\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)/;
 
 /**
- * True if, since both were last in sync, the primary's previous process appended what the replica did. False
- * in doubt.
+ * True if, since both were last in sync, the primary's previous process appended what the replica did. False in doubt.
  */
 export async function haveSameAppends(
   replica: Server,
@@ -47,8 +46,7 @@ export async function haveSameAppends(
 }
 
 /**
- * Finds the file and offset where the AOF ended at `sizes`. Rejects if it was rewritten since `time`, or on
- * Redis 6.
+ * Finds the file and offset where the AOF ended at `sizes`. Rejects if it was rewritten since `time`, or on Redis 6.
  */
 async function locateAofEnd(
   server: Server,
@@ -63,16 +61,14 @@ async function locateAofEnd(
   if (base === undefined || increments === undefined) throw new Error('the AOF has other parts');
   const { size, ctimeMs } = await stat(join(dir, folder, base));
   if (Math.max(ctimeMs, (await stat(manifest)).ctimeMs) >= time) throw new Error('the AOF was rewritten');
-  // `aofBytes` includes the base file unless that is empty. Subtract it to get an offset in the incremental
-  // file.
+  // `aofBytes` includes the base file unless that is empty. Subtract it to get an offset in the incremental file.
   const position = sizes.aofBytes - (sizes.aofBaseBytes <= emptyBaseBytes ? 0 : size);
   return { file: join(dir, folder, increments), position };
 }
 
 /**
- * True if the restarted Redis began to append at `position`: only a new process repeats the AOF's last
- * SELECT. The earlier bytes then predate the restart, and are not new writes that merely look like those that
- * the restart lost.
+ * True if the restarted Redis began to append at `position`: only a new process repeats the AOF's last SELECT. The
+ * earlier bytes then predate the restart, and are not new writes that merely look like those that the restart lost.
  */
 async function isProcessStart(file: string, position: number): Promise<boolean> {
   const [, selection] = leadingSelect.exec(await readRange(file, position, headBytes)) ?? [];

@@ -14,10 +14,7 @@ export async function roleAtStart(file: string, unit?: RedisUnit): Promise<RoleA
   return roleAtStartIn((await runReader('print_declarations', file, unit)) ?? []);
 }
 
-/**
- * Lists side effects of CONFIG REWRITE (see `leftoverKinds`) in the file `named`, or else the one in the
- * command.
- */
+/** Lists side effects of CONFIG REWRITE (see `leftoverKinds`) in the file `named`, or else the one in the command. */
 export async function configLeftovers(named?: string, unit?: RedisUnit): Promise<Leftover[] | undefined> {
   const file =
     named ??
@@ -46,10 +43,7 @@ export async function runReader(name: string, file: string, unit?: RedisUnit): P
   }
 }
 
-/**
- * Converts the command's options to config lines, as Redis does. `#unread` tells the parser that some are
- * unknown.
- */
+/** Converts the command's options to config lines, as Redis does. `#unread` tells the parser that some are unknown. */
 function optionsOf(file: string, command: readonly string[]): string {
   const isKnown = command[1] === file && !command.some((word) => word.includes('$'));
   const args = command.map((word) => (word.startsWith('--') ? `\n${word.slice(2)}` : JSON.stringify(word)));

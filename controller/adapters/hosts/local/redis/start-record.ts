@@ -53,10 +53,7 @@ export class LocalStartRecord {
     this.#address = address;
   }
 
-  /**
-   * Writes the record if it has changed; `unit` is not called otherwise. Never rejects: the next call
-   * retries.
-   */
+  /** Writes the record if it has changed; `unit` is not called otherwise. Never rejects: the next call retries. */
   store(record: StartRecord, epoch: number, unit: () => HookedUnit | undefined): Promise<void> {
     const text = JSON.stringify([record, epoch]);
     if (text === this.#storedJson) return this.#writing;
@@ -69,10 +66,7 @@ export class LocalStartRecord {
     return this.#writing;
   }
 
-  /**
-   * Until the next record is stored, makes a Redis that starts as a primary refuse writes: it has been
-   * replaced.
-   */
+  /** Until the next record is stored, makes a Redis that starts as a primary refuse writes: it has been replaced. */
   async assignStandby(unit: HookedUnit, epoch: number): Promise<void> {
     await this.#writing;
     this.#storedJson = undefined;
@@ -80,9 +74,7 @@ export class LocalStartRecord {
     await writeDurably(hookPath(unit, 'standby'), String(epoch));
   }
 
-  /**
-   * Tells the start hook our PID and how to reach Redis. While we run, a primary starts with writes refused.
-   */
+  /** Tells the start hook our PID and how to reach Redis. While we run, a primary starts with writes refused. */
   announceController(unit: HookedUnit): void {
     mkdirSync(hookPath(unit), { recursive: true });
     if (this.#address === undefined || this.#isClosed) return;
@@ -113,8 +105,7 @@ export class LocalStartRecord {
     this.announceController(unit);
     rmSync(hookPath(unit, 'standby'), { force: true });
     await writeDurably(recordFile, JSON.stringify({ ...record, minReplicas, epoch }));
-    // The hook notes what the config file says now, so that it can tell if a CONFIG REWRITE is newer than the
-    // record.
+    // The hook notes what the config file says now, so that it can tell if a CONFIG REWRITE is newer than the record.
     const args = [shippedFile('deploy/local-redis.sh'), 'note_file_state', recordFile, ...command];
     await promisify(execFile)('/bin/sh', args, { cwd, env: { PATH: '/usr/local/bin:/usr/bin:/bin' } });
   }

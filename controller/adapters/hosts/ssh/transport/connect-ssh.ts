@@ -32,8 +32,7 @@ export interface SshAdapters {
 }
 
 /**
- * Returns a factory for logins that use the group's `spec.ssh` credentials. Throws UnderstudyError if there
- * are none.
+ * Returns a factory for logins that use the group's `spec.ssh` credentials. Throws UnderstudyError if there are none.
  */
 export function sshLogins(
   { spec, metadata: { name, namespace } }: FailoverGroup,
@@ -79,8 +78,7 @@ export async function reachBySsh(
     ...sshLogins(group, secrets)(target),
     lookup: names?.lookup,
   });
-  // Resolve the fence hosts now to cache their addresses: the failure that needs a fence may take DNS down
-  // too.
+  // Resolve the fence hosts now to cache their addresses: the failure that needs a fence may take DNS down too.
   for (const { fence } of spec.nodes)
     if (fence?.ssh) names?.addressesOf(fence.ssh.host).catch(() => undefined);
   const firstTarget = spec.nodes.flatMap(({ ssh, fence }) => ssh ?? fence?.ssh ?? [])[0];

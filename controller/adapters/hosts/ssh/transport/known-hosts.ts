@@ -17,9 +17,7 @@ interface KnownLine extends KnownKey {
 
 export interface HostKeys {
   readonly accepted: readonly KnownKey[];
-  /**
-   * True if a @cert-authority line matches the host. That is not supported: the host's plain key is needed.
-   */
+  /** True if a @cert-authority line matches the host. That is not supported: the host's plain key is needed. */
   readonly hasAuthority: boolean;
 }
 

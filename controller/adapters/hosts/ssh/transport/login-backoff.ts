@@ -6,22 +6,17 @@ import { Deadline } from '../../../time/deadline.ts';
  * three, leaving room for an urgent login.
  */
 const refusalCostMs = 375_000;
-/**
- * The first retry comes soon, since the fault may be transient. OpenSSH's own penalty has expired by then.
- */
+/** The first retry comes soon, since the fault may be transient. OpenSSH's own penalty has expired by then. */
 const firstRetryMs = 15_000;
 /** The pause between urgent retries (for a power-off), in which fail2ban's count falls below four again. */
 const urgentRetryMs = 120_000;
 /**
- * How long (ms) a refused login reuses the result of a handshake. OpenSSH 9.8 and later add 1 s of penalty
- * for each.
+ * How long (ms) a refused login reuses the result of a handshake. OpenSSH 9.8 and later add 1 s of penalty for each.
  */
 const handshakeCacheMs = 5_000;
 /** How long (ms) a login waits to learn whether the same key is being refused on another connection. */
 const concurrentWaitMs = { routine: 3_000, urgent: 500 };
-/**
- * OpenSSH 9.8 and later add this penalty (ms) for a login that they end, and block an address that owes 15 s.
- */
+/** OpenSSH 9.8 and later add this penalty (ms) for a login that they end, and block an address that owes 15 s. */
 const dropPenaltyMs = 5_000;
 /** A login that was not retried for this long (ms) is no longer in use. */
 const forgetMs = 3_600_000;
@@ -38,17 +33,15 @@ interface Refusal<Failure> {
 }
 
 /**
- * Rate-limits refused SSH logins to one host, so that fail2ban does not ban the controller. A waiting login
- * still connects, but sends no key: a refusal proves the host alive, so a stale one would mislead. `id` names
- * user and keys.
+ * Rate-limits refused SSH logins to one host, so that fail2ban does not ban the controller. A waiting login still
+ * connects, but sends no key: a refusal proves the host alive, so a stale one would mislead. `id` names user and keys.
  */
 export class LoginBackoff<Failure> {
   readonly #now: () => number;
   readonly #refusals = new Map<string, Refusal<Failure>>();
   readonly #pendingLogins = new Map<string, Promise<void>>();
   /**
-   * A leaky bucket: each refusal moves this time `refusalCostMs` further ahead, and retries wait while it is
-   * far off.
+   * A leaky bucket: each refusal moves this time `refusalCostMs` further ahead, and retries wait while it is far off.
    */
   #drainedAt = Number.NEGATIVE_INFINITY;
   /** The last login that ended without a verdict, as during /run/nologin, and when its penalty is over. */
@@ -66,10 +59,7 @@ export class LoginBackoff<Failure> {
       if (this.#now() - at >= minAgeMs) this.#refusals.set(id, { at, wasUrgent, isDue: true });
   }
 
-  /**
-   * Returns the result of a recent connection, to use instead of a new one that could not authenticate
-   * either.
-   */
+  /** Returns the result of a recent connection, to use instead of a new one that could not authenticate either. */
   recentFailure(id: string, urgency: Urgency): Promise<Failure | undefined> | undefined {
     // One dropped login causes no pause, so that a host that boots is reached as soon as it can be.
     const dropped = urgency === 'routine' && this.#dropped?.id === id ? this.#dropped : undefined;
@@ -84,10 +74,7 @@ export class LoginBackoff<Failure> {
     if (refusal !== undefined) refusal.latest = { at: this.#now(), failure };
   }
 
-  /**
-   * True if a connection may send its key now. If so, records `result`, and caches `failure` for
-   * `recentFailure`.
-   */
+  /** True if a connection may send its key now. If so, records `result`, and caches `failure` for `recentFailure`. */
   async admit(
     id: string,
     urgency: Urgency,
@@ -97,8 +84,7 @@ export class LoginBackoff<Failure> {
     const other = this.#pendingLogins.get(id);
     if (other !== undefined) await new Deadline(concurrentWaitMs[urgency]).race(other, undefined);
     if (!this.#mayTry(id, urgency)) return false;
-    // Count a retry as refused up front, so that no other starts concurrently. The cost is refunded if it is
-    // not.
+    // Count a retry as refused up front, so that no other starts concurrently. The cost is refunded if it is not.
     const isRetry = this.#refusals.has(id);
     if (isRetry) this.#noteRefusal(id, urgency === 'urgent');
     const recorded = result.then((outcome) => {
@@ -117,10 +103,7 @@ export class LoginBackoff<Failure> {
     return true;
   }
 
-  /**
-   * A refused login is retried once the bucket has drained to the cost of one refusal, or of two if it is
-   * urgent.
-   */
+  /** A refused login is retried once the bucket has drained to the cost of one refusal, or of two if it is urgent. */
   #mayTry(id: string, urgency: Urgency): boolean {
     const refusal = this.#refusals.get(id);
     if (refusal === undefined || refusal.isDue === true) return true;
@@ -128,8 +111,7 @@ export class LoginBackoff<Failure> {
     const waitedMs = this.#now() - refusal.at;
     if (urgency === 'urgent')
       return owedMs <= 2 * refusalCostMs && (!refusal.wasUrgent || waitedMs >= urgentRetryMs);
-    // `waitedMs / 50` is a small bonus, so that of several refused logins the one that has waited longest is
-    // due first.
+    // `waitedMs / 50` is a small bonus, so that of several refused logins the one that has waited longest is due first.
     return waitedMs >= firstRetryMs && owedMs <= refusalCostMs + waitedMs / 50;
   }
 

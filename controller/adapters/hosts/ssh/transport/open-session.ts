@@ -11,18 +11,12 @@ import { publicKeyOf } from './private-key.ts';
 import { loginMs, loginName, type SshCredentials, type SshLogin, type Unreached } from './ssh-login.ts';
 import { keepaliveMs, SshSession } from './ssh-session.ts';
 
-/**
- * Limit (ms) for the TCP handshake. It is short, so that a host that returns is found without TCP's own
- * backoff.
- */
+/** Limit (ms) for the TCP handshake. It is short, so that a host that returns is found without TCP's own backoff. */
 const connectMs = 2_000;
 /** The round trips until the keys are exchanged: TCP, the offers of algorithms, and the exchange itself. */
 const keyExchangeTrips = 3;
 
-/**
- * Opens an SSH connection, verifies the host key and logs in by key. Returns why if that fails; never
- * rejects.
- */
+/** Opens an SSH connection, verifies the host key and logs in by key. Returns why if that fails; never rejects. */
 export async function openSession(
   login: SshLogin,
   limitMs?: number,
@@ -87,8 +81,7 @@ async function logIn(
     ...(agent === undefined ? {} : { agent }),
     // A custom handler, because by default ssh2 tries the `none` method first.
     authHandler: (_left, _isPartial, next) => {
-      // Measure the link: the first call comes one round trip after the key exchange, and includes no time
-      // for crypto.
+      // Measure the link: the first call comes one round trip after the key exchange, and includes no time for crypto.
       limits.roundTrip.noteReply(performance.now() - exchangedAt);
       admitted ??= admit(
         connecting.then(
@@ -96,8 +89,7 @@ async function logIn(
           (cause) => (isRefusal(cause) ? 'refused' : 'unknown'),
         ),
       );
-      // `false`, which ssh2's types lack, ends the login as refused. If no key has been sent, sshd logs no
-      // failure.
+      // `false`, which ssh2's types lack, ends the login as refused. If no key has been sent, sshd logs no failure.
       admitted
         .then((maySend) => next(((maySend && methods.shift()) || false) as 'publickey'))
         .catch(() => socket.destroy());
@@ -105,8 +97,7 @@ async function logIn(
     readyTimeout: 0,
     // Just above the default probe period, so that a host that answers its probes is sent no keepalives.
     keepaliveInterval: keepaliveMs + 50,
-    // sshd answers no keepalives while PAM opens the session. After that, SshSession notices a dead host much
-    // sooner.
+    // sshd answers no keepalives while PAM opens the session. After that, SshSession notices a dead host much sooner.
     keepaliveCountMax: Math.ceil(limits.loginMs / keepaliveMs),
     algorithms: { serverHostKey },
     // Must be synchronous: ssh2 treats a returned promise as acceptance.
@@ -141,8 +132,7 @@ async function logIn(
 }
 
 /**
- * Postpones keepalives while data arrives. ssh2 has no option for that; without its private method, this is a
- * no-op.
+ * Postpones keepalives while data arrives. ssh2 has no option for that; without its private method, this is a no-op.
  */
 function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
   const client = ssh.connection as { _resetKA?: () => void } | null;
@@ -150,8 +140,7 @@ function postponeKeepalives(ssh: NodeSSH, socket: Socket): void {
 }
 
 /**
- * Batches the writes of one tick. ssh2 writes a message in three parts, each of which would be a packet and
- * wake sshd.
+ * Batches the writes of one tick. ssh2 writes a message in three parts, each of which would be a packet and wake sshd.
  */
 function batchWrites(socket: Socket): void {
   socket.write = new Proxy(socket.write, {
@@ -214,8 +203,7 @@ const algorithmSettings: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Whether the key was refused. At boot or shutdown (pam_nologin) a host disconnects instead, which fail2ban
- * ignores.
+ * Whether the key was refused. At boot or shutdown (pam_nologin) a host disconnects instead, which fail2ban ignores.
  */
 const isRefusal = ({ level }: { level?: string | undefined }): boolean => level === 'client-authentication';
 

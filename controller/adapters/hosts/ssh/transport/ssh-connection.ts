@@ -7,9 +7,7 @@ import { SshSession } from './ssh-session.ts';
 /** The round trips from the TCP handshake to the first reply of the node script. */
 const loginTrips = 16;
 
-/**
- * Maintains one SSH connection to a host: connects on first use, and again on the next use after it was lost.
- */
+/** Maintains one SSH connection to a host: connects on first use, and again on the next use after it was lost. */
 export class SshConnection {
   readonly #login: SshLogin;
   readonly #roundTrip = new RoundTrip();
@@ -27,17 +25,15 @@ export class SshConnection {
   }
 
   /**
-   * The deadline of a call. It includes the round trips of the first login, so that a distant host is not
-   * reported as unreachable at the start. No call waits longer for a later login, since that would delay the
-   * probes of other nodes.
+   * The deadline of a call. It includes the round trips of the first login, so that a distant host is not reported as
+   * unreachable at the start. No call waits longer for a later login, since that would delay the probes of other nodes.
    */
   deadline(floorMs: number): Deadline {
     return this.#roundTrip.deadline(floorMs, this.#session === undefined ? loginTrips : 0);
   }
 
   /**
-   * Returns the open session, or why there is none by the deadline. Concurrent callers share one connection
-   * attempt.
+   * Returns the open session, or why there is none by the deadline. Concurrent callers share one connection attempt.
    */
   async session(deadline: Deadline): Promise<SshSession | Unreached> {
     if (this.#session?.isOpen === true) return this.#session;

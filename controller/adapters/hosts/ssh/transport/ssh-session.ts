@@ -25,10 +25,7 @@ export type Ran =
       readonly code: number;
       readonly stdout: string;
       readonly stderr: string;
-      /**
-       * When it was sent and its result arrived (performance.now). `run` moves `sentAt` later: see
-       * `#runWithin`.
-       */
+      /** When it was sent and its result arrived (performance.now). `run` moves `sentAt` later: see `#runWithin`. */
       readonly sentAt: number;
       readonly heardAt: number;
       /** How long the command ran after the host had opened its session. Absent on the serve channel. */
@@ -37,10 +34,7 @@ export type Ran =
   /** The connection was lost, or the command timed out. It may have run, or still be running. */
   | { readonly kind: 'lost'; readonly detail: string };
 
-/**
- * Concurrent calls on one connection. OpenSSH allows 10 sessions (MaxSessions), and hosts are often set to
- * fewer.
- */
+/** Concurrent calls on one connection. OpenSSH allows 10 sessions (MaxSessions), and hosts are often set to fewer. */
 const maxChannels = 4;
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254, 5.1), which OpenSSH returns when MaxSessions is reached. */
 const openFailed = 2;
@@ -48,8 +42,7 @@ const retryMs = 20;
 const maxOutputBytes = 1_048_576;
 export const keepaliveMs = 1_000;
 /**
- * Close the connection after this many checks in a row, 500 ms apart, find no new byte. A live host answers
- * keepalives.
+ * Close the connection after this many checks in a row, 500 ms apart, find no new byte. A live host answers keepalives.
  */
 const maxQuietChecks = 6;
 /** The round trips until the host has accepted a command: one for the channel, one for the request. */
@@ -74,10 +67,7 @@ export class SshSession {
   isOpen = true;
   /** True while a call is using the serve channel, which takes one at a time. */
   isServeBusy = false;
-  /**
-   * How long a slow host needs to start a command. Added to the timeout of each command that the host has
-   * accepted.
-   */
+  /** How long a slow host needs to start a command. Added to the timeout of each command that the host has accepted. */
   startMs = 0;
 
   constructor(ssh: NodeSSH, socket: Socket, roundTrip: RoundTrip) {
@@ -96,17 +86,12 @@ export class SshSession {
     this.#closeWhenQuiet();
   }
 
-  /**
-   * The shortest sensible timeout on this link. A shorter one could expire needlessly, and close the
-   * connection.
-   */
+  /** The shortest sensible timeout on this link. A shorter one could expire needlessly, and close the connection. */
   get minLimitMs(): number {
     return this.#roundTrip.allowanceMs(2 * openTrips);
   }
 
-  /**
-   * Counts checks rather than time, so that a stall of this process, however long, counts as one quiet check.
-   */
+  /** Counts checks rather than time, so that a stall of this process, however long, counts as one quiet check. */
   #closeWhenQuiet(): void {
     // Start from 0, so that the first check, which may come early, counts the login's bytes as activity.
     let [heard, quiet] = [0, 0];
@@ -131,10 +116,7 @@ export class SshSession {
     return this.#useServeChannel(limitMs, (deadline) => this.#serveChannel.ask(query, command, deadline));
   }
 
-  /**
-   * Sends a command on the serve channel. Returns undefined, and sends nothing, unless that is open and
-   * ready.
-   */
+  /** Sends a command on the serve channel. Returns undefined, and sends nothing, unless that is open and ready. */
   runServed(command: string, limitMs: number): Promise<Ran | undefined> {
     return this.#useServeChannel(limitMs, (deadline) => this.#serveChannel.runCommand(command, deadline));
   }
@@ -233,9 +215,8 @@ export class SshSession {
         code,
         stdout: utf8(stdout),
         stderr: utf8(stderr),
-        // Exclude transfer and start-up time: `NodeClock` ignores the uptime in a slow reply, so a slow host
-        // would get no renewal. The shift cannot lengthen a lease, because `NodeClock` computes its end from
-        // `heardAt`.
+        // Exclude transfer and start-up time: `NodeClock` ignores the uptime in a slow reply, so a slow host would get
+        // no renewal. The shift cannot lengthen a lease, because `NodeClock` computes its end from `heardAt`.
         sentAt: Math.min(sentAt + extraMs, performance.now()),
         heardAt: performance.now(),
         ranMs: performance.now() - openedAt,
@@ -277,8 +258,7 @@ export class SshSession {
   }
 
   /**
-   * Gives up on a command. A live host would at least have accepted it, so the connection is closed if
-   * nothing arrived.
+   * Gives up on a command. A live host would at least have accepted it, so the connection is closed if nothing arrived.
    */
   #abandon(channels: readonly ClientChannel[], bytesBefore: number): void {
     if (this.#socket.bytesRead === bytesBefore) this.close();
@@ -287,9 +267,8 @@ export class SshSession {
   }
 
   /**
-   * Closes the connection after a timeout, unless other calls use it, or it carries the probes of a host that
-   * is only slow: there a new login can take longer than the node's lease lasts. The keepalives then decide
-   * whether it is dead.
+   * Closes the connection after a timeout, unless other calls use it, or it carries the probes of a host that is only
+   * slow: there a new login can take longer than the node's lease lasts. The keepalives then decide whether it is dead.
    */
   #noteTimeout(bytesBefore: number): void {
     this.#hasTimedOut = true;

@@ -41,8 +41,7 @@ const redisPort = 6379;
 
 /**
  * Builds a group's three Services (primary, replicas, nodes) and their EndpointSlices, the most urgent first.
- * `apiVersion` is the slices'. A change of primary leaves the Service of the nodes and its slices as they
- * are.
+ * `apiVersion` is the slices'. A change of primary leaves the Service of the nodes and its slices as they are.
  */
 export function ownedObjects(published: Published, apiVersion: string): readonly OwnedObject[] {
   const { names, primary, replicas, nodes } = published;
@@ -58,16 +57,12 @@ export function ownedObjects(published: Published, apiVersion: string): readonly
 }
 
 /**
- * Makes a Service headless, so that DNS has each node's address under its name. CoreDNS omits unready
- * endpoints whatever the Service says, so all are published as ready. Other readers of slices go by
- * `publishNotReadyAddresses`.
+ * Makes a Service headless, so that DNS has each node's address under its name. CoreDNS omits unready endpoints
+ * whatever the Service says, so all are published as ready. Other readers of slices go by `publishNotReadyAddresses`.
  */
 const headless = { clusterIP: 'None', publishNotReadyAddresses: true } as const;
 
-/**
- * Clients of a ClusterIP always use port 6379. The node's real port is in the slice, under the same port
- * name.
- */
+/** Clients of a ClusterIP always use port 6379. The node's real port is in the slice, under the same port name. */
 function service({ owner }: Published, name: string, extraSpec: object = {}): OwnedObject {
   const ports = [{ name: 'redis', port: redisPort, protocol: 'TCP', targetPort: redisPort }];
   const spec = { ...extraSpec, ports };

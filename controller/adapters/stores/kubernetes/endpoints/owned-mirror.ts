@@ -24,8 +24,7 @@ export interface MirrorOptions {
 }
 
 /**
- * Caches the Services and EndpointSlices with our label. Indexes them by Service, since a restored object has
- * no owner.
+ * Caches the Services and EndpointSlices with our label. Indexes them by Service, since a restored object has no owner.
  */
 export class OwnedMirror {
   readonly #access: KubeAccess;

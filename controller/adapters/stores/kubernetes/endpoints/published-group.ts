@@ -35,9 +35,7 @@ export interface PublisherContext {
   readonly onWrite: (write: Write) => void;
 }
 
-/**
- * Keeps one group's Services and EndpointSlices pointing at the nodes that clients should use (its `Routes`).
- */
+/** Keeps one group's Services and EndpointSlices pointing at the nodes that clients should use (its `Routes`). */
 export class PublishedGroup {
   readonly uid: string;
   /** Each as NAMESPACE/NAME. */
@@ -72,10 +70,7 @@ export class PublishedGroup {
     this.#context = context;
   }
 
-  /**
-   * Writes the objects that differ, and deletes unwanted ones; urgent writes go first. The hosts must be
-   * resolved.
-   */
+  /** Writes the objects that differ, and deletes unwanted ones; urgent writes go first. The hosts must be resolved. */
   publish(urgent: boolean): void {
     const { mirror } = this.#context;
     const { namespace, uid } = this.#identity;
@@ -98,10 +93,7 @@ export class PublishedGroup {
     return isChanged;
   }
 
-  /**
-   * Passes on a watch event for an object (undefined: deleted). Returns whether this group tracks that
-   * object.
-   */
+  /** Passes on a watch event for an object (undefined: deleted). Returns whether this group tracks that object. */
   saw(id: string, live: Parameters<ObjectReconciler['saw']>[0]): boolean {
     this.#kept.get(id)?.saw(live);
     return this.#kept.has(id);
@@ -187,8 +179,7 @@ export class PublishedGroup {
 }
 
 /**
- * Returns the probed IP, plus a dual-stack host's addresses of the other family as long as DNS agrees with
- * the probe.
+ * Returns the probed IP, plus a dual-stack host's addresses of the other family as long as DNS agrees with the probe.
  */
 const withOtherFamily = (ip: string, resolved: readonly string[]): readonly string[] =>
   resolved.includes(ip) ? resolved.filter((one) => one === ip || isIP(one) !== isIP(ip)) : [ip];
@@ -208,9 +199,7 @@ function hostEvent(
   return { type: 'Warning', reason: Reason.HostNotPublishable, message };
 }
 
-/**
- * The message without words that have digits: a new quota usage or request ID is not worth a status write.
- */
+/** The message without words that have digits: a new quota usage or request ID is not worth a status write. */
 const withoutFigures = (fault: Finding | undefined) =>
   fault?.message.replace(/\S+/g, (word) => (/\d/.test(word) ? '' : word));
 

@@ -25,16 +25,11 @@ export interface EventOptions {
   readonly count: number;
 }
 
-/**
- * What core/v1 allows in `message` (k8s.io/kubernetes/pkg/apis/core/validation/events.go: NoteLengthLimit).
- */
+/** What core/v1 allows in `message` (k8s.io/kubernetes/pkg/apis/core/validation/events.go: NoteLengthLimit). */
 const maxMessageBytes = 1_024;
 const maxNameLength = 253;
 
-/**
- * Builds a core/v1 Event as client-go does. The server keeps only whole seconds of its timestamps
- * (metav1.Time).
- */
+/** Builds a core/v1 Event as client-go does. The server keeps only whole seconds of its timestamps (metav1.Time). */
 export function eventObject(event: EventOptions, by: { component: string; instance: string }): object {
   const { name, ref, news, firstAt, lastAt, count } = event;
   return {

@@ -33,10 +33,7 @@ const maxSeries = 2_000;
 /** Retry backoff after a lost answer or a short outage. Sending a request twice does no harm. */
 const retryMs: readonly number[] = [200, 1_000, 3_000];
 
-/**
- * Writes core/v1 Events as client-go does, with a rate limit. Callers never wait, and rejected Events are
- * dropped.
- */
+/** Writes core/v1 Events as client-go does, with a rate limit. Callers never wait, and rejected Events are dropped. */
 export class EventRecorder {
   readonly #access: Pick<KubeAccess, 'call'>;
   readonly #options: Required<RecorderOptions>;
@@ -52,9 +49,7 @@ export class EventRecorder {
     this.#options = { now: () => Date.now(), ...options };
   }
 
-  /**
-   * Queues an Event without waiting. It holds no secret, since its text comes from conditions and outcomes.
-   */
+  /** Queues an Event without waiting. It holds no secret, since its text comes from conditions and outcomes. */
   record(ref: ObjectRef, news: KubeEvent): void {
     const now = this.#options.now();
     const key = JSON.stringify([ref.uid, ref.namespace, ref.name, news.type, news.reason, news.message]);
@@ -160,10 +155,7 @@ interface Bucket {
 }
 
 const maxBuckets = 5_000;
-/**
- * Per object, 75 Events at once, then one every 10 s. A failover and rejoin take about 20, as each finding is
- * one.
- */
+/** Per object, 75 Events at once, then one every 10 s. A failover and rejoin take about 20, as each finding is one. */
 const burst = 75;
 const refillMs = 10_000;
 

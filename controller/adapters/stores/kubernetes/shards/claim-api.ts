@@ -11,15 +11,11 @@ import { type KubeAccess, type KubeObject, PatchType } from '../kube-access.ts';
 import { type Claim, claimedBy, claimOn, quietMs, released } from './claim.ts';
 import type { Shard } from './shard.ts';
 
-/**
- * The shard that selects the group now writes a challenge on it, which usually conflicts with the first
- * attempt.
- */
+/** The shard that selects the group now writes a challenge on it, which usually conflicts with the first attempt. */
 const releaseAttempts = 3;
 
 /**
- * Reads and releases a shard's claims on groups (see claim.ts) at the API server, not the cache. Rejects with
- * ApiFault.
+ * Reads and releases a shard's claims on groups (see claim.ts) at the API server, not the cache. Rejects with ApiFault.
  */
 export class ClaimApi {
   readonly #access: Pick<KubeAccess, 'call'>;
@@ -85,10 +81,7 @@ export class ClaimApi {
 
 const reportAttempts = 3;
 
-/**
- * Clears `Ready` on a released group that no shard took. Never overwrites a new holder. Rejects with
- * ApiFault.
- */
+/** Clears `Ready` on a released group that no shard took. Never overwrites a new holder. Rejects with ApiFault. */
 async function reportUnselected(access: Pick<KubeAccess, 'call'>, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const fact = 'No running shard selects this group, so there is no failover.';

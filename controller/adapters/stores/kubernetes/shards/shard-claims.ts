@@ -34,18 +34,14 @@ const reviewMs = 1_000;
 const renewMs = 5_000;
 
 /**
- * Lets only one shard (the controllers with one label selector) manage a group. While this controller leads
- * its shard (`term`), it takes, renews and releases claims, which are annotations on the groups. Each write
- * is conditional on the resourceVersion. A confirmed claim gives a `Hold` (unrelated to a program's): the
- * right to act for `holdMs`. To get a claimed group, a shard adds a challenge annotation, and wins unless the
- * holder removes it (claim.ts).
+ * Lets only one shard (the controllers with one label selector) manage a group. While this controller leads its shard
+ * (`term`), it takes, renews and releases claims, which are annotations on the groups. Each write is conditional on the
+ * resourceVersion. A confirmed claim gives a `Hold` (unrelated to a program's): the right to act for `holdMs`. To get a
+ * claimed group, a shard adds a challenge annotation, and wins unless the holder removes it (claim.ts).
  */
 export class ShardClaims {
   readonly #options: ClaimsOptions;
-  /**
-   * By group. An expired hold stays here until `handOver`, so that no new one begins while a pass is still
-   * running.
-   */
+  /** By group. An expired hold stays here until `handOver`, so that no new one begins while a pass is still running. */
   readonly #holds = new Map<string, Hold>();
   readonly #contests = new Map<string, Contest>();
   readonly #reviewing = new Set<string>();
@@ -69,8 +65,7 @@ export class ShardClaims {
       void this.#review(key);
     });
     if (this.#isStopped) return;
-    // The store has just listed the groups. That read confirms the claims that this shard's previous leader
-    // has left.
+    // The store has just listed the groups. That read confirms the claims that this shard's previous leader has left.
     for (const key of store.keys()) {
       const claim = store.claimOn(key);
       if (claim !== undefined && isUncontested(claim, shard.id)) this.#beginHold(key, claim, since);
@@ -143,8 +138,7 @@ export class ShardClaims {
 
   async #renew(): Promise<void> {
     const { api, shard } = this.#options;
-    // A read renews the holds whose claim is unchallenged. Its answer says nothing about holds that begin
-    // after it.
+    // A read renews the holds whose claim is unchallenged. Its answer says nothing about holds that begin after it.
     const holds = [...this.#holds];
     if (holds.length === 0) return;
     const since = new Stopwatch();
@@ -240,10 +234,7 @@ export class ShardClaims {
 
 type Elapsed = Pick<Stopwatch, 'elapsedMs'>;
 
-/**
- * A shard's right to act on one group. Expiry is final: a pass that was frozen must not resume under a later
- * claim.
- */
+/** A shard's right to act on one group. Expiry is final: a pass that was frozen must not resume under a later claim. */
 class Hold implements Leadership {
   readonly #term: Leadership;
   readonly #isClaimed: () => boolean;
@@ -251,8 +242,7 @@ class Hold implements Leadership {
   #isExpired = false;
 
   /**
-   * `since` starts before the request that confirmed the claim. `isClaimed` asks the cache, and can only end
-   * a hold.
+   * `since` starts before the request that confirmed the claim. `isClaimed` asks the cache, and can only end a hold.
    */
   constructor(term: Leadership, since: Elapsed, isClaimed: () => boolean) {
     this.#term = term;

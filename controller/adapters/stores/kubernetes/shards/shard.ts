@@ -9,9 +9,7 @@ export interface Shard {
 
 export const leaseName = 'understudy-controller';
 
-/**
- * The name of a shard's own Lease or Secret. deploy/helm/understudy/templates/_helpers.tpl has the same rule.
- */
+/** The name of a shard's own Lease or Secret. deploy/helm/understudy/templates/_helpers.tpl has the same rule. */
 export function shardedName(name: string, selector: string | undefined): string {
   if (selector === undefined) return name;
   return `${name}-${createHash('sha256').update(selector).digest('hex').slice(0, 10)}`;

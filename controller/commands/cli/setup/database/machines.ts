@@ -6,10 +6,7 @@ import { UnderstudyError } from '../../../../ports/understudy-error.ts';
 import { type AdminLogin, asRoot } from '../admin-logins.ts';
 import { thisMachine } from '../changes.ts';
 
-/**
- * A root shell on a machine, for setup and teardown. Scripts are passed on stdin, so they may contain
- * secrets.
- */
+/** A root shell on a machine, for setup and teardown. Scripts are passed on stdin, so they may contain secrets. */
 export interface Machine {
   readonly name: string;
   run(script: string): Promise<string>;
@@ -32,9 +29,7 @@ async function runHere(script: string): Promise<string> {
   throw new UnderstudyError('EditFailed', stderr.trim() || `exit code ${status}`);
 }
 
-/**
- * Returns root shells on this machine and on the group's nodes. `logins` are in the order of `spec.nodes`.
- */
+/** Returns root shells on this machine and on the group's nodes. `logins` are in the order of `spec.nodes`. */
 export async function machinesOf(group: FailoverGroup, logins: readonly AdminLogin[]): Promise<Machines> {
   const own = { name: (await ownNode(group))?.name ?? thisMachine, run: runHere };
   const nodes = group.spec.nodes.flatMap(({ name }, index): Machine | never[] => {

@@ -56,8 +56,7 @@ export const storeDraft = (draft: string, database: string): Promise<void> =>
   );
 
 /**
- * Plans to move a group from its file into the database. The file is renamed, so the group is never managed
- * from both.
+ * Plans to move a group from its file into the database. The file is renamed, so the group is never managed from both.
  */
 export function moveIn(
   { file, group }: ServiceGroup,
@@ -112,10 +111,7 @@ export const retireService = (): Change => ({
   apply: () => systemctl('disable', '--now', service),
 });
 
-/**
- * Deletes the connection string, and the cached rows, which the controller would write into the next
- * database.
- */
+/** Deletes the connection string, and the cached rows, which the controller would write into the next database. */
 const forgetDatabaseScript = `rm -rf ${serviceDatabaseFile} /var/lib/understudy-controller/.state/store-url-* /var/lib/understudy-state/.state/store-url-*`;
 
 export const forgetDatabaseHere = (own: Machine): Change => ({
@@ -139,10 +135,7 @@ interface LeavingGroup extends ServiceGroup {
   readonly hasOthers: boolean;
 }
 
-/**
- * Plans to move a group from the database to a local file, with status and requests. No controller manages it
- * then.
- */
+/** Plans to move a group from the database to a local file, with status and requests. No controller manages it then. */
 export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): Promise<Change[]> {
   const { file, group, database, hasOthers } = leaving;
   await checkSettled(choiceOf(leaving));
@@ -173,8 +166,7 @@ export async function moveOut(leaving: LeavingGroup, { own, nodes }: Machines): 
 }
 
 /**
- * Saves spec, status and requests to files. The next controller finishes a change of primary that has begun
- * meanwhile.
+ * Saves spec, status and requests to files. The next controller finishes a change of primary that has begun meanwhile.
  */
 export async function copyToFile({
   file,

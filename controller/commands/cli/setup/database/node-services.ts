@@ -18,10 +18,7 @@ const inspectScript = `systemctl show -p LoadState,ActiveState,UnitFileState ${s
   [ -z "$started" ] || [ -z "$(find ${optionsFile} -newerct "$started" 2>/dev/null)" ] || echo outdated
   if grep -qsE 'kind: *FailoverGroup' /var/lib/understudy-controller/*.y*ml; then echo groups; fi`;
 
-/**
- * Plans to start each node's service on the database. `moving`: the machine whose group file is imported
- * first.
- */
+/** Plans to start each node's service on the database. `moving`: the machine whose group file is imported first. */
 export async function nodeServiceChanges(
   nodes: readonly Machine[],
   database: string,

@@ -16,8 +16,7 @@ async function inSecretsFolder(sources: readonly Parameters<typeof secretFile>[0
 }
 
 /**
- * Lists the files that setup creates for a controller: SSH keys, known hosts, the Redis password and the
- * setup record.
+ * Lists the files that setup creates for a controller: SSH keys, known hosts, the Redis password and the setup record.
  */
 export async function credentialFiles({ metadata, spec: { ssh, redis } }: FailoverGroup): Promise<string[]> {
   const publicKey = (await inSecretsFolder([ssh?.privateKeyFrom])).map((file) => `${file}.pub`);
@@ -30,10 +29,7 @@ async function sharedFiles(group: FailoverGroup): Promise<string[]> {
   return [...new Set([...(await credentialFiles(group)), ...named])];
 }
 
-/**
- * Reads the nodes' secret files that this machine lacks. If it is not a node, also those that differ from its
- * own.
- */
+/** Reads the nodes' secret files that this machine lacks. If it is not a node, also those that differ from its own. */
 export async function filesToFetch(
   group: FailoverGroup,
   { own, nodes }: Machines,
@@ -81,10 +77,7 @@ export async function shareChanges(
   return (await Promise.all(changes)).flat();
 }
 
-/**
- * Throws UnderstudyError if this machine's secrets may be outdated: they must not replace another
- * controller's.
- */
+/** Throws UnderstudyError if this machine's secrets may be outdated: they must not replace another controller's. */
 function checkOwnSecrets(
   found: ServiceGroup,
   copies: ReadonlyMap<string, string>,

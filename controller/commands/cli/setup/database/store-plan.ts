@@ -13,9 +13,7 @@ import { checkMoveIn, forgetDatabaseHere, moveIn, moveOut, retireService, storeD
 import { awaitControllers, nodeServiceChanges } from './node-services.ts';
 import { fetchChanges, filesToFetch, shareChanges } from './secret-copies.ts';
 
-/**
- * The steps of a setup that depend on where the group is stored (a file or the database), now and afterwards.
- */
+/** The steps of a setup that depend on where the group is stored (a file or the database), now and afterwards. */
 export interface StorePlan {
   /** Secrets that come from the nodes, in base64, and the steps that save them. */
   readonly fetched: ReadonlyMap<string, string>;
@@ -25,10 +23,7 @@ export interface StorePlan {
   /** Where the group is stored while the nodes are being installed, and after the setup. */
   readonly during: ServiceGroup;
   readonly after: ServiceGroup;
-  /**
-   * Plans to move the group to its store and start its controllers. `earlier` says what the preceding steps
-   * change.
-   */
+  /** Plans to move the group to its store and start its controllers. `earlier` says what the preceding steps change. */
   services(earlier: { readonly hasNewSecrets: boolean; readonly hasNewRecord: boolean }): Promise<Change[]>;
   /** Waits until all of the group's controllers run. */
   settle(): Promise<void>;

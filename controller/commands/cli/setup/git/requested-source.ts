@@ -35,8 +35,7 @@ function serverOf(url = ''): URL | null {
 }
 
 /**
- * Returns the options that carry over to `url`. Another server gets no credentials; required signatures
- * always stay.
+ * Returns the options that carry over to `url`. Another server gets no credentials; required signatures always stay.
  */
 function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
   const [before, after] = [current.git, url ?? current.git].map(serverOf);
@@ -45,10 +44,7 @@ function keptOptions(current: GitOptions, url: string | undefined): GitOptions {
   return { gitBranch, gitPath, gitInterval, gitSignersFrom };
 }
 
-/**
- * Applies the --git… flags to the service's Git options. An empty value removes an option. Throws
- * UnderstudyError.
- */
+/** Applies the --git… flags to the service's Git options. An empty value removes an option. Throws UnderstudyError. */
 export async function requestedSource(current: ServiceSource, flags: SetupFlags): Promise<ServiceSource> {
   const given = givenGitFlags(flags);
   if (given.length === 0) return current;
@@ -78,8 +74,7 @@ export async function requestedSource(current: ServiceSource, flags: SetupFlags)
 }
 
 /**
- * Adds the Git server's host key, from the operator's known_hosts or after confirmation. Never replaces a
- * known key.
+ * Adds the Git server's host key, from the operator's known_hosts or after confirmation. Never replaces a known key.
  */
 export async function confirmHostKey(session: Session, source: ServiceSource): Promise<ServiceSource> {
   const { git, gitKnownHostsFrom: file } = source.options;

@@ -19,8 +19,7 @@ export const fileKeys = [
 export const optionKeys = ['git', 'gitBranch', 'gitPath', 'gitInterval', ...fileKeys] as const;
 
 /**
- * The Git configuration of understudy.service: its options in /etc/default/understudy, and the files that
- * they name.
+ * The Git configuration of understudy.service: its options in /etc/default/understudy, and the files that they name.
  */
 export interface ServiceSource {
   readonly options: GitOptions;
@@ -87,8 +86,7 @@ export async function readSource(machines: readonly Machine[]): Promise<ServiceS
 }
 
 /**
- * Throws UnderstudyError if a package for Git is missing. ssh needs libnss-systemd for the dynamic user's
- * passwd entry.
+ * Throws UnderstudyError if a package for Git is missing. ssh needs libnss-systemd for the dynamic user's passwd entry.
  */
 export async function checkPackages(machine: Machine, { options, files }: ServiceSource): Promise<void> {
   if (options.git === undefined) return;
@@ -106,10 +104,7 @@ export async function checkPackages(machine: Machine, { options, files }: Servic
     );
 }
 
-/**
- * Plans to write the Git options and credential files on a machine. They take effect when its service
- * restarts.
- */
+/** Plans to write the Git options and credential files on a machine. They take effect when its service restarts. */
 export async function sourceChanges(machine: Machine, { options, files }: ServiceSource): Promise<Change[]> {
   const namedFiles = fileKeys.map((key) => options[key]).filter(isInSecretsFolder);
   const currentTexts = await readTexts(machine, [optionsFile, ...namedFiles]);
@@ -141,8 +136,7 @@ export async function sourceChanges(machine: Machine, { options, files }: Servic
 }
 
 /**
- * Removes Git options and credentials from machines left without a group, whose service would otherwise fetch
- * it again.
+ * Removes Git options and credentials from machines left without a group, whose service would otherwise fetch it again.
  */
 export async function sourceRemoval(machines: readonly Machine[]): Promise<Change[]> {
   const changes = machines.map(async (machine) => {

@@ -22,8 +22,7 @@ export interface SetupTarget {
 }
 
 /**
- * Replaces the draft of a new group with the repository's version, if it has one. The group is paused like
- * any draft.
+ * Replaces the draft of a new group with the repository's version, if it has one. The group is paused like any draft.
  */
 export function withCommittedDraft({ found, logins }: SetupTarget, { groups }: FetchedCommit): SetupTarget {
   const { metadata, spec } = found.group;
@@ -52,9 +51,7 @@ export function withCommittedDraft({ found, logins }: SetupTarget, { groups }: F
   return { found: { ...found, draft, group: validGroup(draft, origin.file) }, logins: orderedLogins };
 }
 
-/**
- * Lists what the fetched commit would change in each of its groups, since the service applies all of them.
- */
+/** Lists what the fetched commit would change in each of its groups, since the service applies all of them. */
 export async function commitEffects(
   session: Session,
   found: DraftedGroup,

@@ -18,8 +18,7 @@ export interface FetchedCommit {
 }
 
 /**
- * Creates a deploy key and ends this run of the setup, since nothing can be fetched before the server knows
- * the key.
+ * Creates a deploy key and ends this run of the setup, since nothing can be fetched before the server knows the key.
  */
 export async function createDeployKey(session: Session, file: string): Promise<CommandOutcome> {
   const create: Change = {
@@ -36,8 +35,7 @@ export async function createDeployKey(session: Session, file: string): Promise<C
 }
 
 /**
- * Fetches and validates the branch with the service's future credentials, and installs nothing. Throws
- * UnderstudyError.
+ * Fetches and validates the branch with the service's future credentials, and installs nothing. Throws UnderstudyError.
  */
 export async function trialFetch(
   stateDir: string,
