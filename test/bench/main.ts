@@ -16,6 +16,7 @@ import { benchDistance } from './distance.ts';
 import { benchDocker } from './docker.ts';
 import { benchEmptyRestart } from './empty-restart.ts';
 import { benchHandover } from './handover.ts';
+import { benchHeap } from './heap.ts';
 import { benchPatches } from './kubernetes/patches.ts';
 import { benchAge } from './lab/age.ts';
 import {
@@ -329,6 +330,14 @@ function program(): Command {
       print(result, flags);
       if (!result.ok) process.exitCode = aboveTheMark;
     });
+  bench
+    .command('heap')
+    .description("whether the controller's heap levels off, with a pass every 10 ms")
+    .option('--passes <number>', 'how many passes it runs', positiveInteger, 500_000)
+    .option('--json', 'one JSON document as the last line')
+    .action(async (flags: { passes: number; json?: boolean }) =>
+      print(await benchHeap(flags.passes, report), flags),
+    );
   bench
     .command('startup')
     .description('understudy --version from the bundle, beside node -e 0')

@@ -5,20 +5,16 @@ import type { Lab } from '../../e2e/lab/lab.ts';
 import { shell } from '../../e2e/lab/shell.ts';
 import { groupName, nodeNames } from '../../e2e/scenarios/group-document.ts';
 import { until } from '../../support/redis/until.ts';
+import { type HeapFigures, heapHook } from '../heap-hook.ts';
 import { machines, thirdMachine } from '../pacemaker/cluster.ts';
 import { UnderstudyCluster } from '../pacemaker/understudy-cluster.ts';
 import { hundredths } from '../percentile.ts';
 import { inLab } from './lab-stage.ts';
 
-interface Sample {
+interface Sample extends HeapFigures {
   readonly minute: number;
   /** One for each host in each pass. */
   readonly probes: number;
-  /** The whole heap after a collection, and the part of it that is not compiled code. */
-  readonly liveBytes: number;
-  readonly dataBytes: number;
-  readonly rssBytes: number;
-  readonly descriptors: number;
 }
 
 interface Logged {
@@ -46,28 +42,6 @@ const warmUpIntervals = 3;
 const mostBytesPerProbe = 10;
 const heapFile = '/run/understudy-controller/heap.json';
 const hookFile = '/usr/local/lib/measure-heap.cjs';
-
-/** Collects twice, since finalizers free more after the first time. */
-const hook = `const v8 = require('node:v8');
-const fs = require('node:fs');
-process.on('SIGUSR2', () => {
-  v8.setFlagsFromString('--expose-gc');
-  const gc = (globalThis.collect ??= require('node:vm').runInNewContext('gc'));
-  gc();
-  setTimeout(() => {
-    gc();
-    const used = (name) => v8.getHeapSpaceStatistics()
-      .reduce((sum, space) => sum + (name.test(space.space_name) ? space.space_used_size : 0), 0);
-    const figures = {
-      liveBytes: used(/./),
-      dataBytes: used(/^(old|new|large_object|new_large_object)_space$/),
-      rssBytes: process.memoryUsage.rss(),
-      descriptors: fs.readdirSync('/proc/self/fd').length,
-    };
-    fs.writeFileSync('${heapFile}', JSON.stringify(figures) + '\\n');
-  }, 200);
-});
-`;
 
 /** The packaged controller with the group that `setup` writes, at ten times the probe rate. */
 export function benchAge(minutes: number, progress: (line: string) => void): Promise<AgeResult> {
@@ -121,7 +95,7 @@ export function benchAge(minutes: number, progress: (line: string) => void): Pro
 async function install(lab: Lab): Promise<void> {
   await useLightBots(lab);
   await new UnderstudyCluster(lab).install('stock');
-  await shell(lab, thirdMachine, `cat >${hookFile}; chmod 644 ${hookFile}`, hook);
+  await shell(lab, thirdMachine, `cat >${hookFile}; chmod 644 ${hookFile}`, heapHook(heapFile));
   const options = `UNDERSTUDY_PROBE_MS=${probeMs}\nUNDERSTUDY_HTTP=8080\nNODE_OPTIONS=--require=${hookFile}\n`;
   await shell(lab, thirdMachine, 'cat >>/etc/default/understudy; systemctl restart understudy', options);
   await untilReady(lab);
