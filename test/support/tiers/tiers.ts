@@ -89,7 +89,7 @@ type Pace = (typeof paces)[number];
 /** No test that reads the docs belongs here: the gate repeats nothing after a change of prose. */
 const slow: readonly string[] = [
   'checkers/{fields/fields,model/model,simulator/{clock-steps,excused-scenarios,fence-pairs,node-scenarios,orderly-scenarios,redis-alone,requests,restore-crashes,setup-scenarios,simulator,write-fence}}',
-  'properties/{clock-steps,drain,failover-ready,good-order,lease,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,switchover,views}',
+  'properties/{clock-steps,drain,failover-ready,good-order,notices,ordinary-days,release,reworded-report,skipped-passes,steady-state,views}',
   'checkers/{fields/found,simulator/main}',
   'reconcilers/{primary/hung-programs,report/primary-observation,requests/exclusions,rollout/rollout}',
   'reconcilers/{drill/drill,facts/{members,open-port}}',
