@@ -28,8 +28,6 @@ export interface Scenario {
   readonly minutes: number;
   /** The rule that was broken before the fault was mended, or another verdict. */
   readonly foundAs?: string;
-  /** Production does not hold it yet: what is missing. */
-  readonly missing?: string;
   /** So many commands to start or stop programs are explained by the events; more break the rule `unitOrders`. */
   readonly mostUnitOrders?: number;
   /** The node that leads when the faults stop; another one breaks the rule `leader`. */

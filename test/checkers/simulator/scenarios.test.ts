@@ -13,7 +13,7 @@ const guarded = scenarios
   }));
 
 for (const scenario of [...scenarios, ...guarded])
-  test(scenario.name, { todo: scenario.missing ?? false }, async () => {
+  test(scenario.name, async () => {
     const { verdict, why, recent } = await new Simulation({
       seed: 1,
       hours: scenario.minutes / 60,

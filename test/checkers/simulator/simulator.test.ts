@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runSeeds } from './run-seeds.ts';
-import { scenarios } from './scenarios.ts';
 import type { RunResult } from './simulation.ts';
 import { Simulation } from './simulation.ts';
 import { Summary } from './summary.ts';
@@ -11,11 +10,8 @@ const day = 24;
 /** breaks.proof.ts hunts its mutants in the same seeds. */
 const mostSeeds = 20;
 
-const missing = scenarios.flatMap(({ missing: what }) => what ?? []);
-
 test('twenty varied seeds of a day each: no rule broken, and all at rest once the faults stop', {
   skip: process.env.UNDERSTUDY_PROOF !== '1' && 'the soak runs it, with UNDERSTUDY_PROOF=1',
-  todo: missing.length === 0 ? false : missing.join('; '),
 }, async () => {
   const results: RunResult[] = [];
   await runSeeds({ first: 1, count: mostSeeds, hours: day, placement: 'apart' }, (result) => {
