@@ -180,7 +180,7 @@ function program(): Command {
     });
   bench
     .command('power-loss')
-    .description('a power loss of a primary without programs or a fence, beside three Sentinels (root)')
+    .description('a power loss of Redis alone, with each kind of fencing, beside three Sentinels (root)')
     .option('--runs <number>', 'runs per contender', positiveInteger, 5)
     .option('--json', 'one JSON document as the last line')
     .action(async (flags: Flags) => {

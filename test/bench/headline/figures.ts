@@ -1,4 +1,4 @@
-/** Where each headline figure of the README comes from. */
+/** Where each headline figure comes from, and where the README and the manual quote it. */
 import type { Percentiles } from '../percentile.ts';
 
 export const leastRuns = { pacemaker: 5, 'power-loss': 5, lab: 5, handover: 10, crash: 10 } as const;
@@ -20,61 +20,108 @@ export interface Figure {
   readonly path: string;
 }
 
-const beside = (path: string): Figure => ({ bench: 'pacemaker', path: `events.${path}` });
 const writeGap = (bench: Bench, name: string): Figure => ({ bench, path: `contenders.${name}.writeGapMs` });
+const beside = (event: string, system: string) => ({
+  writes: { bench: 'pacemaker', path: `events.${event}.${system}.writeGapMs` } satisfies Figure,
+  programs: { bench: 'pacemaker', path: `events.${event}.${system}.programGapMs` } satisfies Figure,
+});
+const both = (event: string) => ({ ...beside(event, 'understudy'), pacemaker: beside(event, 'pacemaker') });
 
-/** The README's passages, with a `#` for each figure. The wording matters, since it says what was measured. */
-export const passages: readonly (readonly [string, ...Figure[]])[] = [
-  [
-    '| Switchover, which loses no write | # | # | Programs with a tuned Pacemaker: # |',
-    beside('move.understudy.writeGapMs'),
-    beside('move.understudy.programGapMs'),
-    beside('move.pacemaker.programGapMs'),
-  ],
-  [
-    '| Redis crashes | # | # | Programs with Pacemaker: # |',
-    beside('crash.understudy.writeGapMs'),
-    beside('crash.understudy.programGapMs'),
-    beside('crash.pacemaker.programGapMs'),
-  ],
-  [
-    'with power fencing | # | # | Programs with Pacemaker: # |',
-    beside('powerLoss.understudy.writeGapMs'),
-    beside('powerLoss.understudy.programGapMs'),
-    beside('powerLoss.pacemaker.programGapMs'),
-  ],
-  [
-    '| A power loss without power fencing | | # |',
-    { bench: 'lab', path: 'powerLoss.withLease.unitsElsewhereMs' },
-  ],
-  [
-    'Redis alone, without power fencing | # | | Writes with Sentinel (down-after 2 s): # |',
-    writeGap('power-loss', 'understudy'),
-    writeGap('power-loss', 'sentinel'),
-  ],
-  [
-    'a crash stops writes for #, against # with Sentinel (down-after 1 s)',
-    writeGap('crash', 'understudy'),
-    writeGap('crash', 'sentinel'),
-  ],
-  [
-    'A switchover takes #, against # with `FAILOVER`',
-    writeGap('handover', 'understudy'),
-    writeGap('handover', 'redis-failover'),
-  ],
-  ["Sentinel's takes #, but loses acknowledged writes", writeGap('handover', 'sentinel')],
-];
+const [move, crash, fenced] = [both('move'), both('crash'), both('powerLoss')];
+const underLease: Figure = { bench: 'lab', path: 'powerLoss.withLease.unitsElsewhereMs' };
+const alone = {
+  required: writeGap('power-loss', 'understudy'),
+  bestEffort: writeGap('power-loss', 'understudy-best-effort'),
+  sentinel: writeGap('power-loss', 'sentinel'),
+};
 
-export const figures: readonly Figure[] = passages.flatMap(([, ...ofPassage]) => ofPassage);
+/** A text with a `#` for each figure: its median, and perhaps the worst run in parentheses. */
+export type Passage = readonly [string, ...Figure[]];
+
+/** The passages of each page. The wording matters, since it says what was measured. */
+export const passages = {
+  'README.md': [
+    [
+      '| Switchover, which loses no write | # | # | Programs with a tuned Pacemaker: # |',
+      move.writes,
+      move.programs,
+      move.pacemaker.programs,
+    ],
+    [
+      '| Redis crashes | # | # | Programs with Pacemaker: # |',
+      crash.writes,
+      crash.programs,
+      crash.pacemaker.programs,
+    ],
+    [
+      'with power fencing | # | # | Programs with Pacemaker: # |',
+      fenced.writes,
+      fenced.programs,
+      fenced.pacemaker.programs,
+    ],
+    ['| A power loss without power fencing | | # |', underLease],
+    [
+      'Redis alone, without power fencing | #, or # with `fencing: BestEffort` | | Writes with Sentinel (down-after 2 s): # |',
+      alone.required,
+      alone.bestEffort,
+      alone.sentinel,
+    ],
+  ],
+  'docs/performance.md': [
+    [
+      '| `handover` | Write downtime | # | # | # |',
+      writeGap('handover', 'understudy'),
+      writeGap('handover', 'sentinel'),
+      writeGap('handover', 'redis-failover'),
+    ],
+    [
+      '| `crash` (down-after 1 s) | Write downtime | # | # |',
+      writeGap('crash', 'understudy'),
+      writeGap('crash', 'sentinel'),
+    ],
+    ...Object.entries({
+      'Planned move': move,
+      'Redis is killed': crash,
+      'Power loss, with a power fence': fenced,
+    }).map(
+      ([event, { writes, programs, pacemaker }]): Passage => [
+        `| ${event} | Writes | # | # |\n| | Programs | # | # |`,
+        writes,
+        pacemaker.writes,
+        programs,
+        pacemaker.programs,
+      ],
+    ),
+    ['the programs run again # after a power loss', underLease],
+    ['| `fencing: Required` | # |', alone.required],
+    ['| `fencing: BestEffort` | # |', alone.bestEffort],
+    ['| 3 Sentinels (down-after 2 s) | # |', alone.sentinel],
+  ],
+  'docs/what-happens-when.md': [
+    ['| Switchover or drain | Hosts | #; writes # |', move.programs, move.writes],
+    ['| Its Redis crashes | Hosts | #; writes # |', crash.programs, crash.writes],
+    ['| Its machine loses power | Third machine | #,', underLease],
+    ['| Third machine, with a power fence | # |', fenced.programs],
+    ['| Third machine, without programs | Writes #,', alone.required],
+  ],
+  'docs/how-it-works.md': [
+    ['| # | ct101 is primary and accepts writes', crash.writes],
+    ['| # | The programs work on ct101. A cold program', crash.programs],
+  ],
+} satisfies Record<string, readonly Passage[]>;
+
+export const figures: readonly Figure[] = Object.values(passages)
+  .flat()
+  .flatMap(([, ...ofPassage]) => ofPassage);
 
 const at = (value: unknown, keys: readonly string[]): unknown =>
   keys.reduce((parent, key) => (parent as Record<string, unknown> | undefined)?.[key], value);
 
 /** undefined: the result lacks the figure, or too few runs gave it. */
-export function medianMs({ bench, path }: Figure, result: object): number | undefined {
+export function timesOf({ bench, path }: Figure, result: object): Percentiles | undefined {
   const keys = path.split('.');
   const ofSummary = (key: string) => at(result, [...keys.slice(0, -1), key]) as number | undefined;
   const runs = ofSummary('runs') ?? (at(result, ['runs']) as number);
   const hasEnough = runs - (ofSummary('failedRuns') ?? 0) >= leastRuns[bench];
-  return hasEnough ? (at(result, keys) as Percentiles | undefined)?.p50 : undefined;
+  return hasEnough ? (at(result, keys) as Percentiles | undefined) : undefined;
 }

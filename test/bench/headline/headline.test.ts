@@ -21,14 +21,33 @@ const readme = `## Headline figures
 | Redis crashes | 0.13 s | 0.29 s | Programs with Pacemaker: 7.4 s |
 | The machine loses power, with power fencing | 2.7 s | 3.2 s | Programs with Pacemaker: 4.3 s |
 | A power loss without power fencing | | 10.1 s | |
-| A power loss of Redis alone, without power fencing | 4.9 s | | Writes with Sentinel (down-after 2 s): 6.4 s |
+| A power loss of Redis alone, without power fencing | 4.9 s, or 2.6 s with \`fencing: BestEffort\` | | Writes with Sentinel (down-after 2 s): 6.4 s |
 
-There a crash stops writes for 51 ms, against 2,259 ms with Sentinel (down-after 1 s).
-A switchover takes 10 ms, against 399 ms with \`FAILOVER\`. Sentinel's takes 12 ms, but loses acknowledged writes.
 All come from [one machine with 2 cores](k8s.md).
 
 ## Next
 It probes every 1 s.`;
+
+const performance = `| \`handover\` | Write downtime | 10 ms (20) | 12 ms | 399 ms |
+| \`crash\` (down-after 1 s) | Write downtime | 51 ms | 2,259 ms (4,518) |
+| Planned move | Writes | 19 ms | 5.0 s |
+| | Programs | 0.30 s (0.61) | 10.7 s |
+| Redis is killed | Writes | 134 ms | 6.6 s |
+| | Programs | 0.29 s | 7.4 s |
+| Power loss, with a power fence | Writes | 2.7 s | 3.6 s |
+| | Programs | 3.2 s | 4.3 s |
+There the programs run again 10.1 s after a power loss.
+| \`fencing: Required\` | 4.9 s |
+| \`fencing: BestEffort\` | 2.6 s |
+| 3 Sentinels (down-after 2 s) | 6.4 s |`;
+
+const guides = `| Switchover or drain | Hosts | 0.30 s; writes 19 ms |
+| Its Redis crashes | Hosts | 0.29 s; writes 134 ms |
+| Its machine loses power | Third machine | 10.1 s, at most 12 s |
+| | Third machine, with a power fence | 3.2 s |
+| | Third machine, without programs | Writes 4.9 s, or more |
+| 134 ms | ct101 is primary and accepts writes |
+| 0.29 s | The programs work on ct101. A cold program needs more |`;
 
 const median = (ms: number) => percentiles([0, ms, 2 * ms]);
 const gaps = (writeMs: number, programMs = 0) => ({
@@ -56,7 +75,7 @@ const results = {
   'power-loss': {
     bench: 'power-loss',
     runs: 5,
-    contenders: { understudy: gaps(4_900), sentinel: gaps(6_400) },
+    contenders: { understudy: gaps(4_900), 'understudy-best-effort': gaps(2_600), sentinel: gaps(6_400) },
   } satisfies PowerLossResult,
   lab: { powerLoss: { withLease: loss(10_100), withFence: loss(3_000) } } satisfies Partial<LabResult>,
   crash: {
@@ -81,8 +100,10 @@ const measurement = (result: object, version = '1.0.0') => ({
 const measured: Measurements = Object.fromEntries(
   Object.entries(results).map(([bench, result]) => [bench, measurement(result)]),
 );
-const drift = (text: string, changed: Measurements = {}): string =>
-  headlineDrift(text, { ...measured, ...changed }, '1.0.0').join('\n');
+function drift(text: string, changed: Measurements = {}, details = performance): string {
+  const pages: Record<string, string> = { 'README.md': text, 'docs/performance.md': details };
+  return headlineDrift((page) => pages[page] ?? guides, { ...measured, ...changed }, '1.0.0').join('\n');
+}
 
 test('figures that are the rounded medians of this version pass', () => {
   assert.equal(drift(readme), '');
@@ -93,6 +114,14 @@ test('a wrong figure is named, with the value to write and the command that meas
     drift(readme.replace('0.29 s', '0.19 s')),
     /^README.md says 0.19 s for events.crash.understudy.programGapMs.* Write 0.29 s .* pacemaker --runs 5 --record$/,
   );
+});
+
+test('a figure that only docs/performance.md has is checked too, and so is its worst run', () => {
+  for (const wrong of ['2,258 ms (4,518)', '2,259 ms (4,000)'])
+    assert.match(
+      drift(readme, {}, performance.replace('2,259 ms (4,518)', wrong)),
+      /^docs\/performance.md says .* Write 2,259 ms \(4,518\) .* crash --runs 10 --record$/,
+    );
 });
 
 test('every number of the section is checked', () => {
@@ -120,7 +149,7 @@ test('a figure that no record covers is refused, and so is a README without the 
 });
 
 test('a benchmark stands behind each headline figure of the README', () => {
-  const problems = headlineDrift(read('README.md'), {}, ownVersion());
+  const problems = headlineDrift(read, {}, ownVersion());
   assert.deepEqual(
     problems.filter((problem) => !problem.includes('were not measured')),
     [],

@@ -4,7 +4,7 @@ import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ownVersion } from '../../../controller/ports/own-version.ts';
-import { type Bench, commandOf, figures, leastRuns, medianMs } from './figures.ts';
+import { type Bench, commandOf, figures, leastRuns, timesOf } from './figures.ts';
 
 interface Measurement {
   readonly version: string;
@@ -54,7 +54,7 @@ export async function runAndRecord(
   if (code !== 0)
     throw new Error(`Not recorded, because the benchmark failed. Fix that, then run: ${command}`);
   const result: object = JSON.parse(out.trim().split('\n').at(-1) ?? '');
-  const lacking = figures.find((figure) => figure.bench === bench && medianMs(figure, result) === undefined);
+  const lacking = figures.find((figure) => figure.bench === bench && timesOf(figure, result) === undefined);
   if (lacking !== undefined)
     throw new Error(
       `Not recorded, because ${lacking.path} has fewer than ${least} good runs. Run: ${commandOf(bench, runs + 2)}`,

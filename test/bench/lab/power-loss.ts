@@ -25,8 +25,14 @@ export interface PowerLossResult {
   readonly contenders: Readonly<Record<string, Counted<Outage<Percentiles>>>>;
 }
 
+/** Each run stands for a first failure. In the cooldown after the previous run, the timeout would be doubled. */
+const understudyWith = (fencing: 'Required' | 'BestEffort') => (lab: Lab) =>
+  new Understudy(lab, { hasProgram: false, failover: { fencing, cooldownSeconds: 0 } });
+
 const contenders: Readonly<Record<string, (lab: Lab) => System>> = {
-  [own]: (lab) => new Understudy(lab, { hasProgram: false }),
+  [own]: understudyWith('Required'),
+  // Like Sentinel, it promotes after the timeout, without proof that the old primary refuses writes.
+  'understudy-best-effort': understudyWith('BestEffort'),
   sentinel: (lab) => new Sentinels(lab, { downAfterSeconds: lanFailover.unreachableAfterSeconds }),
 };
 
@@ -50,11 +56,13 @@ async function playRuns(
   contest: Contest,
 ): Promise<Outage<number>[]> {
   contest.progress(`installing ${name} …`);
+  // A failure of Understudy fails the benchmark, whatever its settings.
+  const contender = system instanceof Understudy ? own : name;
   const install = () => system.install().then(() => true);
-  if (!(await contest.attempt(name, install, installationLimitMs))) return [];
+  if (!(await contest.attempt(contender, install, installationLimitMs))) return [];
   const outages: Outage<number>[] = [];
   for (let run = 1; run <= runs; run += 1) {
-    const outage = await contest.attempt(name, () => measure(system));
+    const outage = await contest.attempt(contender, () => measure(system));
     if (outage !== undefined) outages.push(outage);
     contest.progress(`${run}/${runs}, ${name}: ${JSON.stringify(outage) ?? 'failed'}`);
   }

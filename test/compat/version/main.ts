@@ -14,7 +14,7 @@ const program = new Command('npm run seal --')
 const { check } = program.parse().opts<{ check?: true }>();
 
 const version = ownVersion();
-const drift = headlineDrift(read('README.md'), await readMeasurements(), version);
+const drift = headlineDrift(read, await readMeasurements(), version);
 if (drift.length > 0) program.error(drift.join('\n'));
 const entries = [...(await readSurfaceList()).keys()];
 if (!check) await seal(version, entries);

@@ -13,7 +13,7 @@ test('the public surface has not grown under a sealed version', async () => {
 
 test('the headline figures of a sealed version are those that were measured for it', async (t) => {
   if ((await readSeals())[ownVersion()] === undefined) return t.skip(`${ownVersion()} is not sealed yet`);
-  assert.deepEqual(headlineDrift(read('README.md'), await readMeasurements(), ownVersion()), []);
+  assert.deepEqual(headlineDrift(read, await readMeasurements(), ownVersion()), []);
 });
 
 test('a new name needs a new version, and recording a release does not', () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { parse, parseDocument } from 'yaml';
+import { type Document, parse, parseDocument } from 'yaml';
+import type { FailoverGroupSpec } from '../../../../crd/spec.ts';
 import type { Status } from '../../../../crd/status.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { findNode } from '../../lab/lab-nodes.ts';
@@ -123,15 +124,23 @@ async function retried<T>(attempt: () => Promise<T>): Promise<T> {
 
 const groupFiles = `/var/lib/understudy-controller/${groupName}`;
 
+interface UnderstudyOptions {
+  readonly hasProgram?: boolean;
+  /** Settings that replace those of `setup`. */
+  readonly failover?: Partial<FailoverGroupSpec['failover']>;
+}
+
 /** The Debian package, and the group that `setup` writes. */
 export class Understudy extends System {
   readonly sentinels: readonly string[] = [this.lab.address(thirdMachine)];
   protected readonly unit: string = 'understudy';
   readonly #hasProgram: boolean;
+  readonly #failover: UnderstudyOptions['failover'];
 
-  constructor(lab: Lab, { hasProgram = true } = {}) {
+  constructor(lab: Lab, { hasProgram = true, failover }: UnderstudyOptions = {}) {
     super(lab);
     this.#hasProgram = hasProgram;
+    this.#failover = failover;
   }
 
   async switchOver(to: NodeName): Promise<void> {
@@ -147,12 +156,12 @@ export class Understudy extends System {
     await this.run(
       `ssh-keyscan ${this.lab.address('hypervisor')} >>.ssh/known_hosts\n${authorization.script}`,
     );
-    const group = parseDocument(await this.run(`cat ${groupFiles}.yaml`));
-    for (const [index, node] of nodeNames.entries()) {
-      const printed = yamlOf(page, 'fence:\n        ssh:').replaceAll('"100"', `"${findNode(node).vmid}"`);
-      group.setIn(['spec', 'nodes', index, 'fence'], parse(printed).fence);
-    }
-    await this.run(`cat >${groupFiles}.new; mv ${groupFiles}.new ${groupFiles}.yaml`, String(group));
+    await this.#edit((group) => {
+      for (const [index, node] of nodeNames.entries()) {
+        const printed = yamlOf(page, 'fence:\n        ssh:').replaceAll('"100"', `"${findNode(node).vmid}"`);
+        group.setIn(['spec', 'nodes', index, 'fence'], parse(printed).fence);
+      }
+    });
     await this.run(unattended(setup.script));
     await retried(async () => {
       const states = (await this.#status()).powerFences?.map(({ state }) => state);
@@ -185,12 +194,28 @@ export class Understudy extends System {
     assert.equal(spec.units.length, this.#hasProgram ? 1 : 0);
     for (const { script } of blocksOf(guide('clients'), 'Sentinel protocol')) await this.run(script);
     await retried(() => shell(this.lab, 'ct100', `systemctl is-active understudy-lease-${groupName}`));
+    if (this.#failover !== undefined) await this.#setFailover(this.#failover);
   }
 
   protected async checkOwnStatus(primary: NodeName): Promise<void> {
     assert.ok((await askSentinel(this.lab, thirdMachine, 'MASTER')).includes(this.lab.address(primary)));
     const status = await this.#status();
     assert.ok(leadsWith(primary, 'Ready', 'FailoverReady')(status), JSON.stringify(status.conditions));
+  }
+
+  async #setFailover(settings: object): Promise<void> {
+    const generation = async (): Promise<number> => (await this.#status()).observedGeneration ?? 0;
+    const before = await generation();
+    await this.#edit((group) => {
+      for (const [name, value] of Object.entries(settings)) group.setIn(['spec', 'failover', name], value);
+    });
+    await retried(async () => assert.ok((await generation()) > before, 'the edit is not in force'));
+  }
+
+  async #edit(change: (group: Document) => void): Promise<void> {
+    const group = parseDocument(await this.run(`cat ${groupFiles}.yaml`));
+    change(group);
+    await this.run(`cat >${groupFiles}.new; mv ${groupFiles}.new ${groupFiles}.yaml`, String(group));
   }
 
   async #status(): Promise<Status> {
