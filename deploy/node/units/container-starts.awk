@@ -1,5 +1,6 @@
 # Judges each container that a unit starts, for containers.sh. The input is the text of the unit's commands and
-# files. A line "#Pre", "#Main" or "#Post" precedes the commands, and "#shell", "#other" or "#yaml" a file.
+# files. A line "#Pre", "#Main" or "#Post" precedes the commands, and "#shell NAME", "#other NAME" or "#yaml NAME"
+# a file.
 #
 # Reads from the environment: TIE, the pattern of an option that ties a container to the unit, and GATES, the
 #   folder of the gates.
@@ -13,24 +14,26 @@ BEGIN {
   start = start "(run|create|up|start|restart|exec|attach|wait)(" gap "|$)"
 }
 
-/^#(Pre|Main|Post)$/ { phase = substr($0, 2); kind = "command"; next }
-/^#(shell|other|yaml)$/ { kind = substr($0, 2); depth = 0; first_of_file = starts + 1; next }
+/^#(Pre|Main|Post)$/ { phase = substr($0, 2); kind = "command"; file = ""; next }
+/^#(shell|other|yaml) / { kind = substr($1, 2); file = $2; depth = 0; first_of_file = starts + 1; next }
 kind == "yaml" { read_yaml($0); next }
+phase == "Main" && kind != "other" { read_script(file, $0) }
 { read_commands($0) }
 
 END {
+  is_plain = last_program("") == "plain"
   for (n = 1; n <= starts; n++) {
-    is_program = !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
+    is_program = !is_plain && !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
     needs_gate = is_program && !is_gated[n]
     if (commands[n] ~ /(exec|attach|wait)[^a-z]*$/ && !is_program) continue
     if (commands[n] ~ /^compose/) judge_compose(commands[n], options[n])
     else if (commands[n] ~ /(run|create)[^a-z]*$/) judge_new(options[n])
-    else if (!is_own(options[n])) report("foreign")
+    else if (!is_own(options[n])) judge_foreign()
   }
 }
 
 # Notes each start in the line. Its options reach to the next start, and a variable may hold more of them.
-function read_commands(line,    i, has_start) {
+function read_commands(line,    has_start) {
   # As "docker logs -f" or "sleep infinity" do, after ExecStartPre= has started the program.
   if (phase == "Main" && kind != "other" && tolower(line) ~ engine) only_follows = 1
   if (phase == "Main" && kind == "command" && line ~ /^[^;]*[=\/](sleep|true|tail) /) only_follows = 1
@@ -47,17 +50,19 @@ function read_commands(line,    i, has_start) {
     is_gated[starts] = earlier ~ /understudy-gate |(cat|<) *"?[$]+[{]?UNDERSTUDY_GATE/
     has_start = 1
   }
-  if (has_start) return
-  earlier = earlier " " line
-  # A script that goes on to run something else has only prepared for it.
-  if (kind == "shell" && line ~ /^[ \t]*exec +[^0-9<>]/ && tolower(line) !~ engine "|sleep|tail")
-    for (i = first_of_file; i <= starts; i++) is_aside[i] = 1
+  if (!has_start) earlier = earlier " " line
 }
 
 function judge_new(text) {
   if (match(text, /--name[= ]+[^ ]+/)) own = own " " substr(text, RSTART + 7, RLENGTH - 7)
   has_created = has_created || commands[n] ~ /create[^a-z]*$/
   judge(variables[n] " " text, "")
+}
+
+# Nothing shows how that container was made, and nobody would see it wait.
+function judge_foreign() {
+  report("foreign")
+  if (needs_gate) report("gateless")
 }
 
 # True if the arguments name a container that this unit has made, which was judged then.

@@ -33,7 +33,7 @@ named_files() { # TEXT FOLDERS
 }
 
 # Prints the command, the scripts that it runs up to three levels deep, and their Compose files, all without
-# comments. A line such as "#shell" precedes each file.
+# comments. A line such as "#shell NAME" precedes each file.
 with_scripts() { # COMMAND FOLDER
   local text="$1" more="$1" folders="$2 /usr/local/bin" seen=' ' files file kind _
   [ -n "$1" ] || return 0
@@ -51,7 +51,7 @@ with_scripts() { # COMMAND FOLDER
       esac
       seen="$seen$file " folders="$folders ${file%/*}"
       more="$more
-$(echo "#$kind" && head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
+$(echo "#$kind ${file##*/}" && head -c 65536 "$root$file" | tr -d '\0' | sed -e '/^[[:space:]]*#/d' -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}')"
     done
     [ -n "$more" ] || break
     text="$text
@@ -62,6 +62,7 @@ $more"
 
 container_judge() {
   cat "$parts/units/compose-services.awk"
+  cat "$parts/units/last-program.awk"
   cat "$parts/units/container-starts.awk"
 }
 

@@ -1,0 +1,71 @@
+# Tells container-starts.awk whether a unit's program runs outside any container. A service ends with its program, so
+# that is the last one in its script. The containers before it have only prepared for it.
+#
+# In doubt the container is the program, since it would otherwise work on a standby.
+
+# Collects the text of ExecStart=, under the name "", and that of each shell script and function.
+function read_script(name, line,    is_one_line) {
+  if (name != script_name) here_document = shell_function = ""
+  script_name = name
+  if (name == "") {
+    gsub(/^[{] path=[^ ]* ; argv\[\]=| ; ignore_errors=.*/, "", line)
+    if (!sub(/^[^ ]*sh +-[a-z]*c /, "", line)) gsub(/[;&]/, " ", line)
+  }
+  if (here_document != "") {
+    if (line ~ "^[ \t]*" here_document "$") here_document = ""
+    return
+  }
+  if (match(line, /<<[- \t"']*[A-Za-z_]+/)) here_document = substr(line, RSTART, RLENGTH)
+  sub(/^[^A-Za-z_]*/, "", here_document)
+  if (match(line, /^(function +)?[A-Za-z0-9_]+ *[(][)][ {]*/)) {
+    shell_function = substr(line, 1, RLENGTH)
+    line = substr(line, RLENGTH + 1)
+    gsub(/^function +|[ (){]/, "", shell_function)
+    is_one_line = line ~ /[}][ \t]*$/
+  }
+  if (shell_function != "") name = shell_function
+  if (is_one_line || line ~ /^[}]/) shell_function = ""
+  scripts[name] = scripts[name] line "\n"
+}
+
+# Returns "plain" or "container" for the last program that the script runs, or "" if it runs none that we know.
+function last_program(name,    commands, count, i, command, nesting, found, last) {
+  if (is_open[name]++) return ""
+  count = split(with_whole_strings(scripts[name]), commands, /[;\n]|&&/)
+  for (i = 1; i <= count; i++) {
+    command = commands[i]
+    if (command ~ /^[ \t]*(fi|esac|[}])([ \t]|$)/) nesting--
+    if (command ~ /^[ \t]*((then|do|else)[ \t]+)?(if|case) |(^|[ \t)])[{]([ \t]|$)/) nesting++
+    sub(/^[ \t]*((then|do|else|while|until|[A-Za-z_]+=[^ ]*)[ \t]+)*/, "", command)
+    found = program_in(command)
+    # A branch may only handle an error.
+    if (found == "container" || (found == "plain" && (nesting < 1 || command ~ /^exec /))) last = found
+  }
+  is_open[name] = 0
+  return last
+}
+
+function program_in(command,    words, count, i, name) {
+  if (tolower(command) ~ start "|" engine " logs|sleep +inf|tail +-f") return "container"
+  count = split(command, words, /[ \t"']+/)
+  if (words[1] ~ /(^|\/)(python|node|npm|deno|bun|java|ruby|php|perl|dotnet|uv|poetry)[0-9.]*$/) return "plain"
+  for (i = 1; i <= count; i++) {
+    name = words[i]
+    sub(/.*\//, "", name)
+    if (name != "" && name in scripts) return last_program(name)
+  }
+  if (command ~ /^exec +[^0-9<>]/) return tolower(command) ~ engine "|sleep|tail" ? "container" : "plain"
+  return command ~ /^[^ =]*\// && command !~ /^(\/usr)?\/s?bin\// ? "plain" : ""
+}
+
+# Drops comments, and keeps a quoted string from counting as several commands.
+function with_whole_strings(text,    done, string) {
+  while (match(text, /'[^']*'|"([^"\\]|\\.)*"|[ \t]#[^\n]*/)) {
+    string = substr(text, RSTART, RLENGTH)
+    done = done substr(text, 1, RSTART - 1)
+    text = substr(text, RSTART + RLENGTH)
+    gsub(/[;&\n]/, " ", string)
+    if (string !~ /^[ \t]#/) done = done string
+  }
+  return done text
+}
