@@ -1,14 +1,15 @@
 import type { Drill, DrillStep, Drills } from '../../crd/spec/drill-spec.ts';
 import type { Status } from '../../crd/status.ts';
 import { conditionOf, isTrue } from '../facts/condition-of.ts';
-import { nodeOf } from '../facts/derive.ts';
+import { nodeOf, recordedPrimary } from '../facts/derive.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import { type UnitView, unitsOn } from '../facts/observation.ts';
 import { loadSeconds } from '../facts/programs/loading.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { isPrimaryRequested } from '../primary/request.ts';
+import { whyBlockedForGood } from '../primary/guards.ts';
+import { isPrimaryRequested, requestForDrill } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
 import { stepsOf } from '../transition/drill.ts';
 import { withDueDrill } from './due-drill.ts';
@@ -53,7 +54,7 @@ function advanceDrill(group: GroupFacts, drills: Drills & { readonly open: Drill
     return end('Stopped', 'Somebody asked for something else meanwhile.');
   const drained = group.drained.find(({ name }) => name === open.from || name === open.to);
   if (drained !== undefined) return end('Stopped', `${drained.name} was drained meanwhile.`);
-  const failure = whyFailed(group, open);
+  const failure = whyFailed(group, open) ?? whyBlocked(group);
   if (failure !== undefined) return end('Failed', failure);
   if (!isStepDone[open.step](group, open)) return drills;
   const seconds = secondsSince(group, open.stepTime);
@@ -138,6 +139,12 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
   if (observedMs(group, begunAt) <= limitSeconds * 1000) return undefined;
   const why = isTrue(status, 'Ready') ? undefined : conditionOf(status, 'Ready')?.message;
   return `It took longer than ${limitSeconds} s until ${stepGoalTexts[drill.step](drill)}.${why === undefined ? '' : ` ${why}`}`;
+}
+
+function whyBlocked(group: GroupFacts): string | undefined {
+  const from = recordedPrimary(group);
+  const request = requestForDrill(group, from);
+  return request && whyBlockedForGood({ group, from, to: nodeOf(group, request.to), cause: request.cause });
 }
 
 /** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */

@@ -9,6 +9,7 @@ import { programsOf } from '../facts/programs/rolling-out.ts';
 import { latestRun } from '../facts/schedule-in-force.ts';
 import { onWall, stamp } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
+import { whyNotMoveBack } from '../primary/candidate.ts';
 import { preferredStandby } from '../primary/choose-successor.ts';
 import { cooldownEnd } from '../primary/cooldown.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
@@ -49,7 +50,9 @@ function openDrill(group: GroupFacts, wanted: DrillOptions): Drill | Finding | u
   const move = { group, from: nodeOf(group, from), to, cause: Reason.Drill };
   const obstacle =
     (wanted.kind === 'kill-redis' ? cannotKillRedis(group, move.from) : undefined) ??
-    (wanted.kind === 'kill-programs' ? undefined : whyNotReady(move));
+    (wanted.kind === 'kill-programs'
+      ? undefined
+      : (whyNotMoveBack(group, move.from, to) ?? whyNotReady(move)));
   if (obstacle !== undefined) return obstacle;
   const startTime = stamp(group.wall, group.now);
   return { ...wanted, from, to: to.name, startTime, steps: [], step, stepTime: startTime };

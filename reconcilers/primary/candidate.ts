@@ -163,6 +163,12 @@ export function whyNotTakeOver(succession: Succession): Finding | undefined {
   return firstFinding(checks, candidacy) ?? (planned ? whyNotRunUnits(group, node) : undefined);
 }
 
+/** Returns why the primary `node` could not take over again from the standby `from`, as a drill or rollout needs. */
+export function whyNotMoveBack(group: GroupFacts, node: NodeFacts, from: NodeFacts): Finding | undefined {
+  const finding = node.isNeverPromoted ? priorityZero({ group, node, from }) : tooSmallFor(node, from, group);
+  return finding ?? whyNotRunUnits(group, node);
+}
+
 /** Returns why units cannot run on `node`. That blocks a switchover. A failover only reports it: writes come first. */
 export function whyNotRunUnits(group: GroupFacts, node: NodeFacts): Finding | undefined {
   const { host, data } = node;

@@ -144,6 +144,22 @@ export const switchoverWaits: readonly (string | undefined)[] = [
   Reason.WaitingForPrograms,
 ];
 
+/** Obstacles to a switchover that last until an operator removes them, so a wait is of no use. */
+export const lastingObstacles: readonly (string | undefined)[] = [
+  Reason.CandidateDiskFailing,
+  Reason.CandidateTooSmall,
+  Reason.CandidatePriorityZero,
+  Reason.CandidateUnitMissing,
+  Reason.ClientsLockedOut,
+];
+
+/** The message with which a drill or rollout fails if its next switchover has a lasting obstacle. */
+export function whyBlockedForGood(move: Move): string | undefined {
+  const finding = move.group.status.transition === undefined ? whyNotSwitchOver(move) : undefined;
+  if (finding === undefined || !lastingObstacles.includes(finding.reason)) return undefined;
+  return `The switchover to ${move.to.name} is blocked. ${finding.message}`;
+}
+
 const inProgressGuards = [targetCanTakeOver, unitsCanBeStopped, oldPrimaryWillRefuseWrites];
 
 const hostReasons: readonly (Reason | undefined)[] = [

@@ -8,7 +8,7 @@ import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { programsOf } from '../facts/programs/rolling-out.ts';
 import { worded } from '../facts/wording.ts';
 import { operatorRequests, pausedFinding } from '../findings/group-state.ts';
-import { whyNotRunUnits, whyNotTakeOver } from '../primary/candidate.ts';
+import { whyNotMoveBack, whyNotTakeOver } from '../primary/candidate.ts';
 import { successorsOf } from '../primary/choose-successor.ts';
 import { isPrimaryRequested } from '../primary/request.ts';
 import { whyNotReady } from '../primary/standby-readiness.ts';
@@ -117,8 +117,8 @@ const standbysAreReady: Check<GroupFacts> = (group) =>
     return finding?.reason === Reason.WaitingForPrograms ? undefined : finding;
   });
 
-/** The primary must be able to run the programs too, because the rollout ends with them back there. */
-const primaryCanRunUnits: Check<GroupFacts> = (group) => whyNotRunUnits(group, recordedPrimary(group));
+const primaryCanMoveBack: Check<GroupFacts> = (group) =>
+  firstAmong(standbysOf(group).slice(0, 1), (to) => whyNotMoveBack(group, recordedPrimary(group), to));
 
 const gatesWork: Check<GroupFacts> = (group) =>
   firstAmong([...standbysOf(group), recordedPrimary(group)], (node) => whyNoGate(group, node));
@@ -131,7 +131,7 @@ export const whyNoRollout = (group: GroupFacts): Finding | undefined =>
       hasUndrainedNodes,
       standbysCanTakeOver,
       standbysAreReady,
-      primaryCanRunUnits,
+      primaryCanMoveBack,
       gatesWork,
     ],
     group,

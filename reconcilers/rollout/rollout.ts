@@ -12,7 +12,7 @@ import { withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { type Clocks, instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
 import { hostProblem } from '../facts/why-unusable.ts';
-import { whyNotSwitchOver } from '../primary/guards.ts';
+import { whyBlockedForGood, whyNotSwitchOver } from '../primary/guards.ts';
 import { Reason } from '../reasons.ts';
 import { formatSeconds } from '../report/quantities.ts';
 import { whyNotRehearsed } from '../report/rehearsal-findings.ts';
@@ -119,7 +119,10 @@ function switchoverProgress(group: GroupFacts, to: NodeFacts): Progress {
   const { currentPrimary = '', transition } = group.status;
   if (transition !== undefined) return { waitsFor: `the switchover to ${to.name} to complete.` };
   if (currentPrimary === to.name) return 'done';
-  const why = whyNotSwitchOver({ group, from: nodeOf(group, currentPrimary), to, cause: Reason.Rollout });
+  const move = { group, from: nodeOf(group, currentPrimary), to, cause: Reason.Rollout };
+  const blocked = whyBlockedForGood(move);
+  if (blocked !== undefined) return failed(blocked);
+  const why = whyNotSwitchOver(move);
   const waitsFor = `the switchover to ${to.name}.${why === undefined ? '' : ` ${why.message}`}`;
   return whyNotLoading(group, to) ?? { waitsFor };
 }

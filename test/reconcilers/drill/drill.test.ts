@@ -67,6 +67,25 @@ test('a drill does not begin while a failover would not succeed', async () => {
   assert.equal(group.status.drills, undefined);
 });
 
+for (const kind of ['switchover', 'kill-redis', 'power-off', 'kill-programs'] as const)
+  test(`a primary that could not be promoted again refuses only the drills that move it: ${kind}`, async () => {
+    const group = await groupWithFences();
+    Object.assign(group.world.get('a').config, { 'replica-priority': '0' });
+    ask(group, kind);
+    await seconds(group, 2);
+    const expected = kind === 'kill-programs' ? undefined : Reason.CandidatePriorityZero;
+    assert.equal(group.status.drills?.refused?.reason, expected);
+  });
+
+test('a drill fails at once, with the cause, if only an operator can clear its way back', async () => {
+  const group = await groupWithFences();
+  ask(group, 'switchover');
+  await group.pass();
+  Object.assign(group.world.get('a').config, { 'replica-priority': '0' });
+  await seconds(group, 40);
+  assert.match(group.status.drills?.last?.message ?? '', /^The switchover to a is blocked\. .*priority 0/);
+});
+
 test('a drill whose standby dies stops where it is, and the schedule waits for a good one', async () => {
   const group = await groupWithFences();
   ask(group, 'switchover');

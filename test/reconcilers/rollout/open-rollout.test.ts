@@ -42,6 +42,11 @@ const obstacles: readonly (readonly [string, string, (stage: RolloutStage) => un
     ({ group }) => Object.assign(group.annotations, { [drainAnnotation]: 'b' }),
   ],
   ['the standby is off', 'CandidateUnreachable', ({ group }) => group.world.power('b', false)],
+  [
+    'the primary could not be promoted again',
+    'CandidatePriorityZero',
+    ({ group }) => Object.assign(group.world.get('a').config, { 'replica-priority': '0' }),
+  ],
   ['the standby has no gate', 'GateMissing', withoutGate('b')],
   ['the primary has no gate', 'GateMissing', withoutGate('a')],
 ];

@@ -207,6 +207,14 @@ for (const [fault, cause] of Object.entries({
     assert.equal((await stage.result()).outcome, 'Completed');
   });
 
+test('a rollout fails at once, with the cause, if only an operator can clear its way back', async () => {
+  const stage = await RolloutStage.start();
+  stage.request();
+  await stage.untilStep('Load', 'a');
+  Object.assign(stage.group.world.get('a').config, { 'replica-priority': '0' });
+  assert.match((await stage.result()).message, /^The switchover to a is blocked\. a has replica-priority 0/);
+});
+
 test('no switchover begins while a checked program is loading again', async () => {
   const stage = await RolloutStage.start();
   stage.request();

@@ -216,7 +216,7 @@ export class RedisCommands {
       config: { ...server.config },
       ...guardView(server),
       otherAgent: false,
-      priority: 100,
+      priority: Number(server.config['replica-priority'] ?? 100),
     };
     if (server.role === 'primary')
       return { ...common, role: 'primary', replicas: this.#replicasOf(server), ...writeBlockOf(server, now) };
