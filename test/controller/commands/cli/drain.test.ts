@@ -5,6 +5,7 @@ import type { CommandOutcome } from '../../../../controller/commands/cli/outcome
 import type { Terminal } from '../../../../controller/commands/cli/terminal.ts';
 import type { GroupAccess } from '../../../../controller/ports/group-access.ts';
 import { plainPaint } from '../../../../controller/serve/render/paint.ts';
+import { drainAnnotation } from '../../../../crd/annotations.ts';
 import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { GroupStage } from './group-stage.ts';
 
@@ -52,11 +53,18 @@ test('a node that the group does not have cannot be drained', async (t) => {
 });
 
 /** Runs `drain a --wait` on a controller that gives `before` as its obstacle, and `after` once it is asked. */
-function drainBlockedBy(before: string | undefined, after: string): Promise<CommandOutcome> {
+function drainBlockedBy(
+  before: string | undefined,
+  after: string,
+  { others = ['b'], drains = '' } = {},
+): Promise<CommandOutcome> {
   let reason = before;
   const condition = { type: 'PrimaryAsRequested', status: 'False', message: 'Repeat it with --force.' };
   const access = {
-    group: { metadata: {}, spec: { nodes: [{ name: 'a' }, { name: 'b' }] } },
+    group: {
+      metadata: { annotations: { [drainAnnotation]: drains } },
+      spec: { nodes: ['a', ...others].map((name) => ({ name })) },
+    },
     controllerAdvice: {},
     isControllerRunning: async () => true,
     watch: () => () => undefined,
@@ -77,6 +85,16 @@ test('drain --wait is refused when files or clocks differ, and says how to go on
     assert.deepEqual([code, document.outcome, document.canBeShutDown], [3, 'refused', false]);
     assert.match(text, /^Do not shut a down yet\..*--force.*The request stays.*undrain a/);
   }
+});
+
+test('drain --wait is refused when every other node is drained, also when it is repeated', async () => {
+  for (const before of [undefined, 'NodeDrained'])
+    assert.equal((await drainBlockedBy(before, 'NodeDrained', { drains: 'b' })).code, 3);
+});
+
+test('drain --wait is refused when its only target needs an operator, and waits if there is another', async () => {
+  assert.equal((await drainBlockedBy(undefined, 'CandidatePriorityZero')).code, 3);
+  assert.equal((await drainBlockedBy(undefined, 'CandidatePriorityZero', { others: ['b', 'c'] })).code, 4);
 });
 
 test('drain --wait waits for loading programs, and for a difference that may have been mended', async () => {
