@@ -148,7 +148,8 @@ function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
   const tally = carryOver(before, ends);
   if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
   const hasRecovered = now - before.upSince > Math.max(recoveryMs, recoveryFactor * (before.lastedMs ?? 0));
-  return hasRecovered ? { ...tally, crashes: 0, quickExits: 0 } : tally;
+  const { lastedMs: _outlived, ...recovered } = tally;
+  return hasRecovered ? { ...recovered, crashes: 0, quickExits: 0 } : tally;
 }
 
 function afterExit(before: UnitRun, unit: UnitView, count: number, now: number): UnitRun {
@@ -222,8 +223,13 @@ export function runAfterStop(before: UnitRun | undefined, now: number): UnitRun 
  * lease. No exit counts as a crash, and it never rests.
  */
 export function runWhileKeptDown(before: UnitRun | undefined, unit: UnitView, now: number): UnitRun {
-  const { exitedWith: _expected, restingSince: _never, ...run } = runAfter(before, unit, now);
-  return { ...run, crashes: 0, quickExits: 0, upSince: now };
+  const {
+    exitedWith: _expected,
+    restingSince: _never,
+    lastedMs: _noCrash,
+    ...run
+  } = runAfter(before, unit, now);
+  return { ...run, ...newRun(before, run.ends, now), quickExits: 0 };
 }
 
 /** Counts the unit's exits: NRestarts, plus one if it has failed or waits for its restart (RestartSec=). */
@@ -246,6 +252,8 @@ export function isCrashLoop(run: UnitRun | undefined): boolean {
  */
 export function provedAt(run: UnitRun, unit: UnitView, trialSeconds: number): number {
   if (unit.notifiesReady === true) return 0;
-  const extendedMs = Math.min(trialFactor * (run.lastedMs ?? 0), maxTrialMs);
+  const { lastedMs = 0 } = run;
+  // Even the longest trial would end before a later crash, so that is no reason to wait.
+  const extendedMs = lastedMs < maxTrialMs ? Math.min(trialFactor * lastedMs, maxTrialMs) : 0;
   return run.upSince + Math.max(trialSeconds * 1000, extendedMs);
 }

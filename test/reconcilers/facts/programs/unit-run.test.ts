@@ -6,6 +6,7 @@ import {
   provedAt,
   runAfter,
   runAfterStart,
+  runWhileKeptDown,
   type UnitRun,
 } from '../../../../reconcilers/facts/programs/unit-run.ts';
 
@@ -56,4 +57,23 @@ test('a planned change waits until a program has lived for longer than before it
   const again = runAfterStart(crashed, 100_000);
   assert.equal(provedAt(again, running, 20), 150_000);
   assert.equal(provedAt(again, { ...running, notifiesReady: true }, 20), 0);
+});
+
+const trialAfter = (run: UnitRun): number => provedAt(runAfterStart(run, 1e8), running, 20) - 1e8;
+const begun = runAfter(runAfterStart(undefined, 0), running, 1000);
+
+test('a crash at an age that no trial reaches does not prolong the next one', () => {
+  assert.equal(trialAfter(runAfter(begun, waiting, 110_000)), 120_000);
+  assert.equal(trialAfter(runAfter(begun, waiting, 600_000)), 20_000);
+});
+
+test('a crash that the program has since outlived does not prolong a trial', () => {
+  let run = runAfter(begun, waiting, 100_000);
+  for (const now of [101_000, 300_000]) run = runAfter(run, { ...running, restarts: 1 }, now);
+  assert.equal(trialAfter(run), 20_000);
+});
+
+test('an error exit of a program that is meant to be down does not prolong a trial', () => {
+  const failed = { ...waiting, state: 'failed' } as const;
+  assert.equal(trialAfter(runWhileKeptDown(begun, failed, 100_000)), 20_000);
 });
