@@ -1,7 +1,13 @@
 import { isTimer } from '../../crd/spec/unit-spec.ts';
 import type { WithFix } from '../doctor/doctor-finding.ts';
 import type { Finding } from '../reasons.ts';
-import { type FoundProgram, foundPrograms, isSingleton, serviceOf } from './programs.ts';
+import {
+  type FoundProgram,
+  foundPrograms,
+  hasUntiedBridgedClient,
+  isSingleton,
+  serviceOf,
+} from './programs.ts';
 import { isLocal, primaryAmong, type SurveyedHost } from './surveyed-host.ts';
 
 /** A program without `peers` has no connection to Redis now, and was found only because its unit starts after Redis. */
@@ -72,18 +78,19 @@ const checksOf = (program: FoundProgram): readonly ProgramCheck[] =>
 
 /** Reports Redis clients that belong to no system service, such as those in a login session or a container. */
 const unitlessPrograms = (hosts: readonly SurveyedHost[]): Finding[] =>
-  hosts.flatMap(({ name, programs }) =>
+  hosts.flatMap((host) =>
     [
-      ...new Set(programs.filter((program) => serviceOf(program) === undefined).map(({ place }) => place)),
+      ...new Set(host.programs.filter((one) => serviceOf(one) === undefined).map(({ place }) => place)),
+      ...(hasUntiedBridgedClient(host) ? ['a container behind a bridge'] : []),
     ].map((place) => ({
       reason: 'no-service',
-      message: `A program on ${name} uses Redis and is no service of the system (${place}). Nobody can move it with the primary. Make it a service, if it must run exactly once.`,
+      message: `A program on ${host.name} uses Redis and is no service of the system (${place}). Nobody can move it with the primary. Make it a service, if it must run exactly once.`,
     })),
   );
 
 function externalClients(hosts: readonly SurveyedHost[]): Finding[] {
   const hostAddresses = new Set(hosts.map(({ address }) => address));
-  const all = hosts.flatMap(({ redis }) => redis?.clients ?? []);
+  const all = hosts.flatMap(({ redis }) => redis?.clients.filter((at) => !redis.bridged?.includes(at)) ?? []);
   const externalAddresses = [...new Set(all)]
     .filter((at) => !hostAddresses.has(at) && !isLocal(at) && !at.startsWith('/'))
     .sort();

@@ -20,13 +20,15 @@ export const isSentinelLink = (own: string, host: SurveyedHost, hosts: readonly 
 export const serviceOf = ({ place }: SurveyedProgram): string | undefined =>
   /^(?:\/(?!user\.slice)[^/]*)*\/([^/]+\.service)(?:\.slice)?(?:\/|$)/.exec(place)?.[1];
 
-/**
- * True if a container that is tied to no unit uses Redis. Of one behind a bridge only the address is known,
- * so a tied container on that host may explain it.
- */
-export const hasUntiedContainer = ({ programs, redis }: SurveyedHost): boolean =>
-  programs.some((one) => serviceOf(one) === undefined && /\/(docker|libpod|nerdctl)[-/_]/.test(one.place)) ||
+/** Of a container behind a bridge only the address is known, so a tied container on that host may explain it. */
+export const hasUntiedBridgedClient = ({ redis }: SurveyedHost): boolean =>
   (redis?.bridged ?? []).filter((at) => redis?.clients.includes(at)).length > (redis?.tied?.length ?? 0);
+
+/** True if a container that is tied to no unit uses Redis. */
+export const hasUntiedContainer = (host: SurveyedHost): boolean =>
+  host.programs.some(
+    (one) => serviceOf(one) === undefined && /\/(docker|libpod|nerdctl)[-/_]/.test(one.place),
+  ) || hasUntiedBridgedClient(host);
 
 /** A service that uses Redis, and its state on each host. */
 export interface FoundProgram {

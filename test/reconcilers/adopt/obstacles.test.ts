@@ -141,6 +141,7 @@ for (const [what, subject, hosts] of [
     'no-service',
     [{ ...a, programs: [program, { ...program, place: '/user.slice/user-0.slice/session-3.scope' }] }, b],
   ],
+  ['a container behind a bridge', 'no-service', onA({ clients: ['172.17.0.2'], bridged: ['172.17.0.2'] })],
   ['clients elsewhere', 'outside-clients', onA({ clients: ['127.0.0.1', '10.0.0.50'] })],
 ] as const)
   test(`${what}: ${subject}`, () => {
