@@ -441,7 +441,7 @@ spec:
                         maxLength: 4096
                         pattern: ^[^\x00-\x1f\x7f]*$
                     configRewrite:
-                      description: When the controller runs CONFIG REWRITE. WhenSafe (the default) skips it if an ACL user or a module may be declared outside redis.conf, because Redis 7 and later would not start again. Always confirms that none is, for nodes whose files the controller cannot read; a conflict that it can see still prevents the rewrite.
+                      description: When the controller runs CONFIG REWRITE. WhenSafe (the default) skips it if an ACL user or a module may be declared outside redis.conf, because Redis 7 and later would not start again. Always confirms that none is, where the controller cannot check. The redis:8 entry point declares modules. A visible conflict still prevents the rewrite.
                       type: string
                       enum:
                         - WhenSafe
