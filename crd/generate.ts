@@ -50,6 +50,7 @@ function podScripts(): Generated[] {
   const names = globSync('*.sh', { cwd: inRepository(source) }).sort();
   const kustomization = `# Redis in a StatefulSet: see docs/statefulset.md. The host names in group.yaml repeat the namespace.
 # \`npm run generate\` writes this folder from deploy/helm/understudy-redis.
+# The scripts are exact copies of those in its files/ folder, so they carry no such notice. Edit them there.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: redis
