@@ -51,10 +51,13 @@ export async function executeAction(
     case 'moveAddress':
       return withPeer(action.from, (from) => moveAddress(from, node, { ...action, epoch }));
     case 'beginStop':
+      return node.host?.beginStop(action.units, epoch) ?? noHost(node);
     case 'warmUp':
+      return node.host?.warmUp(action.units, epoch) ?? noHost(node);
     case 'shutOut':
+      return node.host?.shutOut(action.units, epoch) ?? noHost(node);
     case 'kill':
-      return node.host?.[action.kind](action.units, epoch) ?? noHost(node);
+      return node.host?.kill(action.units, epoch) ?? noHost(node);
     case 'rehearse':
       return node.host?.runChecks(action.units, epoch) ?? noHost(node);
     case 'fence':
