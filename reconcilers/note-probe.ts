@@ -1,5 +1,5 @@
 import { setbacksNow } from './facts/causes/setbacks.ts';
-import { dropsNow } from './facts/clients/open-port.ts';
+import { nextPortMemory } from './facts/clients/open-port.ts';
 import { watchdogAccessNow } from './facts/clients/turned-away.ts';
 import { hasTooFewReplicas } from './facts/closed-to-writes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './facts/group-facts.ts';
@@ -175,7 +175,7 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     setbacks: setbacksNow(group, node),
     writeBlock: writeBlockNow(node, now),
     ...lastSeenNow(group, node, run, access),
-    ...dropsNow(node, begunAt),
+    ...nextPortMemory(node, begunAt),
     ...podAbsenceNow(group, node),
     ...roleNow(node, begunAt),
     ...(hasUnsavedSetting(group, node) && { saved: false }),

@@ -1,6 +1,6 @@
 import type { FailoverGroupSpec, NodeSpec } from '../../crd/failover-group.ts';
 import type { FencingProof, Status } from '../../crd/status.ts';
-import { withPortOfUnit } from './clients/open-port.ts';
+import { withUnitEvidence } from './clients/open-port.ts';
 import { drainedNodes } from './drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from './group-facts.ts';
 import type { Memory } from './memory.ts';
@@ -45,7 +45,7 @@ export function derive(situation: Situation): GroupFacts {
   const drained = drainedNodes(situation);
   const context = { probes, spec, status, drained, comparisons: observation.comparisons };
   const probedNodes = probes.map((probe, at) =>
-    withPortOfUnit(withoutUnusedUnit(fromProbe(probe, spec.nodes[at], context), situation)),
+    withUnitEvidence(withoutUnusedUnit(fromProbe(probe, spec.nodes[at], context), situation)),
   );
   const group: GroupFacts = {
     spec,

@@ -1,4 +1,4 @@
-import { dropsConnections, lostLinkWithPort } from '../facts/clients/open-port.ts';
+import { dropsConnections, replicasLostLinkWithPort } from '../facts/clients/open-port.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { maxProbeGapMs, type NodeMemory } from '../facts/memory.ts';
 import {
@@ -85,7 +85,9 @@ function portEvidence(group: GroupFacts, node: NodeFacts): Evidence['port'] {
   const { redis } = node;
   if (redis.state === 'answers') return redis.role;
   if (redis.state === 'silent' && countsAsClosed(group, node)) return 'refused';
-  return dropsConnections(redis) && (isOff(node) || lostLinkWithPort(group, node)) ? 'dropped' : redis.state;
+  return dropsConnections(redis) && (isOff(node) || replicasLostLinkWithPort(group, node))
+    ? 'dropped'
+    : redis.state;
 }
 
 /** Updates `closedAt`. A replica with a link shows that Redis runs, and that only the controller was refused. */
