@@ -8,52 +8,74 @@ import { freshWatchdogStops, withWatchdogStops } from '../transition/history.ts'
 import { earlierFindings } from './current.ts';
 import type { Found } from './reported.ts';
 
-const listedMs = 3_600_000;
+/** How long (ms) the finding stays in status. It reports a past event, so nothing else clears it. */
+const retentionMs = 3_600_000;
+/** A finding's `until` is rounded to whole seconds. */
+const roundingMs = 1_000;
 
 /**
- * Reports nodes that recently ran programs at the same time as the primary, as a frozen machine does when it resumes.
+ * Warns of programs that may have run on the primary and on another node at once, as when a frozen machine
+ * resumes. Each node is reported once per change of primary.
  */
 export function overlappedPrograms(group: GroupFacts): Found[] {
-  const { nodes, status, now, wall } = group;
-  const reason = Reason.ProgramsOverlapped;
-  const earlier = earlierFindings(group, reason);
+  const earlier = earlierFindings(group, Reason.ProgramsOverlapped);
   const primary = recordedPrimary(group);
-  const primaryUnits = (primary.activeUnits ?? []).filter((unit) => !isAddressUnit(unit));
-  const movedAt = status.lastTransition === undefined ? 0 : instantOf(wall, status.lastTransition.startTime);
-  const newFindings = othersThan(nodes, primary).flatMap((node): Found[] => {
-    const stoppedAt = lateStopAt(group, node);
-    const mayHaveRun = stoppedAt === undefined ? startedUnits(node) : primaryUnits;
-    const units = primaryUnits.filter((unit) => mayHaveRun.includes(unit));
-    // Skip a node that was reported (at `until - listedMs`) since the primary last moved. 1 s covers the rounding.
-    const isListed = earlier.some(
-      ({ subject, until = '' }) =>
-        subject === node.name && instantOf(wall, until) - listedMs + 1_000 > movedAt,
-    );
-    if (units.length === 0 || isListed) return [];
-    const fact = `${units.join(', ')} may have run on both ${node.name} and ${primary.name} at about ${stampSecond(wall, stoppedAt ?? now)}.`;
-    const why = 'That happens when a frozen machine resumes, or after a start by hand.';
-    const step = 'Check the logs on both nodes for work that was done twice.';
-    return [
-      worded({
-        reason,
-        severity: 'warning',
-        subject: node.name,
-        until: stampSecond(wall, now + listedMs),
-        fact,
-        why,
-        step,
-      }),
-    ];
+  const added = othersThan(group.nodes, primary).flatMap((node) => {
+    const overlap = overlapOf(group, node, primary);
+    if (overlap === undefined || isReportedSinceTransition(group, node, earlier)) return [];
+    return [overlapFinding(group, overlap)];
   });
-  return [...newFindings, ...earlier];
+  return [...added, ...earlier];
+}
+
+interface Overlap {
+  readonly node: string;
+  readonly primary: string;
+  readonly units: readonly string[];
+  /** About when (ms) both nodes ran them. */
+  readonly at: number;
+}
+
+/** Returns the primary's programs that also run on `node`, or all of them if its watchdog stopped them too late. */
+function overlapOf(group: GroupFacts, node: NodeFacts, primary: NodeFacts): Overlap | undefined {
+  const onPrimary = (primary.activeUnits ?? []).filter((unit) => !isAddressUnit(unit));
+  const stoppedAt = lateWatchdogStopAt(group, node);
+  const onNode = stoppedAt === undefined ? startedUnits(node) : onPrimary;
+  const units = onPrimary.filter((unit) => onNode.includes(unit));
+  if (units.length === 0) return undefined;
+  return { node: node.name, primary: primary.name, units, at: stoppedAt ?? group.now };
 }
 
 /** When (ms) an old primary's watchdog stopped its programs. Undefined unless that was after they started elsewhere. */
-function lateStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
+function lateWatchdogStopAt(group: GroupFacts, { name }: NodeFacts): number | undefined {
   const { status, wall } = group;
   const unitsStartTime = status.history?.find(({ from }) => from === name)?.outage?.unitsStartTime;
   const stop = freshWatchdogStops(status, withWatchdogStops(group)).find(({ to }) => to === name);
   if (unitsStartTime === undefined || stop === undefined) return undefined;
-  const at = instantOf(wall, stop.startTime);
-  return at > instantOf(wall, unitsStartTime) ? at : undefined;
+  const stoppedAt = instantOf(wall, stop.startTime);
+  return stoppedAt > instantOf(wall, unitsStartTime) ? stoppedAt : undefined;
+}
+
+function isReportedSinceTransition(
+  { status, wall }: GroupFacts,
+  node: NodeFacts,
+  findings: readonly Found[],
+): boolean {
+  const { lastTransition } = status;
+  const transitionAt = lastTransition === undefined ? 0 : instantOf(wall, lastTransition.startTime);
+  // A finding records only when it expires.
+  const reportedAt = ({ until = '' }: Found): number => instantOf(wall, until) - retentionMs;
+  return findings.some((one) => one.subject === node.name && reportedAt(one) + roundingMs > transitionAt);
+}
+
+function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at }: Overlap): Found {
+  return worded({
+    reason: Reason.ProgramsOverlapped,
+    severity: 'warning',
+    subject: node,
+    until: stampSecond(wall, now + retentionMs),
+    fact: `${units.join(', ')} may have run on both ${node} and ${primary} at about ${stampSecond(wall, at)}.`,
+    why: 'That happens when a frozen machine resumes, or after a start by hand.',
+    step: 'Check the logs on both nodes for work that was done twice.',
+  });
 }
