@@ -81,10 +81,10 @@ test('a teardown during a raised buffer leaves all settings and users as they we
   const { stage, before } = await adopted(t);
   await raiseBuffer(stage, t);
   await stage.killController();
-  const { resets, left } = await restoreRedis({ file: stage.file }, {});
-  assert.deepEqual(left, []);
+  const { originals, warnings } = await restoreRedis({ file: stage.file }, {});
+  assert.deepEqual(warnings, []);
   for (const node of stage.nodes)
-    await uninstall(t, node, resetArguments({ ...emptyRecord, settings: resets }, node.name));
+    await uninstall(t, node, resetArguments({ ...emptyRecord, settings: originals }, node.name));
   assert.deepEqual(await statesOf(stage), before);
   await stage.a.restart();
   const { settings, users } = await stateOf(stage.a);

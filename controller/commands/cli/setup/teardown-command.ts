@@ -166,15 +166,15 @@ async function releaseGroup(removal: Teardown): Promise<Change> {
       if (existsSync(file)) {
         if ((await primaryOrBlocker({ file, stateDir })) !== primary)
           throw new UnderstudyError('EditFailed', 'The primary is changing. Nothing was removed.');
-        const { resets, left } = await restoreRedis({ file, stateDir }, record.settings);
-        for (const message of left) report(message);
+        const { originals, warnings } = await restoreRedis({ file, stateDir }, record.settings);
+        for (const message of warnings) report(message);
         // Where there is SSH, the uninstaller turns the resync guard off.
         if (group.spec.nodes.some(({ ssh }) => ssh === undefined))
           await usingGroup({ file, stateDir }, async (access) => {
             const { status } = await checkReleasable(access, (await access.record()).status);
             await releaseRedis(access, status, { hasController: false, warn: report });
           });
-        await writeRecord(group.metadata.name, { ...record, settings: resets, lastPrimary: primary });
+        await writeRecord(group.metadata.name, { ...record, settings: originals, lastPrimary: primary });
         await rename(file, file + removingSuffix);
       }
       await deleteState(file, group.metadata.name, stateDir);
