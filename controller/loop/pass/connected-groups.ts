@@ -74,15 +74,17 @@ interface ConnectedGroupsOptions extends ConnectOptions, GroupClocks {
   readonly onSnapshot?: (key: string, news: SnapshotEvent) => void;
 }
 
-/** The background work that goes on across a reconnect. */
-interface Pollers {
+/** A group's background work. A pass sees only the `Poller` interface of each. */
+type Pollers = {
+  readonly contents: ContentPoller;
+  readonly snapshots: SnapshotPoller;
+  readonly fences: FencePoller;
+  readonly logins: LoginPoller;
   readonly programs: ProgramPoller;
   readonly drills: DrillPoller;
   readonly backups: BackupPoller;
   readonly restores: RestorePoller;
-  readonly contents: ContentPoller;
-  readonly snapshots: SnapshotPoller;
-}
+};
 
 /** A group whose nodes are connected, and its state between passes. */
 export interface ConnectedGroup {
@@ -96,8 +98,6 @@ export interface ConnectedGroup {
   readonly observer: Observer;
   readonly slow: SlowActions;
   readonly failing: FailingActions;
-  readonly fences: FencePoller;
-  readonly logins: LoginPoller;
   readonly loginRetries: LoginRetries;
   readonly pollers: Pollers;
   /** As of the last pass. Empty while another controller manages the servers. */
@@ -212,7 +212,7 @@ export class ConnectedGroups {
 
   async #connect(key: string, stored: StoredGroup): Promise<ConnectedGroup> {
     const { group } = stored;
-    const { secrets, clock, readHeartbeat, probeMs, timers } = this.#options;
+    const { secrets, clock, probeMs, timers } = this.#options;
     const existing = this.#connected.get(key);
     existing?.loginRetries.note(stored);
     const wiring = existing?.group.spec === group.spec ? existing.wiring : wiringOf(group);
@@ -236,7 +236,6 @@ export class ConnectedGroups {
       for (const name of removedNames) this.#releaseNode(name, existing, stored.status);
     const wake = (): void => this.#options.onNews(key);
     const lifetime: Lifetime = { clock, signal: this.signalOf(key), wake };
-    const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
     existing?.pollers.snapshots.forgetAttempts();
     const connected: ConnectedGroup = {
       group,
@@ -246,22 +245,8 @@ export class ConnectedGroups {
       observer: new Observer(clock, new ConfigFileRoles(lifetime), new PathProbes(lifetime)),
       slow: new SlowActions(timers, wake),
       failing: new FailingActions(probeMs),
-      fences: new FencePoller(lifetime),
-      logins: new LoginPoller({
-        ...lifetime,
-        probeMs,
-        phase: phaseOf(key),
-        all: () => [...this.#connected.values()].map(({ logins }) => logins),
-      }),
       loginRetries: existing?.loginRetries ?? new LoginRetries(secrets?.loginBackoffs, stored),
-      pollers: existing?.pollers ?? {
-        programs: new ProgramPoller(lifetime, readHeartbeat),
-        drills: new DrillPoller(lifetime),
-        backups: new BackupPoller(lifetime, secrets, this.loads),
-        restores: new RestorePoller(lifetime, restoreWork),
-        contents: new ContentPoller(lifetime),
-        snapshots: new SnapshotPoller(lifetime, (news) => this.#options.onSnapshot?.(key, news)),
-      },
+      pollers: this.#pollersFor(key, lifetime, existing?.pollers),
       status: existing?.status ?? {},
       memory: existing?.memory ?? this.#options.firstMemory?.(clock.now()) ?? emptyMemory,
       failures: 0,
@@ -275,7 +260,7 @@ export class ConnectedGroups {
     for (const node of nodes) {
       node.redis.onLost(() => {
         this.#options.onLost(key, node.name);
-        connected.logins.noteLost(node, 'redis');
+        connected.pollers.logins.noteLost(node, 'redis');
         connected.slow.interrupt();
         // Make the next probe a full one: a brief probe that finds a link down would be repeated in full anyway.
         connected.observer.forget();
@@ -283,12 +268,30 @@ export class ConnectedGroups {
         this.#options.onNews(key);
       });
       node.host?.onChange(() => {
-        connected.logins.noteLost(node, 'host');
+        connected.pollers.logins.noteLost(node, 'host');
         this.#options.onNews(key);
       });
     }
     this.#connected.set(key, connected);
     return connected;
+  }
+
+  /** After a reconnect, the `previous` pollers go on, except the two that test the connections' own settings. */
+  #pollersFor(key: string, lifetime: Lifetime, previous: Pollers | undefined): Pollers {
+    const { secrets, readHeartbeat, probeMs } = this.#options;
+    const { restoreWork = storedBackups(secrets, this.loads, lifetime.signal) } = this.#options;
+    const onSnapshot = (event: SnapshotEvent): void => this.#options.onSnapshot?.(key, event);
+    const allLogins = (): LoginPoller[] => [...this.#connected.values()].map(({ pollers }) => pollers.logins);
+    return {
+      contents: previous?.contents ?? new ContentPoller(lifetime),
+      snapshots: previous?.snapshots ?? new SnapshotPoller(lifetime, onSnapshot),
+      fences: new FencePoller(lifetime),
+      logins: new LoginPoller({ ...lifetime, probeMs, phase: phaseOf(key), all: allLogins }),
+      programs: previous?.programs ?? new ProgramPoller(lifetime, readHeartbeat),
+      drills: previous?.drills ?? new DrillPoller(lifetime),
+      backups: previous?.backups ?? new BackupPoller(lifetime, secrets, this.loads),
+      restores: previous?.restores ?? new RestorePoller(lifetime, restoreWork),
+    };
   }
 
   /**

@@ -1,7 +1,6 @@
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import { runOn, say, theController } from '../../../reconcilers/facts/advice.ts';
-import { ledgerOf } from '../../../reconcilers/facts/group-facts.ts';
 import { nodeMemory } from '../../../reconcilers/facts/memory.ts';
 import type { Observation } from '../../../reconcilers/facts/observation.ts';
 import type { Overrides, Situation } from '../../../reconcilers/facts/situation.ts';
@@ -35,6 +34,7 @@ import { firstBackoffMs, maxBackoffMs } from './failing-actions.ts';
 import { leaseKeeper } from './lease-keeper.ts';
 import { GroupOwners } from './ownership.ts';
 import { PlannerWarmUp } from './planner-warm-up.ts';
+import { type Poller, takeReports } from './pollers/poller.ts';
 import type { SnapshotEvent } from './pollers/snapshot-poller.ts';
 import { batchedPhase, maxYieldMs, periodOf, untilPhase } from './probe-phase.ts';
 import { type PassEvent, type PassResult, reconcilePass } from './reconcile-pass.ts';
@@ -248,7 +248,8 @@ export class Controller {
     connected.passes += 1;
     const pass = connected.passes;
     const { nodes, observer, slow, failing } = connected;
-    const { programs, drills, backups, restores, contents, snapshots } = connected.pollers;
+    const { status } = stored;
+    const pollers: readonly Poller[] = Object.values(connected.pollers);
     const tracker = this.#trackerOf(key);
     const { wall } = tracker;
     let isSkipped = false;
@@ -263,15 +264,10 @@ export class Controller {
         deadline = clock.now() + Math.min(verdict.decidesInMs ?? Infinity, plan.retryInMs ?? Infinity);
         connected.passwordRefused = isPasswordRefused(event.situation.observation);
         this.#queue.setFailing(key, isFailing(event.decision));
-        programs.rehearsals.noteStarts(group.spec, event.decision.memory);
+        for (const poller of pollers) poller.noteDecision?.(event.decision.memory, group);
         this.#warmUp.after(event.decision, event.situation);
       }
-      if (event.kind === 'acted' && event.action.kind === 'rehearse')
-        programs.rehearsals.begun(event.action.node);
-      if (event.kind === 'acted' && event.action.kind === 'startUnits' && event.outcome.kind === 'done') {
-        const { node, units } = event.action;
-        programs.heartbeats?.started(group, units, nodes.get(node), clock.now() - event.milliseconds);
-      }
+      if (event.kind === 'acted') for (const poller of pollers) poller.noteAction?.(event, { group, nodes });
       if (event.kind === 'acted' && event.action.kind === 'record')
         notifier?.recorded(key, event.outcome.kind === 'done');
       emit({ ...event, key, pass, isSkipped });
@@ -281,15 +277,8 @@ export class Controller {
     const dependencies = {
       ...reach,
       reports: (seen: Observation, overrides: Overrides) => ({
-        ...contents.take(nodes, seen, ledgerOf({ memory: connected.memory, status: stored.status })),
-        ...snapshots.take({ spec: group.spec, status: stored.status, nodes, overrides, wall }, seen),
-        ...connected.fences.take(nodes, seen),
-        ...connected.logins.take(nodes, seen, stored.status.transition !== undefined),
+        ...takeReports(pollers, { group, status, nodes, seen, memory: connected.memory, overrides, wall }),
         ...externalReports(this.#options, stored),
-        ...programs.take(group, nodes, stored.status),
-        ...drills.take(group.spec, stored.status, nodes, wall),
-        ...backups.take(group, stored.status, nodes, wall),
-        ...restores.take(group, stored.status.restores?.open?.supplied ? {} : stored.status, nodes),
         ...sinksField(notifier?.take({ ...stored, group })),
       }),
       problem: problem ?? specFinding(stored),
@@ -318,10 +307,10 @@ export class Controller {
     }
     // Run again at once if a host has only now begun to answer. A probe renews a lease only if the host answered the
     // previous probe too, and an election or a slow probe of an overloaded host may have used up most of that lease.
-    const mustRenewLease = [...renewals(group.spec, stored.status, memory).keys()].some(
+    const mustRenewLease = [...renewals(group.spec, status, memory).keys()].some(
       (name) => nodeMemory(connected.memory, name).hostAnswers !== true,
     );
-    connected.status = stored.status;
+    connected.status = status;
     connected.memory = memory;
     await this.#flushEvents(key, result);
     connected.busyPasses = result === 'idle' ? 0 : connected.busyPasses + 1;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DrillPoller } from '../../../controller/loop/pass/pollers/drill-poller.ts';
+import type { FailoverGroup } from '../../../crd/failover-group.ts';
 import { dueAt } from '../../../crd/spec/schedule-spec.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { endless } from '../../support/fakes/lifetime.ts';
@@ -23,12 +24,19 @@ async function pass(group: SimGroup, minutes: number): Promise<void> {
   }
 }
 
+const passOf = ({ spec, status }: SimGroup) => ({
+  group: { spec } as FailoverGroup,
+  status,
+  nodes: new Map(),
+  wall: agreedWall,
+});
+
 test('a schedule over a year: half past two is local time, and a missed hour is not made up for at noon', async () => {
   const group = new SimGroup(['a', 'b']);
   const { world } = group;
   world.now = Date.UTC(2027, 0, 1);
   let poller = new DrillPoller(endless(simClock(world)));
-  group.programs = () => poller.take(group.spec, group.status, new Map(), agreedWall);
+  group.programs = () => poller.take(passOf(group));
   assert.ok(await group.settle());
   group.edit({ drill });
   assert.ok(await group.settle());
@@ -67,7 +75,7 @@ test('after two periods without a good drill somebody is told', async () => {
   const group = new SimGroup(['a', 'b']);
   const poller = new DrillPoller(endless(simClock(group.world)));
   group.world.now = Date.UTC(2027, 0, 1);
-  group.programs = () => poller.take(group.spec, group.status, new Map(), agreedWall);
+  group.programs = () => poller.take(passOf(group));
   group.edit({ drill });
   assert.ok(await group.settle());
   group.edit({ paused: true });

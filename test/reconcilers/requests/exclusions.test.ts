@@ -172,12 +172,12 @@ for (const running of cases) {
       },
       serialQueue(),
     );
-    const seen = poller.take(
-      { metadata: { name: 'sim' }, spec } as FailoverGroup,
+    const seen = poller.take({
+      group: { metadata: { name: 'sim' }, spec } as FailoverGroup,
       status,
-      new Map(),
-      agreedWall,
-    );
+      nodes: new Map(),
+      wall: agreedWall,
+    });
     assert.equal(seen.backupSince === undefined, waits);
   });
 }

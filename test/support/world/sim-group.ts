@@ -190,7 +190,7 @@ export class SimGroup {
           nodes,
           reports: (seen) => ({
             ...comparedContent(contentOf, nodes, seen),
-            ...this.#fences.take(nodes, seen),
+            ...this.#fences.take({ nodes, seen }),
             ...this.programs(),
           }),
           observer: this.#observer,

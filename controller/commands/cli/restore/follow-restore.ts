@@ -143,7 +143,7 @@ async function supplyBackup(access: GroupAccess, update: (change: Partial<Restor
   const byName = new Map(nodes.map((node) => [node.name, node]));
   let latestStatus: Status = {};
   const pollJob = () => {
-    const job = poller.take(access.group, latestStatus, byName).restoreJob;
+    const job = poller.runStep(access.group, latestStatus, byName).restoreJob;
     // `ahead` names the first part of the backup for --undo. A 0.4.0 controller rejects it, and sets no `wantsAhead`.
     return job === undefined || latestStatus.restores?.open?.wantsAhead === true
       ? job

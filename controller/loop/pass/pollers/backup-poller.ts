@@ -4,7 +4,7 @@ import type { Status } from '../../../../crd/status.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
 import type { BackupReport, Observation } from '../../../../reconcilers/facts/observation.ts';
 import { recordedRun } from '../../../../reconcilers/facts/schedule-in-force.ts';
-import { onWall, stamp, type Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
+import { onWall, stamp } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import { neededBackups } from '../../../../reconcilers/findings/backed-up-writes.ts';
 import { isBackupRetryOpen } from '../../../../reconcilers/plan/retries.ts';
 import { mayStart } from '../../../../reconcilers/requests/exclusions.ts';
@@ -19,6 +19,7 @@ import type { SecretsPort } from '../../../ports/secrets.ts';
 import type { SerialQueue } from '../../../ports/task.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 const drillFirstMs = 20_000;
 
@@ -39,7 +40,7 @@ interface Source {
 }
 
 /** Runs scheduled backups in the background. Each pass calls `take` to start a due backup and get the last result. */
-export class BackupPoller {
+export class BackupPoller implements Poller {
   readonly #clock: Clock;
   readonly #secrets: Pick<SecretsPort, 'read'> | undefined;
   readonly #calendar: Calendar;
@@ -59,12 +60,15 @@ export class BackupPoller {
     this.#calendar = new Calendar(lifetime.clock);
   }
 
-  take(
-    group: FailoverGroup,
-    status: Status,
-    nodes: ReadonlyMap<string, GroupNode>,
-    wall: Wall,
-  ): Pick<Observation, 'backup' | 'backupDue' | 'backupSince'> {
+  take({
+    group,
+    status,
+    nodes,
+    wall,
+  }: Pick<PassContext, 'group' | 'status' | 'nodes' | 'wall'>): Pick<
+    Observation,
+    'backup' | 'backupDue' | 'backupSince'
+  > {
     this.#nodes = nodes;
     const { backups, currentPrimary } = status;
     const { schedule, timeZone } = group.spec.backup ?? {};

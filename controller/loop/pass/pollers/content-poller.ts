@@ -1,3 +1,4 @@
+import { ledgerOf } from '../../../../reconcilers/facts/group-facts.ts';
 import type { NodeObservation, Observation, PrimaryView } from '../../../../reconcilers/facts/observation.ts';
 import { isSameAddress } from '../../../../reconcilers/facts/replication/replication-addresses.ts';
 import { compare } from '../../../../reconcilers/lineage/compare.ts';
@@ -6,6 +7,7 @@ import type { Ledger } from '../../../../reconcilers/lineage/history.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { InSyncProbes } from './in-sync-probes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /**
  * A disconnected replica and its primary, if replication IDs cannot relate their data, as after a restart from an AOF.
@@ -31,7 +33,7 @@ interface Comparison {
 }
 
 /** Compares the keys of each `Pair` in the background, so that the planner knows whether a resync would lose data. */
-export class ContentPoller {
+export class ContentPoller implements Poller {
   readonly #onResult: () => void;
   readonly #jobs: Jobs<Comparison>;
   readonly #inSync = new InSyncProbes();
@@ -41,12 +43,14 @@ export class ContentPoller {
     this.#jobs = new Jobs(lifetime);
   }
 
-  take(
-    nodes: ReadonlyMap<string, GroupNode>,
-    seen: Observation,
-    ledger: Ledger,
-  ): Pick<Observation, 'comparisons'> {
+  take({
+    nodes,
+    seen,
+    memory,
+    status,
+  }: Pick<PassContext, 'nodes' | 'seen' | 'memory' | 'status'>): Pick<Observation, 'comparisons'> {
     this.#inSync.note(seen);
+    const ledger = ledgerOf({ memory, status });
     const comparisons: ContentComparison[] = [];
     for (const node of seen.nodes) {
       const pair = pairOf(node, { seen, nodes, ledger });

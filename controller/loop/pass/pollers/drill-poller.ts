@@ -1,16 +1,14 @@
-import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import type { Drill } from '../../../../crd/spec/drill-spec.ts';
-import type { Status } from '../../../../crd/status.ts';
 import type { DrillProbe, Observation } from '../../../../reconcilers/facts/observation.ts';
-import type { Wall } from '../../../../reconcilers/facts/time/wall-clock.ts';
 import type { ClientPort } from '../../../ports/client.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Calendar } from '../calendar.ts';
 import { Job, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /** Reports when a drill is due. During a drill, runs a test client that measures downtime and lost writes. */
-export class DrillPoller {
+export class DrillPoller implements Poller {
   readonly #lifetime: Lifetime;
   readonly #calendar: Calendar;
   #drillStartTime: string | undefined;
@@ -21,12 +19,14 @@ export class DrillPoller {
     this.#calendar = new Calendar(lifetime.clock);
   }
 
-  take(
-    spec: FailoverGroupSpec,
-    { drills }: Status,
-    nodes: ReadonlyMap<string, GroupNode>,
-    wall: Wall,
-  ): Pick<Observation, 'drillDue' | 'drillProbe'> {
+  take({
+    group,
+    status,
+    nodes,
+    wall,
+  }: Pick<PassContext, 'group' | 'status' | 'nodes' | 'wall'>): Pick<Observation, 'drillDue' | 'drillProbe'> {
+    const { spec } = group;
+    const { drills } = status;
     this.#startClient(drills?.open, nodes);
     const due = spec.drill === undefined ? undefined : this.#calendar.lastDue(spec.drill, wall);
     const isOfLastDrill = this.#report?.startTime === drills?.last?.startTime;

@@ -2,8 +2,8 @@ import type { FenceAnswer, NodeObservation, Observation } from '../../../../reco
 import { powerOf } from '../../../../reconcilers/fencing/fence-answers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { FencePort } from '../../../ports/fence.ts';
-import type { GroupNode } from '../../../ports/group-nodes.ts';
 import { Jobs, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /** Bounds (ms) of the interval between two checks of a fence. The interval doubles while nothing changes. */
 const minPollMs = 1_000;
@@ -28,7 +28,7 @@ interface FencePoll {
  * it is needed. Checks run in the background. An answer is reported with the next probe to begin, which may
  * disprove an "off".
  */
-export class FencePoller {
+export class FencePoller implements Poller {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #monitors: Jobs<FencePoll>;
   /** All nodes' `machineState`. A change speeds up checks: a container may have moved off its fence's hypervisor. */
@@ -39,7 +39,7 @@ export class FencePoller {
     this.#monitors = new Jobs(lifetime);
   }
 
-  take(nodes: ReadonlyMap<string, GroupNode>, seen: Observation): Pick<Observation, 'fences'> {
+  take({ nodes, seen }: Pick<PassContext, 'nodes' | 'seen'>): Pick<Observation, 'fences'> {
     const nodesWithFence = [...nodes.values()].filter(({ fence }) => fence !== undefined);
     if (nodesWithFence.length === 0) return {};
     const now = this.#clock.now();

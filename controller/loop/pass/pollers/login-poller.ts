@@ -3,6 +3,7 @@ import { isExpiring } from '../../../../reconcilers/findings/certificate.ts';
 import { wallNow } from '../../../ports/clock.ts';
 import type { GroupNode, NewLogin } from '../../../ports/group-nodes.ts';
 import { Job, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /** The pause before the next attempt, in probe intervals of at most a second. */
 export const loginPauses = {
@@ -46,7 +47,7 @@ interface Options extends Lifetime {
  * Tests in the background that a new login to each reachable Redis and host still works. An open connection
  * would hide broken credentials until the next reconnect.
  */
-export class LoginPoller {
+export class LoginPoller implements Poller {
   readonly #options: Options;
   readonly #attempts = new Map<NewLogin<Fault>, Attempts>();
   readonly #lostAt = new Map<NewLogin<Fault>, number>();
@@ -63,11 +64,12 @@ export class LoginPoller {
   }
 
   /** Returns the logins that fail. Starts the attempts that are due, unless the primary is changing. */
-  take(
-    nodes: ReadonlyMap<string, GroupNode>,
-    seen: Observation,
-    isChanging: boolean,
-  ): Pick<Observation, 'failedLogins'> {
+  take({
+    nodes,
+    seen,
+    status,
+  }: Pick<PassContext, 'nodes' | 'seen' | 'status'>): Pick<Observation, 'failedLogins'> {
+    const isChanging = status.transition !== undefined;
     let failedLogins: Record<string, FailedLogins> | undefined;
     for (const node of seen.nodes)
       for (const part of targets) {

@@ -1,5 +1,4 @@
 import type { FailoverGroup, FailoverGroupSpec, UnitSpec } from '../../../../crd/failover-group.ts';
-import type { Status } from '../../../../crd/status.ts';
 import type { Memory } from '../../../../reconcilers/facts/memory.ts';
 import type { HeartbeatView, Observation, RehearsalView } from '../../../../reconcilers/facts/observation.ts';
 import { earliestBeatIn, sourceHash } from '../../../../reconcilers/facts/programs/heartbeat.ts';
@@ -12,36 +11,57 @@ import type { GroupNode } from '../../../ports/group-nodes.ts';
 import type { ReadHeartbeat } from '../../../ports/heartbeat.ts';
 import type { RehearsalQuestion } from '../../../ports/host.ts';
 import { unreadable } from '../../../ports/liveness.ts';
+import type { ActionEvent } from '../carry-out.ts';
 import { type Job, Jobs, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /** Polls the programs' heartbeats on the primary, and their rehearsal results on the hosts. */
-export class ProgramPoller {
-  readonly heartbeats: HeartbeatPoller | undefined;
-  readonly rehearsals: RehearsalPoller;
+export class ProgramPoller implements Poller {
+  readonly #clock: Clock;
+  readonly #heartbeats: HeartbeatPoller | undefined;
+  readonly #rehearsals: RehearsalPoller;
 
   constructor(lifetime: Lifetime, read?: ReadHeartbeat) {
-    this.heartbeats = read === undefined ? undefined : new HeartbeatPoller(lifetime, read);
-    this.rehearsals = new RehearsalPoller(lifetime);
+    this.#clock = lifetime.clock;
+    this.#heartbeats = read === undefined ? undefined : new HeartbeatPoller(lifetime, read);
+    this.#rehearsals = new RehearsalPoller(lifetime);
   }
 
-  take(
-    group: FailoverGroup,
-    nodes: ReadonlyMap<string, GroupNode>,
-    status: Status,
-  ): Pick<Observation, 'heartbeats' | 'rehearsals'> {
+  take({
+    group,
+    nodes,
+    status,
+  }: Pick<PassContext, 'group' | 'nodes' | 'status'>): Pick<Observation, 'heartbeats' | 'rehearsals'> {
     const outage = openOutage(status);
     const isDown = outage !== undefined;
     const hasResumed = isDown && (outage.unitsStartTime ?? outage.writesResumeTime) !== undefined;
     const primary = nodes.get(status.transition?.to ?? status.currentPrimary ?? '');
-    const heartbeats = this.heartbeats?.take(group, primary, { isDown, hasResumed }) ?? [];
-    const rehearsals = this.rehearsals.take(group.spec, nodes.values());
+    const heartbeats = this.#heartbeats?.take(group, primary, { isDown, hasResumed }) ?? [];
+    const rehearsals = this.#rehearsals.take(group.spec, nodes.values());
     // `rehearse` waits only briefly for status to show that a check has cleared a fault.
     for (const { node, unit } of status.internal?.leftFaults ?? [])
-      if (unit !== undefined && node in rehearsals) this.rehearsals.begun(node);
+      if (unit !== undefined && node in rehearsals) this.#rehearsals.begun(node);
     return {
       ...(heartbeats.length === 0 ? {} : { heartbeats }),
       ...(Object.keys(rehearsals).length === 0 ? {} : { rehearsals }),
     };
+  }
+
+  noteDecision(memory: Memory, group: FailoverGroup): void {
+    this.#rehearsals.noteStarts(group.spec, memory);
+  }
+
+  noteAction(event: ActionEvent, { group, nodes }: Pick<PassContext, 'group' | 'nodes'>): void {
+    if (event.kind !== 'acted') return;
+    const { action, outcome, milliseconds } = event;
+    if (action.kind === 'rehearse') this.#rehearsals.begun(action.node);
+    if (action.kind === 'startUnits' && outcome.kind === 'done')
+      this.#heartbeats?.started(
+        group,
+        action.units,
+        nodes.get(action.node),
+        this.#clock.now() - milliseconds,
+      );
   }
 }
 

@@ -9,6 +9,7 @@ import type { SecretsPort } from '../../../ports/secrets.ts';
 import type { SerialQueue } from '../../../ports/task.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import { Job, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 /**
  * Runs restore jobs against the group's backup store. Their code is loaded on demand: most controllers never restore.
@@ -28,7 +29,7 @@ export const storedBackups =
 /**
  * Runs the background work of a restore's current step, and cancels it when the step changes. A new process reruns it.
  */
-export class RestorePoller {
+export class RestorePoller implements Poller {
   readonly #work: RestoreWork;
   readonly #lifetime: Lifetime;
   #stepJob: Job<RestoreJob> | undefined;
@@ -41,7 +42,17 @@ export class RestorePoller {
     this.#work = work;
   }
 
-  take(
+  take({
+    group,
+    status,
+    nodes,
+  }: Pick<PassContext, 'group' | 'status' | 'nodes'>): Pick<Observation, 'restoreJob'> {
+    // The restore command runs the jobs of a restore that it supplies, because only it can reach that backup.
+    return this.runStep(group, status.restores?.open?.supplied ? {} : status, nodes);
+  }
+
+  /** Starts the job of the open restore's step unless it has begun, and returns its result so far. */
+  runStep(
     group: FailoverGroup,
     status: Status,
     nodes: ReadonlyMap<string, GroupNode>,

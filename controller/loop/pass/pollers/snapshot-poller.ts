@@ -17,6 +17,7 @@ import { wallNow } from '../../../ports/clock.ts';
 import { errorText } from '../../../ports/error-code.ts';
 import { type GroupNode, holderOf } from '../../../ports/group-nodes.ts';
 import { Job, type Lifetime } from './jobs.ts';
+import type { PassContext, Poller } from './poller.ts';
 
 const [firstBackoffMs, maxBackoffMs] = [1_000, 3_600_000];
 
@@ -39,7 +40,7 @@ export interface SnapshotEvent {
   readonly problem?: string;
 }
 
-export interface PolledGroup {
+interface PolledGroup {
   readonly spec: Pick<FailoverGroupSpec, 'paused'>;
   readonly status: Status;
   readonly nodes: ReadonlyMap<string, GroupNode>;
@@ -52,7 +53,7 @@ export interface PolledGroup {
  * background. The planner judges each result and records it in status. Once that says `Redundant`, a second
  * job deletes the snapshot.
  */
-export class SnapshotPoller {
+export class SnapshotPoller implements Poller {
   readonly #lifetime: Lifetime;
   readonly #onEvent: (event: SnapshotEvent) => void;
   #attempts: Attempts[] = [];
@@ -64,8 +65,16 @@ export class SnapshotPoller {
   }
 
   /** Called in each pass. Starts the next job or cancels an outdated one, and returns the results so far. */
-  take(group: PolledGroup, seen: Observation): Pick<Observation, 'snapshotReports'> {
-    const { preserved = [], currentPrimary = '' } = group.status;
+  take({
+    group: { spec },
+    status,
+    nodes,
+    overrides,
+    wall,
+    seen,
+  }: Omit<PassContext, 'memory'>): Pick<Observation, 'snapshotReports'> {
+    const group: PolledGroup = { spec, status, nodes, overrides, wall };
+    const { preserved = [], currentPrimary = '' } = status;
     this.#attempts = this.#attempts.filter((entry) => preserved.some((one) => isSameSnapshot(one, entry)));
     if (this.#running !== undefined) this.#abortIfOutdated(group, seen);
     else if (preserved.length > 0) this.#startNext(group, seen);

@@ -42,13 +42,16 @@ test('a good manual backup replaces a failed scheduled one, also if no controlle
   };
   const start = (): BackupPoller => new BackupPoller(endless(), stage.secrets, serialQueue());
   const running = start();
-  assert.equal(running.take(stage.group, status, new Map(), agreedWall).backup, undefined);
+  assert.equal(
+    running.take({ group: stage.group, status, nodes: new Map(), wall: agreedWall }).backup,
+    undefined,
+  );
   const [first, second] = await Promise.all([1, 2].map(() => running.manual(() => stage.backUp())));
   assert.notEqual(first?.backup.id, second?.backup.id);
   for (const poller of [running, start()]) {
     const report = await until(
       'a report',
-      async () => poller.take(stage.group, status, new Map(), agreedWall).backup,
+      async () => poller.take({ group: stage.group, status, nodes: new Map(), wall: agreedWall }).backup,
     );
     assert.deepEqual([report.id, report.problem], [second?.backup.id, undefined]);
   }
@@ -67,7 +70,7 @@ test('the retry of a failed backup is made once status records it', async (t) =>
   const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
   const report = await until(
     'a report',
-    async () => poller.take(stage.group, status, nodes, agreedWall).backup,
+    async () => poller.take({ group: stage.group, status, nodes, wall: agreedWall }).backup,
   );
   assert.equal(report.problem, undefined);
   assert.equal(isBackupRetryOpen(status, report.time, { now: Date.now(), wall: agreedWall }), false);
@@ -86,7 +89,10 @@ test('a scheduled backup that was stored is reported with its ID, even if old on
   const status: Status = { currentPrimary: 'a', backups: { since: '2000-01-01T00:00:00Z' } };
   const nodes = new Map(stage.nodes.map((node) => [node.name, node]));
   const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
-  const report = await until('a report', async () => poller.take(group, status, nodes, agreedWall).backup);
+  const report = await until(
+    'a report',
+    async () => poller.take({ group, status, nodes, wall: agreedWall }).backup,
+  );
   assert.match(report.problem ?? '', new RegExp(`^${report.id} was stored`));
 });
 
@@ -98,7 +104,10 @@ test('no scheduled backup copies the stale data of a group that a restore keeps 
   const conditions = [{ ...closed, message: '', observedGeneration: 1, lastTransitionTime: time }];
   const poller = new BackupPoller(endless(), stage.secrets, serialQueue());
   const begins = (status: Status) =>
-    poller.take(stage.group, status, new Map(), agreedWall).backupSince !== undefined;
+    poller.take({ group: stage.group, status, nodes: new Map(), wall: agreedWall }).backupSince !== undefined;
   assert.deepEqual([begins({ ...open, conditions }), begins(open)], [false, true]);
-  await until('a report', async () => poller.take(stage.group, open, new Map(), agreedWall).backup);
+  await until(
+    'a report',
+    async () => poller.take({ group: stage.group, status: open, nodes: new Map(), wall: agreedWall }).backup,
+  );
 });

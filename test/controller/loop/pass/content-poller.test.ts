@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ContentPoller } from '../../../../controller/loop/pass/pollers/content-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
+import { emptyMemory } from '../../../../reconcilers/facts/memory.ts';
 import type { RedisView } from '../../../../reconcilers/facts/observation.ts';
 import type { ContentResult } from '../../../../reconcilers/lineage/content.ts';
 import { primaryView, replicaOf } from '../../../reconcilers/group-of.ts';
@@ -28,7 +29,8 @@ function polled() {
       redis,
       host: { state: 'none' } as const,
     }));
-    return poller.take(nodes, { nodes: seen }, []).comparisons?.[0]?.state;
+    return poller.take({ nodes, seen: { nodes: seen }, memory: emptyMemory, status: {} }).comparisons?.[0]
+      ?.state;
   };
   return { jobs, stateAt };
 }

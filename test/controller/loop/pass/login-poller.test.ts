@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { LoginPoller } from '../../../../controller/loop/pass/pollers/login-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
+import type { Status } from '../../../../crd/status.ts';
 import type { FailedLogins } from '../../../../reconcilers/facts/observation.ts';
 import { machine, primaryView } from '../../../reconcilers/group-of.ts';
 import { endless } from '../../../support/fakes/lifetime.ts';
@@ -43,8 +44,9 @@ class Groups {
         begunAt: this.now,
         nodes: [{ name: 'a', redis: primaryView(), host: machine('running') }],
       };
+      const status = (this.isChanging ? { transition: { to: 'b' } } : {}) as Status;
       const taken = this.#all.map(({ watch, node }) =>
-        watch.take(new Map([['a', node]]), seen, this.isChanging),
+        watch.take({ nodes: new Map([['a', node]]), seen, status }),
       );
       counts.push(taken.filter(({ failedLogins }) => failedLogins !== undefined).length);
       await turn();

@@ -27,18 +27,17 @@ async function beatAfter(begin: (poller: ProgramPoller) => void): Promise<number
   begin(poller);
   await settled();
   now = nextPassAt;
-  return poller.take(group, nodes, moving).heartbeats?.[0]?.beatAt;
+  return poller.take({ group, nodes, status: moving }).heartbeats?.[0]?.beatAt;
 }
 
 test('in an outage, the first heartbeat on the new primary is found however late the next pass comes', async () => {
-  assert.equal(await beatAfter((poller) => poller.take(group, nodes, moving)), worksAt);
+  assert.equal(await beatAfter((poller) => poller.take({ group, nodes, status: moving })), worksAt);
 });
 
 test('the search for it begins with the start of the program, without waiting for a pass', async () => {
-  assert.equal(
-    await beatAfter((poller) => poller.heartbeats?.started(group, ['bot'], nodes.get('b'), beganAt)),
-    worksAt,
-  );
+  const action = { kind: 'startUnits', node: 'b', units: ['bot'], proofs: [] } as const;
+  const started = { kind: 'acted', action, epoch: 1, outcome: { kind: 'done' }, milliseconds: 0 } as const;
+  assert.equal(await beatAfter((poller) => poller.noteAction(started, { group, nodes })), worksAt);
 });
 
 /** Counts the readings in 30 s of an outage, if each takes 3 s. */
@@ -50,7 +49,7 @@ async function slowReadings(status: Status): Promise<number> {
     return { kind: 'done', value: {} };
   });
   for (; now < 30_000; now += 1_000) {
-    poller.take(group, nodes, status);
+    poller.take({ group, nodes, status });
     await settled();
   }
   return count;

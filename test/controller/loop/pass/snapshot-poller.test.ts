@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { SnapshotPoller } from '../../../../controller/loop/pass/pollers/snapshot-poller.ts';
 import type { GroupNode } from '../../../../controller/ports/group-nodes.ts';
+import type { FailoverGroup } from '../../../../crd/failover-group.ts';
 import type { PreservedSnapshot, SnapshotComparison, Status } from '../../../../crd/status.ts';
 import type { Outcome } from '../../../../reconcilers/action.ts';
 import { isoTime } from '../../../../reconcilers/facts/iso-time.ts';
@@ -44,10 +45,14 @@ function polled(removal: Outcome = { kind: 'done' }) {
     await setImmediate();
     const seen = Object.entries({ a, b }).map(([name, redis]) => ({ name, redis, host: machine('stopped') }));
     const whole = { epoch: 3, currentPrimary: 'a', preserved: [snapshot], ...status };
-    return poller.take(
-      { spec: { paused }, status: whole, nodes, overrides: {}, wall: agreedWall },
-      { nodes: seen },
-    ).snapshotReports?.[0];
+    return poller.take({
+      group: { spec: { paused } } as FailoverGroup,
+      status: whole,
+      nodes,
+      overrides: {},
+      wall: agreedWall,
+      seen: { nodes: seen },
+    }).snapshotReports?.[0];
   };
   const compare = async () => {
     await probe();
