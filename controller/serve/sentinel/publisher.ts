@@ -20,6 +20,7 @@ const replayMs = { ioredis: 60_000, other: 900_000 };
 export class Publisher {
   readonly #directory: Directory;
   readonly #clients: ReadonlySet<Connection>;
+  #moves = 0;
   /** Client IPs connected at the last move, or that learnt of it since. undefined: no move in `replayMs.ioredis`. */
   #notifiedHosts: Set<string | undefined> | undefined;
   readonly #notifiedTimer = setTimeout(() => {
@@ -56,6 +57,7 @@ export class Publisher {
   }
 
   #announceMove(events: readonly PubSubEvent[]): void {
+    this.#moves += 1;
     this.#notifiedHosts = new Set([...this.#clients].map(({ socket }) => socket.remoteAddress));
     this.#notifiedTimer.refresh();
     this.#announce(events);
@@ -84,7 +86,10 @@ export class Publisher {
   /** Sends the message to each waiting client once no query of its host is held, or after the last delay. */
   async #sendAfterDiscovery(waiting: Set<Connection>, message: Reply): Promise<void> {
     for (let delays = 1; waiting.size > 0; delays += 1) {
+      const moves = this.#moves;
       await delay(reconnectMs, undefined, { ref: false });
+      // Each move makes the clients reconnect, and they may be asking another controller.
+      if (delays < maxDelays && this.#moves !== moves) continue;
       const answering = [...this.#clients].filter(({ isAnswering }) => isAnswering);
       const busyHosts = new Set(answering.map(({ socket }) => socket.remoteAddress));
       for (const client of waiting) {

@@ -36,16 +36,16 @@ async function startClient(t: TestContext) {
   t.after(() => server.close());
   await once(client, 'ready');
   await delay(200); // It subscribes in the background.
-  const moveToB = (): void => {
-    stored = { ...stored, status: { currentPrimary: 'b' } };
+  const moveTo = (currentPrimary: string): void => {
+    stored = { ...stored, status: { currentPrimary } };
     directory.refresh('g');
   };
-  return { a, b, directory, client, port, moveToB };
+  return { a, b, directory, client, port, moveTo };
 }
 
 for (const when of ['releases its query', 'comes just before its query'])
   test(`ioredis with failoverDetector follows a move that ${when}`, async (t) => {
-    const { a, b, directory, client, moveToB } = await startClient(t);
+    const { a, b, directory, client, moveTo } = await startClient(t);
     const queries = t.mock.method(directory, 'findWithPrimary');
     directory.note({ kind: 'lost', key: 'g', node: 'a' });
     const connecting = new Promise((resolve) => client.once('connecting', resolve));
@@ -53,21 +53,32 @@ for (const when of ['releases its query', 'comes just before its query'])
     await connecting;
     if (when === 'releases its query')
       await until('its query to wait', async () => queries.mock.callCount() > 0);
-    moveToB();
+    moveTo('b');
     assert.equal(await client.set('key', 'value'), 'OK');
     assert.equal(await b.call('GET', 'key'), 'value');
   });
 
 test('new connections from the same address do not delay the event for ioredis', async (t) => {
-  const { client, port, moveToB } = await startClient(t);
+  const { client, port, moveTo } = await startClient(t);
   const ask = () => RawClient.start(t, { host, port }, 'SENTINEL get-master-addr-by-name g');
   let hasLeft = false;
   client.once('close', () => (hasLeft = true));
-  moveToB();
+  moveTo('b');
   // One delay lasts 1.5 s, and all of them 10.5 s. A slow machine makes fewer queries meanwhile, never more.
   for (let queries = 0; !hasLeft; queries += 1) {
     assert.ok(queries < 30, 'the event is still held back');
     await ask();
     await delay(200);
   }
+});
+
+test('a second move, at which ioredis reconnects, puts off the event of the first', async (t) => {
+  const { client, moveTo } = await startClient(t);
+  const left = new Promise((resolve) => client.once('close', () => resolve('left')));
+  moveTo('b');
+  await delay(700);
+  moveTo('a');
+  // The first event was due 800 ms from now, and timers keep their order on a slow machine.
+  assert.equal(await Promise.race([left, delay(1_300, 'stayed')]), 'stayed');
+  await left;
 });
