@@ -82,7 +82,10 @@ export class TwinSurvey {
     if (key === this.#settled) return;
     // A name that has left this server for another one leads to one server only.
     const found = await serversAt(addresses.length > 1 ? others : [], this.#options);
-    this.#server.twins = found.filter((one) => one.runId !== runId);
+    const twins = found.filter((one) => one.runId !== runId);
+    // The server may have restarted during a slow lookup, and would then be found as its own twin.
+    const [own] = await serversAt(twins.length > 0 ? [{ address: ip, family: isIP(ip) }] : [], this.#options);
+    this.#server.twins = twins.filter((one) => one.runId !== own?.runId);
     // Spare the usual pair of an IPv4 and an IPv6 address further connections.
     const isPair = this.#server.twins.length === 0 && others.every(({ family }) => family !== isIP(ip));
     this.#settled = isPair ? key : undefined;

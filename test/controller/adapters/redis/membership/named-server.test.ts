@@ -156,3 +156,21 @@ test('one server with two addresses is no obstacle, and is reached at either', a
   release(first);
   assert.equal(answerOf(await node.observe()).ip, second);
 });
+
+test('a primary with two addresses that restarts during a slow lookup is not taken for its own twin', async (t) => {
+  const { dns, node, start, assign } = await network(t);
+  const [before, after] = [await start(), await start()];
+  await assign(first, before);
+  const lookup = Promise.withResolvers<void>();
+  dns.answer = async () => {
+    dns.answer = () => lookup.promise.then(giving(first, second));
+    return giving(first)();
+  };
+  answerOf(await node.observe());
+  for (const ip of [first, second]) await assign(ip, after);
+  lookup.resolve();
+  await delay(500); // The survey runs in the background.
+  await until('the node to answer', async () => (await node.observe()).state === 'answers', {
+    timeoutMs: 5_000,
+  });
+});
