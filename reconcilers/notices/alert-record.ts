@@ -25,6 +25,7 @@ import {
 } from './alerts.ts';
 import { findingsBelow, headlineOf } from './headline.ts';
 import type { Recipient } from './recipients.ts';
+import { areWritesDown } from './writes-down.ts';
 
 export type Draft = Omit<Notice, 'id' | 'time'>;
 
@@ -232,12 +233,15 @@ function isDeferred(
   );
 }
 
+const writesTitles = { yes: 'No primary takes writes', maybe: 'Writes may be down' } as const;
+
 export function titleOf(cause: ReportedFinding, others: readonly ReportedFinding[]): string {
   const { subject, outage, title } = topicOf(cause);
-  if (outage !== undefined && provesOutage(cause) && !others.some(({ reason }) => reason === outage.unless))
-    return outage.title;
+  if (outage !== undefined && provesOutage(cause)) return outage.title;
   const place = subject === undefined && cause.subject !== wholeGroup ? ` (${cause.subject})` : '';
-  return `${traitsOf(cause.reason).title ?? title}${place}`;
+  const writesDown = subject === 'primary' ? areWritesDown(cause, others) : undefined;
+  const generalTitle = writesDown === undefined ? title : writesTitles[writesDown];
+  return `${traitsOf(cause.reason).title ?? generalTitle}${place}`;
 }
 
 /** A node with one of these is not fully checked, so its other findings disappear without being fixed. */

@@ -3,6 +3,7 @@ import type { NoticeKind } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import { causeIn, findingId } from '../findings/reported.ts';
 import { type ConditionType, Reason } from '../reasons.ts';
+import { isPrimaryFailure } from './writes-down.ts';
 
 export interface Topic {
   /** The topic covers the findings that have one of these reasons, or this condition. */
@@ -17,8 +18,8 @@ export interface Topic {
   readonly graceMs?: number;
   /** The alert's title, unless the reason of its cause has one. */
   readonly title: string;
-  /** The title if the cause has one of `reasons`, which prove an outage, and no other finding has reason `unless`. */
-  readonly outage?: { readonly title: string; readonly reasons: readonly string[]; readonly unless?: Reason };
+  /** The title if the cause has one of `reasons`, which prove an outage. */
+  readonly outage?: { readonly title: string; readonly reasons: readonly string[] };
   readonly resolvedTitle?: string;
 }
 
@@ -59,20 +60,7 @@ const topics: readonly Topic[] = [
     subject: 'primary',
     kind: 'ActionNeeded',
     title: 'The primary needs attention',
-    outage: {
-      title: 'No primary takes writes',
-      reasons: [
-        Reason.PrimaryProcessDead,
-        Reason.PrimaryStopped,
-        Reason.PrimaryHung,
-        Reason.PrimaryHostDown,
-        Reason.PrimaryDemoted,
-        Reason.PrimaryLoading,
-        Reason.PrimaryBlocked,
-      ],
-      unless: Reason.PrimaryIsolated,
-    },
-    resolvedTitle: 'The primary takes writes again',
+    resolvedTitle: 'The primary is available again',
   },
   {
     reasons: [Reason.SplitBrain],
@@ -241,9 +229,8 @@ function groupByAlert(findings: readonly ReportedFinding[], placeOf?: typeof ale
     (one) => one.reason === Reason.RestoreInProgress && one.condition === 'PrimaryAvailable',
   );
   if (restore !== undefined && !isAlarming(restore)) return alerts;
-  const alarming = findings
-    .filter(isAlarming)
-    .sort((one, other) => Number(provesOutage(other)) - Number(provesOutage(one)));
+  const weight = (one: ReportedFinding): number => Number(isPrimaryFailure(one) || provesOutage(one));
+  const alarming = findings.filter(isAlarming).sort((one, other) => weight(other) - weight(one));
   for (const topic of [...topics, otherTopic]) {
     const parent = topic.partOf?.find((subject) => alerts.has(subject));
     for (const finding of alarming.filter((one) => topicOf(one) === topic)) {

@@ -5,8 +5,9 @@ import type { Status } from '../../crd/status.ts';
 import { isLatent, isSameFinding } from '../findings/reported.ts';
 import { unreadyReasons } from '../primary/standby-readiness.ts';
 import { hasMoved, Reason } from '../reasons.ts';
-import { isDisruption, provesOutage } from './alerts.ts';
+import { isDisruption } from './alerts.ts';
 import { type Headline, layOut } from './headline-layout.ts';
+import { areWritesDown } from './writes-down.ts';
 
 type Test = (finding: ReportedFinding) => boolean;
 
@@ -75,25 +76,12 @@ type Source = Pick<Status, 'currentPrimary' | 'transition' | 'conditions'> & {
   readonly findings?: readonly ReportedFinding[] | undefined;
 };
 
-/** The reasons with which the controller cannot tell whether clients still write. */
-const writesInDoubt: readonly string[] = [
-  Reason.PrimaryHostDown,
-  Reason.PrimaryNotAnswering,
-  Reason.PrimaryUnreachable,
-  Reason.PrimaryUnusable,
-  Reason.PrimaryUnverified,
-  Reason.PrimaryPortClosed,
-  Reason.NoEligibleCandidate,
-  Reason.NoPrimaryKnown,
-];
+const impacts = { yes: 'Writes are down.', maybe: 'Writes may be down.' } as const;
 
 /** Says what a fault of the primary means for writes. In other outages, the fact itself says what is down. */
 function impactOf(worst: ReportedFinding, problems: readonly ReportedFinding[]): string {
-  const { condition, reason } = worst;
-  if (condition !== 'PrimaryAvailable') return '';
-  const isIsolated = problems.some((one) => one.reason === Reason.PrimaryIsolated);
-  if (isIsolated || writesInDoubt.includes(reason)) return 'Writes may be down.';
-  return provesOutage(worst) ? 'Writes are down.' : '';
+  const writesDown = areWritesDown(worst, problems);
+  return writesDown === undefined ? '' : impacts[writesDown];
 }
 
 /** What a finding means for a primary that works, by the condition that it affects. */

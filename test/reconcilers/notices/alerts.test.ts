@@ -6,6 +6,7 @@ import type { Notice } from '../../../crd/status/notice-status.ts';
 import type { Status } from '../../../crd/status.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { withNotices } from '../../../reconcilers/notices/with-notices.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { simSpec } from '../../support/world/sim-group.ts';
 
 const start = Date.parse('2026-12-24T12:00:00Z');
@@ -130,6 +131,15 @@ test('a title claims an outage only for findings that prove one', () => {
     'SplitBrainUndecided',
   ])
     assert.notEqual(titleOf({ ...primaryDead, reason }), titleOf(primaryDead), reason);
+});
+
+test('the title and the text of an alert agree on whether writes are down', () => {
+  for (const reason of Object.values(Reason).filter((one) => /^(Primary|NoPrimary)/.test(one))) {
+    const [{ title = '', text = '' } = {}] = timeline()(70, [{ ...primaryDead, reason }]);
+    assert.equal(title === 'No primary takes writes', text.startsWith('Writes are down.'), reason);
+  }
+  const [alert] = timeline()(70, [{ ...primaryDead, reason: Reason.PrimaryHostDown }]);
+  assert.equal(alert?.title, 'Writes may be down');
 });
 
 test('a further finding updates the trouble at every sink, and replaces its alert', () => {

@@ -1,0 +1,40 @@
+/** Says whether writes are down. The headline and the title of an alert both ask here, so they cannot disagree. */
+import type { ReportedFinding } from '../../crd/status/finding-status.ts';
+import { Reason } from '../reasons.ts';
+
+/** With these, the controller knows that Redis on the primary accepts no writes. */
+const provenReasons: readonly string[] = [
+  Reason.PrimaryProcessDead,
+  Reason.PrimaryStopped,
+  Reason.PrimaryHung,
+  Reason.PrimaryDemoted,
+  Reason.PrimaryLoading,
+  Reason.PrimaryBlocked,
+];
+
+/** With these, it cannot tell whether clients still write. A machine that seems down may only be cut off. */
+const doubtfulReasons: readonly string[] = [
+  Reason.PrimaryHostDown,
+  Reason.PrimaryNotAnswering,
+  Reason.PrimaryUnreachable,
+  Reason.PrimaryUnusable,
+  Reason.PrimaryUnverified,
+  Reason.PrimaryPortClosed,
+  Reason.NoEligibleCandidate,
+  Reason.NoPrimaryKnown,
+];
+
+/** Whether the finding says how the primary has failed, and not what keeps another node from taking over. */
+export const isPrimaryFailure = ({ condition, reason }: ReportedFinding): boolean =>
+  condition === 'PrimaryAvailable' && (provenReasons.includes(reason) || reason === Reason.PrimaryHostDown);
+
+/** What `fault` means for writes, given the `others` beside it. Undefined: it says nothing about them. */
+export function areWritesDown(
+  fault: ReportedFinding,
+  others: readonly ReportedFinding[],
+): 'yes' | 'maybe' | undefined {
+  if (fault.condition !== 'PrimaryAvailable') return undefined;
+  const isIsolated = [fault, ...others].some(({ reason }) => reason === Reason.PrimaryIsolated);
+  if (isIsolated || doubtfulReasons.includes(fault.reason)) return 'maybe';
+  return provenReasons.includes(fault.reason) ? 'yes' : undefined;
+}
