@@ -110,8 +110,7 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
         });
   const isAutomatic = spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted);
   const failbackAdvice = isAutomatic ? automaticFailbackText(group) : manualAdvice;
-  const isFaulty = leftFaultsOn(group, wanted).length > 0;
-  const how = isFaulty ? say`The fault of ${wanted} has to be fixed first.` : failbackAdvice;
+  const how = leftFaultAdvice(group, wanted) ?? failbackAdvice;
   if (status.lastTransition?.cause === Reason.Restored)
     return worded(
       { reason: Reason.Restored, fact: `${current ?? 'No node'} is primary after a restore.` },
@@ -119,6 +118,14 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
     );
   const since = status.lastTransition?.kind === 'Failover' ? 'after a failover' : `instead of ${wanted}`;
   return worded({ reason: Reason.FailedOver, fact: `${current ?? 'No node'} is primary ${since}.` }, how);
+}
+
+/** Names the faults for which the primary has left `node`, since a notification may quote this finding alone. */
+function leftFaultAdvice(group: GroupFacts, node: string): Advice | undefined {
+  const faults = leftFaultsOn(group, node).map(({ unit }) =>
+    unit === undefined ? `${node} refused writes` : `${unit} did not work on ${node}`,
+  );
+  return faults.length === 0 ? undefined : say`First fix why ${faults.join(', and why ')}.`;
 }
 
 function automaticFailbackText(group: GroupFacts): Advice {

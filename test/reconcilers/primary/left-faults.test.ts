@@ -67,6 +67,20 @@ test('a node that the primary left for a program is not ready, also under a new 
   assert.deepEqual([group.status.currentPrimary, group.status.internal?.leftFaults], ['b', undefined]);
 });
 
+test('the advice to fix the requested node names its fault, since a summary quotes it alone', async () => {
+  const story = await Story.start();
+  const { group } = story;
+  endProcess(group.world.get('a'), 'crashed', group.world.now);
+  await story.seconds(4);
+  group.edit({ primary: 'b' });
+  story.brokenOn = 'b';
+  await story.seconds(120);
+  assert.equal(
+    group.condition('PrimaryAsRequested')?.message,
+    `a is primary instead of b. First fix why ${program} did not work on b.`,
+  );
+});
+
 const evidence: Readonly<Record<string, (story: Story) => unknown>> = {
   'its check passes there': ({ group }) => addCheck(group, program, () => false),
   'a day has passed': ({ group }) => group.world.advance(86_400_000),
