@@ -116,28 +116,37 @@ const findingLines = (findings: readonly ReportedFinding[], { columns, paint }: 
     return [heading, ...wrap(finding, widthFor(reason, columns), margin + indent)];
   });
 
-/** What it means that a condition is not met. */
-const unmetTexts: Readonly<Record<string, string>> = {
-  Ready: 'The group is not ready',
-  PrimaryAvailable: 'The primary is unavailable',
-  PrimaryAsRequested: 'The primary is not the requested node',
-  ReplicaInSync: 'A standby is not in sync',
-  UnitsPlaced: 'The programs do not run as they should',
-  ProgramsAlive: 'A heartbeat is missing',
-  FailoverReady: 'A failover is at risk',
-  SettingsAlike: 'The nodes are configured differently',
-  ResyncGuarded: 'The resync guard does not protect every node',
-  DrillsPass: 'No drill has passed lately',
-  BackupsGood: 'There is no recent good backup',
-  NotificationsDelivered: 'Some notifications do not arrive',
-} satisfies Record<Exclude<ConditionType, 'Paused'>, string>;
+interface ConditionTexts {
+  /** What it means that the condition is not met. */
+  readonly unmet: string;
+  /** What cannot be checked while it is Unknown. */
+  readonly subject: string;
+}
+
+const conditionTexts: Readonly<Record<string, ConditionTexts>> = {
+  Ready: { unmet: 'The group is not ready', subject: 'The group' },
+  PrimaryAvailable: { unmet: 'The primary is unavailable', subject: 'The primary' },
+  PrimaryAsRequested: { unmet: 'The primary is not the requested node', subject: 'The choice of primary' },
+  ReplicaInSync: { unmet: 'A standby is not in sync', subject: 'Replication' },
+  UnitsPlaced: { unmet: 'The programs do not run as they should', subject: 'The programs' },
+  ProgramsAlive: { unmet: 'A heartbeat is missing', subject: 'The heartbeats' },
+  FailoverReady: { unmet: 'A failover is at risk', subject: 'Readiness for a failover' },
+  SettingsAlike: { unmet: 'The nodes are configured differently', subject: "The nodes' settings" },
+  ResyncGuarded: { unmet: 'The resync guard does not protect every node', subject: 'The resync guard' },
+  DrillsPass: { unmet: 'No drill has passed lately', subject: 'The drills' },
+  BackupsGood: { unmet: 'There is no recent good backup', subject: 'The backups' },
+  NotificationsDelivered: { unmet: 'Some notifications do not arrive', subject: 'The notifications' },
+} satisfies Record<Exclude<ConditionType, 'Paused'>, ConditionTexts>;
+
+const newerCondition: ConditionTexts = { unmet: 'A condition is not met', subject: 'A condition' };
 
 /** The conditions that are not met, each with its name and reason. The findings have the messages. */
 const conditionLines = ({ conditions = [] }: GroupHealth, { paint }: Page): string[] =>
   conditions
     .filter(({ type, status }) => status !== 'True' && type !== 'Paused')
     .map(({ type, status, reason }) => {
-      const text = status === 'Unknown' ? 'Cannot be checked now' : (unmetTexts[type] ?? 'Not met');
+      const { unmet, subject } = conditionTexts[type] ?? newerCondition;
+      const text = status === 'Unknown' ? `${subject} cannot be checked now` : unmet;
       return paint.dim(`${text} (${type}: ${reason})`);
     });
 

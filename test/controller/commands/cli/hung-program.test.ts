@@ -72,7 +72,7 @@ test('a database that is away says nothing about the programs, and moves nothing
   );
   assert.equal(away.conditions?.find(({ type }) => type === 'Ready')?.status, 'True');
   const { out } = await stage.command('status');
-  assert.match(out, /Cannot be checked now \(ProgramsAlive: HeartbeatUnreadable\)/);
+  assert.match(out, /The heartbeats cannot be checked now \(ProgramsAlive: HeartbeatUnreadable\)/);
   await server.launch();
   const back = await stage.untilStatus(
     'the database to be back',
