@@ -1,9 +1,12 @@
-/** Keeps the set-up of a node from raising warnings, for as long as it takes its ordinary course. */
+/** Keeps the set-up or return of a node from raising warnings, for as long as it takes its ordinary course. */
+import { leaseSecondsOf } from '../../crd/spec/policy-spec.ts';
 import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
+import { unitsOn } from '../facts/observation.ts';
 import { secondsSince } from '../facts/time/wall-clock.ts';
+import { hasWatchdog } from '../fencing/lease.ts';
 import { criticalGraceMs, type Found, isSameFinding, type Pass } from '../findings/reported.ts';
-import { type ConditionType, Reason } from '../reasons.ts';
+import { Reason } from '../reasons.ts';
 
 /** Every new standby passes through these. */
 const stagesOfJoining: readonly Reason[] = [
@@ -12,6 +15,9 @@ const stagesOfJoining: readonly Reason[] = [
   Reason.CandidateSyncing,
   Reason.CandidateNeverInSync,
 ];
+
+/** How long (ms) sshd, a program or a watchdog may take to come up before that is a fault. */
+const startUpMs = 10_000;
 
 /**
  * Lowers to `info` what the controller is just repairing, with no data or write at stake. An empty server
@@ -23,19 +29,50 @@ export function withRoutineSteps(pass: Pass, found: readonly Found[]): Found[] {
   return found.flatMap((one): Found[] => {
     const node = nodeOf(group, one.subject ?? '');
     if (one.reason === Reason.SplitBrain) return node.data?.keys === 0 && isJoining(pass, node) ? [] : [one];
-    const isRoutine =
-      one.reason === Reason.LoginWrong
-        ? getsLogin(pass, node) && isFresh(group, one)
-        : stagesOfJoining.includes(one.reason) && isJoining(pass, node);
-    return [isRoutine ? { ...one, severity: 'info' } : one];
+    return [isRoutine(pass, node, one) ? { ...one, severity: 'info' } : one];
   });
 }
+
+function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
+  const { group, primary } = pass;
+  const { reason, condition } = found;
+  if (reason === Reason.LoginWrong)
+    return getsLogin(pass, node) && isFresh(group, found, 'FailoverReady', criticalGraceMs);
+  if (stagesOfJoining.includes(reason)) return isJoining(pass, node);
+  if (condition === undefined || node.name !== primary?.name) return false;
+  return isStartingUp(pass, node, found) && isFresh(group, found, condition, startUpMs);
+}
+
+/** Whether the finding is a step that the primary takes after a reboot or an undrain. */
+function isStartingUp(pass: Pass, primary: NodeFacts, { reason }: Found): boolean {
+  // Redis can answer before sshd does.
+  if (reason === Reason.CandidateHostSilent) return primary.host.state === 'silent';
+  if (reason === Reason.UnitsNotRunning) return getsCleanStart(pass, primary);
+  return reason === Reason.FencingMissing && awaitsWatchdog(pass.group, primary);
+}
+
+/** Whether this pass starts the node's programs, and none of them has failed. */
+const getsCleanStart = ({ plan }: Pass, { name, host, memory }: NodeFacts): boolean =>
+  plan.unitsBlocked === undefined &&
+  plan.actions.some((action) => action.kind === 'startUnits' && action.node === name) &&
+  unitsOn(host).every(({ state }) => state !== 'failed') &&
+  Object.values(memory.unitRuns ?? {}).every(({ crashes, quickExits = 0 }) => crashes + quickExits === 0);
+
+/** Whether the next probe starts the node's watchdog, by renewing its lease. */
+const awaitsWatchdog = ({ spec }: GroupFacts, node: NodeFacts): boolean =>
+  leaseSecondsOf(spec) > 0 &&
+  !hasWatchdog(node) &&
+  node.host.state === 'answers' &&
+  node.host.lease?.state === 'absent' &&
+  node.host.isOutdated !== true;
 
 /** Whether the node has never been in sync, and has just been pointed at the primary or is in this pass. */
 function isJoining({ group, verdict, plan }: Pass, { name, follows, recorded }: NodeFacts): boolean {
   if (recorded?.inSync !== undefined || group.status.lastTransition?.from === name) return false;
   const isRepointed = plan.actions.some((action) => action.kind === 'repoint' && action.node === name);
-  return (isRepointed || follows === verdict.current) && !hasLongFailed(group, 'ReplicaInSync');
+  return (
+    (isRepointed || follows === verdict.current) && !hasFailedFor(group, 'ReplicaInSync', criticalGraceMs)
+  );
 }
 
 const getsLogin = ({ plan }: Pass, { name }: NodeFacts): boolean =>
@@ -46,15 +83,13 @@ const getsLogin = ({ plan }: Pass, { name }: NodeFacts): boolean =>
       action.node === name,
   );
 
-/** Whether the finding is new, or its repair has had only a few passes. */
-function isFresh(group: GroupFacts, found: Found): boolean {
+/** Whether the finding is new, or has been routine while its condition has failed for less than `ms`. */
+function isFresh(group: GroupFacts, found: Found, type: string, ms: number): boolean {
   const earlier = group.status.findings?.find((one) => isSameFinding(one, found));
-  return earlier === undefined || (earlier.severity === 'info' && !hasLongFailed(group, 'FailoverReady'));
+  return earlier === undefined || (earlier.severity === 'info' && !hasFailedFor(group, type, ms));
 }
 
-function hasLongFailed(group: GroupFacts, type: ConditionType): boolean {
+function hasFailedFor(group: GroupFacts, type: string, ms: number): boolean {
   const condition = group.status.conditions?.find((one) => one.type === type && one.status !== 'True');
-  return (
-    condition !== undefined && secondsSince(group, condition.lastTransitionTime) * 1000 >= criticalGraceMs
-  );
+  return condition !== undefined && secondsSince(group, condition.lastTransitionTime) * 1000 >= ms;
 }

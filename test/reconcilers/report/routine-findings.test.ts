@@ -1,12 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { drainAnnotation } from '../../../crd/annotations.ts';
 import type { Status } from '../../../crd/status.ts';
 import { agreedWall } from '../../../reconcilers/facts/time/wall-clock.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
 import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
 import { eventsOf } from '../../../reconcilers/report/events.ts';
-import { ago, type GroupOptions, groupOf, primaryView, replicaOf } from '../group-of.ts';
+import { type SimGroup, units } from '../../support/world/sim-group.ts';
+import { runLoop, settledGroup } from '../../support/world/sim-steps.ts';
+import { ago, type GroupOptions, groupOf, machine, primaryView, replicaOf } from '../group-of.ts';
 
 function findingsOf(options: GroupOptions) {
   const group = groupOf(options);
@@ -65,4 +68,60 @@ test('a wrong replication login becomes a warning, with an event, if its repair 
       .filter(({ reason }) => reason === 'LoginWrong')
       .map(({ severity }) => severity);
   assert.deepEqual([severities({}, first), severities(first, later)], [['info'], ['warning']]);
+});
+
+/** Runs the loop, and returns each severity and reason that status has under `condition` meanwhile. */
+async function reportedUnder(condition: string, group: SimGroup, seconds: number): Promise<string[]> {
+  const seen = new Set<string>();
+  const afterPass = (): void => {
+    for (const one of group.status.findings ?? [])
+      if (one.condition === condition) seen.add(`${one.severity} ${one.reason}`);
+  };
+  await runLoop(group, seconds, { afterPass });
+  return [...seen];
+}
+
+test('a primary that is back from a reboot before its sshd raises nothing critical about its programs', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  const { world } = group;
+  world.cut('@host', 'a', true);
+  world.power('a', false);
+  world.power('a', true);
+  assert.deepEqual(await reportedUnder('UnitsPlaced', group, 3), ['info CandidateHostSilent']);
+  world.cut('@host', 'a', false);
+  assert.deepEqual(await reportedUnder('UnitsPlaced', group, 5), ['info UnitsNotRunning']);
+});
+
+test('a silent host of the primary is critical after 10 s', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  group.world.cut('@host', 'a', true);
+  assert.equal((await reportedUnder('UnitsPlaced', group, 12)).at(-1), 'critical CandidateHostSilent');
+});
+
+test('a program that has crashed, or whose start is refused, is critical at once', async () => {
+  const [program = ''] = units;
+  const crashed = await settledGroup(['a', 'b'], 15);
+  crashed.world.crashUnit('a', program);
+  assert.equal((await reportedUnder('UnitsPlaced', crashed, 1))[0], 'critical UnitsNotRunning');
+  const refused = await settledGroup(['a', 'b'], 15);
+  refused.world.refuseStarts.add('a');
+  refused.world.stopUnit('a', program);
+  assert.equal((await reportedUnder('UnitsPlaced', refused, 2)).at(-1), 'critical UnitsNotRunning');
+});
+
+test('an undrain raises no warning while the next probe is about to start the watchdog', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  group.annotations = { [drainAnnotation]: 'b' };
+  await runLoop(group, 60);
+  group.annotations = {};
+  assert.deepEqual(await reportedUnder('FailoverReady', group, 5), ['info FencingMissing']);
+});
+
+test('a watchdog that does not start is a warning after 10 s', () => {
+  const lease = { state: 'absent', seconds: 0 } as const;
+  const nodes = { ct100: { recorded: { lease }, host: machine('running', { lease }) } };
+  const first = { findings: findingsOf({ nodes }) };
+  const after = (seconds: number) =>
+    severityOf('FencingMissing', { nodes, status: { ...first, ...failing('FailoverReady', seconds) } });
+  assert.deepEqual([after(9), after(10)], ['info', 'warning']);
 });
