@@ -28,6 +28,16 @@ const rare = {
   vacated: ['b'],
   primaryRun: { node: 'a', bootId: 'boot-1', since: '2027-01-01T00:00:00.000Z', runId, refusedFrom: 12.5 },
   incident: { atLeast: true, faults: [{ id: 'protection/b', title: 'The standby is down' }] },
+  replicationAddresses: [
+    {
+      replica: 'b',
+      primary: 'a',
+      inSpec: { host: 'a', port: 6379 },
+      addresses: [{ host: '10.0.0.1', port: 6379 }],
+    },
+  ],
+  isSpecPending: true,
+  damagedAofs: [{ node: 'b', runId, rewrites: 3 }],
 } satisfies Internal;
 
 /** Adds those to the status at rest. The release checks them with its schema, and writes the file. */
