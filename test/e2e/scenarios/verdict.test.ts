@@ -50,6 +50,7 @@ test('a move as it should be is fine, and its figures are told', () => {
   assert.deepEqual(judge(facts()), {
     ok: true,
     overlapMs: 0,
+    checkedWrites: 100,
     lostWrites: 0,
     countedLostBytes: 0,
     unitsGapMs: 100,

@@ -69,6 +69,7 @@ export interface Facts extends Observed, CheckedWrites {
 export interface Verdict {
   readonly ok: boolean;
   readonly overlapMs: number;
+  readonly checkedWrites: number;
   readonly lostWrites: number;
   readonly countedLostBytes: number;
   readonly unitsGapMs: number;
@@ -105,6 +106,7 @@ export function judge(facts: Facts): Verdict {
   ];
   return {
     ...verdictOf(problems, records, facts, changes),
+    checkedWrites: facts.checkedWrites,
     lostWrites: facts.lostKeys.length,
     ...(ending.stoodStillMs === undefined ? {} : { stoodStillMs: ending.stoodStillMs }),
   };
@@ -124,6 +126,7 @@ function verdictOf(
   return {
     ok: problems.length === 0,
     overlapMs: round(overlapMs(records)),
+    checkedWrites: 0,
     lostWrites: 0,
     countedLostBytes: countedBytes(changes),
     unitsGapMs: round(longestPauseMs(records, 'tick')),
