@@ -7,6 +7,7 @@ import { anything, happen, healEverything } from '../support/world/events.ts';
 import { isMovedBack } from '../support/world/moved-back.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { settleWithOperator } from '../support/world/sim-steps.ts';
+import { aDayLater, hasUnprovenProgram } from '../support/world/unproven-programs.ts';
 import { propertyRuns } from './property-runs.ts';
 
 interface Beginning {
@@ -89,6 +90,10 @@ for (const names of [
           await settleWithOperator(group),
           `not converged: ${JSON.stringify(group.status.conditions?.map((c) => [c.type, c.status, c.reason, c.message]))}`,
         );
+        if (hasUnprovenProgram(group.status)) {
+          group.status = aDayLater(group.status);
+          assert.ok(await group.settle(), 'not converged a day after the fault of a program');
+        }
         assert.deepEqual(group.world.violations, []);
         const ready = group.condition('FailoverReady');
         // Or a program did not stay up after a switchover: a person has to look at it first.

@@ -4,6 +4,7 @@ import type { Action } from '../../../reconcilers/action.ts';
 import { answersClients } from '../../support/node/held-address.ts';
 import { changeIntegrity } from '../../support/node/sim-integrity.ts';
 import { isMovedBack } from '../../support/world/moved-back.ts';
+import { aDayLater, hasUnprovenProgram } from '../../support/world/unproven-programs.ts';
 import { keyOf } from './canonical-key.ts';
 import { resyncAsAdvised } from './data-events.ts';
 import type { Stage } from './minimality.ts';
@@ -46,6 +47,7 @@ export class Convergence {
     let quiet = 0;
     let rest: Way | undefined;
     let isAnswered = mayCost(healed);
+    let isDayOver = false;
     for (let step = 0; step < mostSteps; step += 1) {
       const hash = keyOf(this.#scope, healed, quiet);
       rest = this.#known.get(hash);
@@ -53,7 +55,7 @@ export class Convergence {
       const held = keptWrites(healed);
       const before = healed;
       // Where there was nothing to heal, the pass is known.
-      const passed = hash === known?.key ? known.passed : await afterPass(this.#scope, before);
+      const passed = hash === known?.key && !isDayOver ? known.passed : await afterPass(this.#scope, before);
       healed = cloneState(passed.state);
       const { result, acted, wrote, decision } = passed.trace;
       const moves = acted
@@ -79,6 +81,10 @@ export class Convergence {
       if (isQuiet && !atRest && isAsking(healed)) {
         answer(healed);
         isAnswered = true;
+      }
+      if (isQuiet && !atRest && !isDayOver && hasUnprovenProgram(healed.status)) {
+        healed.status = aDayLater(healed.status);
+        isDayOver = true;
       }
       // Whoever took over an open change has only recorded that, and probes again at once.
       const probesAtOnce = wrote > 0 && decision?.lookAgainInMs === 1;

@@ -1,7 +1,6 @@
 import { leftFaultsOn } from '../../../reconcilers/facts/internal.ts';
 import { answersClients } from '../../support/node/held-address.ts';
 import type { Stage } from '../../support/node/stage.ts';
-import { awaitsProofOfProgram } from '../../support/world/moved-back.ts';
 import type { SimStore } from './sim-store.ts';
 
 export function conditionOf({ status }: SimStore, type: string) {
@@ -30,9 +29,7 @@ export function waitsAfterRollback(store: SimStore): boolean {
 
 /** Without a fence and without a lease a group is never ready for every failover, and says so. */
 const mayLast = (reason: string | undefined, status: SimStore['status']): boolean =>
-  reason === 'FencingMissing' ||
-  (reason === 'UnitsNotRunning' && isAbandoned(status)) ||
-  awaitsProofOfProgram(status);
+  reason === 'FencingMissing' || (reason === 'UnitsNotRunning' && isAbandoned(status));
 
 /** An isolated primary must refuse writes if it can be replaced: it has a watchdog or a fence, or no proof is needed. */
 function isReplaceable(

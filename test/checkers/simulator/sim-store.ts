@@ -102,6 +102,11 @@ export class SimStore {
   /** Somebody puts another record there, while no controller runs. */
   restore(status: Status): void {
     this.onRestored?.(status);
+    this.replace(status);
+  }
+
+  /** Changes the record without a controller's write. */
+  replace(status: Status): void {
     this.status = status;
     this.version += 1;
     this.spread();

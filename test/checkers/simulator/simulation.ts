@@ -1,6 +1,7 @@
 import type { ControllerEvent } from '../../../controller/loop/pass/controller.ts';
 import { RedisCommands } from '../../support/node/redis-commands.ts';
 import { Stage } from '../../support/node/stage.ts';
+import { aDayLater, hasUnprovenProgram } from '../../support/world/unproven-programs.ts';
 import type { ExcuseCounts } from '../excuses/ledger.ts';
 import type { ExcuseCosts } from '../excuses/shipped.ts';
 import { Chance } from './chance.ts';
@@ -252,9 +253,16 @@ export class Simulation {
     let convergedInMs = -1;
     // Without a record nobody is chosen before every server has loaded its data.
     const latest = healed + convergeMs + this.#stage.options.loadMs;
+    let dayOverAt: number | undefined;
     while (this.#verdict() === 'ok' && this.#time.now < latest) {
       await this.#until(this.#time.now + 5_000);
-      if (!this.#isAtRest(healed) || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt)) continue;
+      if (dayOverAt === undefined && this.#awaitsEndOfDay(healed)) {
+        this.#trace.note(this.#time.now, "* the programs' faults are a day old");
+        this.#store.replace(aDayLater(this.#store.status));
+        dayOverAt = this.#time.now;
+      }
+      if (!this.#isAtRest(dayOverAt ?? healed) || this.#idleAt < Math.max(healed, this.#judge.lastEffectAt))
+        continue;
       convergedInMs = this.#time.now - healed;
       this.#judge.confirmed.closeEpisode();
       if (scenario?.orderly !== undefined) this.#judge.kept.check();
@@ -446,14 +454,21 @@ export class Simulation {
     return true;
   }
 
+  /** Whether the group works and does nothing more, while a program's fault is unproven. */
+  #awaitsEndOfDay(healed: number): boolean {
+    const isReady = conditionOf(this.#store, 'Ready')?.status === 'True';
+    return isReady && hasUnprovenProgram(this.#store.status) && this.#isStill(healed);
+  }
+
   #isAtRest(healed: number): boolean {
+    return unrest(this.#stage, this.#store) === '' && this.#isStill(healed);
+  }
+
+  #isStill(healed: number): boolean {
     const { now, lastUnderWay } = this.#time;
     // The end of the faults starts waits too: a controller that is back is handed the leadership after 10 s.
     // What was sent before the faults stopped arrives still: a late write of a status that was true then.
-    return (
-      unrest(this.#stage, this.#store) === '' &&
-      now - Math.max(this.#judge.lastEffectAt, lastUnderWay, healed) > restlessMs
-    );
+    return now - Math.max(this.#judge.lastEffectAt, lastUnderWay, healed) > restlessMs;
   }
 }
 

@@ -6,17 +6,9 @@ import { waitsForPerson } from '../../../reconcilers/transition/failed-attempt.t
  * Whether the last switchover was rolled back because of a program that does not run on the other node. The group is not ready
  * for a failover then, until a person has looked at that program.
  */
-export function isMovedBack(status: Pick<Status, 'conditions' | 'failedAttempt' | 'internal'>): boolean {
+export function isMovedBack(status: Pick<Status, 'conditions' | 'failedAttempt'>): boolean {
   const { conditions, failedAttempt } = status;
   const ready = conditions?.find(({ type }) => type === 'FailoverReady');
   const isAbandoned = failedAttempt !== undefined && waitsForPerson(failedAttempt);
-  return (ready?.reason === Reason.UnitsNotRunning && isAbandoned) || awaitsProofOfProgram(status);
+  return ready?.reason === Reason.UnitsNotRunning && isAbandoned;
 }
-
-/** Whether a program has failed on the standby, and has not been tried there since. That lasts for a day. */
-export const awaitsProofOfProgram = ({
-  conditions,
-  internal,
-}: Pick<Status, 'conditions' | 'internal'>): boolean =>
-  conditions?.find(({ type }) => type === 'FailoverReady')?.reason === Reason.CandidateUnproven &&
-  internal?.leftFaults?.every(({ unit }) => unit !== undefined) === true;
