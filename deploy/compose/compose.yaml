@@ -38,7 +38,8 @@ services:
     command: run --http 0.0.0.0:8080 --log-format text
     environment:
       REDIS_PASSWORD: *password
-      FORMER_REDIS_PASSWORD: ${FORMER_REDIS_PASSWORD:-${REDIS_PASSWORD:-only-for-a-trial}}
+      # The controller remembers the previous passwords here, since it must log in to give the nodes a new one.
+      RUNTIME_DIRECTORY: /data
       UNDERSTUDY_STATE_DIR: /data
       # With a repository, the controller keeps its copy of the groups on the volume.
       UNDERSTUDY_FILE: ${UNDERSTUDY_GIT:+/data}/groups

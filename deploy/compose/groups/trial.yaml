@@ -8,10 +8,7 @@ spec:
     - { name: redis-a, redis: { host: redis-a } }
     - { name: redis-b, redis: { host: redis-b } }
   redis:
-    auth:
-      passwordFrom: { env: REDIS_PASSWORD }
-      # Lets a new REDIS_PASSWORD reach the nodes. start-controller.sh sets it.
-      formerPasswordFrom: { env: FORMER_REDIS_PASSWORD }
+    auth: { passwordFrom: { env: REDIS_PASSWORD } }
   backup: { to: { directory: /data/backups } }
   failover:
     # Replaces an unreachable primary without proof that it has stopped.

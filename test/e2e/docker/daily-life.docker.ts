@@ -3,16 +3,16 @@ import assert from 'node:assert/strict';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ownVersion } from '../../../controller/ports/own-version.ts';
 import { Origin } from '../../controller/commands/git/origin.ts';
 import { assertNoWriteLost } from '../../support/redis/acknowledged-writes.ts';
 import { until } from '../../support/redis/until.ts';
+import { firstComposeFile } from '../../support/releases.ts';
 import { repository } from '../../support/repository.ts';
 import { keyIn, Sshd } from '../../support/ssh/sshd.ts';
 import { assertKeysKept, assertOrdinaryReplication, begin, cliOn, fill, scriptsOf } from './guide.ts';
 import { clone, composeFolder, nodes, otherThan, proxy, settled, sh, writableAmong } from './trial.ts';
 
-/** The first release with a Compose file. */
-const released = '87a81891';
 const containerOf = (service: string): string => `understudy-${service}-1`;
 const understudy = (args: string): Promise<string> =>
   sh(`docker compose exec controller understudy ${args} 2>&1`);
@@ -73,31 +73,59 @@ test('the trial follows signed commits over SSH, and no unsigned one', async (t)
   await assertKeysKept(containerOf('redis-a'));
 });
 
+/** Leaves a clone of the released Compose folder, whose origin has today's. */
+async function cloneRelease(): Promise<void> {
+  const commit = 'git add . && git commit -qm Release';
+  await sh(
+    `rm -r deploy; git init -q -b main; git config user.name ops; git config user.email ops@example.org
+    git -C ${repository} archive ${firstComposeFile} deploy/compose | tar -x; ${commit}
+    git switch -qc next; rm -r deploy/compose; cp -R ${repository}/deploy/compose deploy; ${commit}
+    git switch -q main; git branch -qu next`,
+    clone,
+  );
+}
+
 test('a released trial goes through an upgrade and the daily life of the guide, and keeps its keys', async (t) => {
   const startWriter = begin(t);
   const [newPassword = '', finish = '', addServer = '', backUp = '', upgrade = '', replace = '', ...rest] =
     scriptsOf('Daily life');
   const [third = '', report = '', leave = ''] = rest;
   t.after(() => sh('docker tag understudy:plain understudy'));
-  await sh('docker tag understudy understudy:plain');
-  await sh(`rm -r deploy; git -C ${repository} archive ${released} deploy/compose | tar -x`, clone);
+  await sh('docker tag understudy understudy:plain; docker tag understudy:released understudy');
+  await cloneRelease();
   await sh('docker compose up -d');
   await settled();
   await fill(containerOf('redis-a'));
   const first = startWriter(proxy);
   await first.progress();
 
+  await t.test('the released controller still starts and switches over after a pull', async () => {
+    const switchOver = async (node: string): Promise<void> => {
+      await sh(`docker compose exec -u root controller understudy switchover ${node}`);
+      assert.equal(await settled(), node);
+    };
+    // This edits the group's file, so the pull meets a local change.
+    await switchOver('redis-b');
+    await run(upgrade.slice(0, upgrade.indexOf('docker ')));
+    await sh('git diff --quiet next compose.yaml; docker compose restart controller');
+    assert.equal(await settled(), 'redis-b');
+    await switchOver('redis-a');
+    assert.match(await understudy('--version'), /^0\.7\.0/);
+  });
+
   await t.test('the controller is upgraded alone, and then each Redis', async () => {
     const before = await idsOf(nodes);
-    await sh(`cp -R --remove-destination ${repository}/deploy/compose/. .`);
     // This engine has no network to build with.
-    await run(upgrade.replace('docker compose build\n', ''));
+    await run(upgrade.replace('docker compose build', 'docker tag understudy:plain understudy'));
     const primary = await settled();
+    assert.ok((await understudy('--version')).startsWith(ownVersion()));
     assert.equal(await idsOf(nodes), before);
     for (const NAME of [otherThan(primary), primary]) await run(replace, { NAME });
     await settled();
     for (const id of before.split('\n')) assert.ok(!(await idsOf(nodes)).includes(id));
     await first.progress();
+    await assertNoWriteLost(first.acknowledged, proxy);
+    t.diagnostic(`The upgrade kept all ${first.acknowledged.length} acknowledged writes.`);
   });
 
   await run(newPassword);

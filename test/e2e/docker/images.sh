@@ -1,6 +1,6 @@
 #!/bin/bash
-# Usage: engine.sh images.sh ARCHIVE COMMAND... Gives the engine the images of docs/docker.md, and runs the command.
-# ARCHIVE has the controller's image. The others stand in for the official ones, with their users, folders and commands.
+# Usage: engine.sh images.sh FOLDER COMMAND... Gives the engine the images of docs/docker.md, and runs the command.
+# FOLDER has the controller's images. The others stand in for the official ones, with their users, folders and commands.
 set -eu
 cache=$(cd "$(dirname "$0")/../../../.cache" && pwd)
 
@@ -21,7 +21,7 @@ stand_in() { # IMAGE USER INSTRUCTION PROGRAM...
   rm -r "$root"
 }
 
-docker load --quiet --input "$1" >/dev/null
+for archive in "$1"/*.tar; do docker load --quiet --input "$archive" >/dev/null; done
 stand_in redis:8-alpine redis 'CMD ["redis-server"]' "$cache"/conda/redis-8/bin/redis-{server,cli}
 # Redis 8's entry point adds its modules to the command line. This one only has a name.
 mkdir -p /run/additions/modules

@@ -4,14 +4,18 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildImageArchive } from '../../deploy/image-build.ts';
+import { firstComposeFile } from '../../support/releases.ts';
 import { repository } from '../../support/repository.ts';
+import { unpackRelease } from '../kubelet/cluster/images.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'understudy-docker-'));
 try {
-  // The engine has no network, so it cannot build the image itself.
-  const archive = join(folder, 'image.tar');
-  await buildImageArchive(repository, archive, 'docker.io/library/understudy:latest');
-  const args = [join(import.meta.dirname, 'images.sh'), archive, ...process.argv.slice(2)];
+  // The engine has no network, so it cannot build the images itself.
+  const released = join(folder, 'released');
+  unpackRelease(released, firstComposeFile);
+  for (const [tag, source] of Object.entries({ latest: repository, released }))
+    await buildImageArchive(source, join(folder, `${tag}.tar`), `docker.io/library/understudy:${tag}`);
+  const args = [join(import.meta.dirname, 'images.sh'), folder, ...process.argv.slice(2)];
   process.exitCode =
     spawnSync(join(import.meta.dirname, 'engine.sh'), args, { stdio: 'inherit' }).status ?? 1;
 } finally {

@@ -75,9 +75,9 @@ function writeArchive(name: string, entrypoint: readonly string[], fill: (root: 
   rmSync(folder, { recursive: true });
 }
 
-export function unpackRelease(folder: string): void {
+export function unpackRelease(folder: string, commit: string = latestRelease): void {
   mkdirSync(folder, { recursive: true });
-  run('sh', '-c', 'git -C "$0" archive "$1" | tar -xC "$2"', repository, latestRelease, folder);
+  run('sh', '-c', 'git -C "$0" archive "$1" | tar -xC "$2"', repository, commit, folder);
 }
 
 /** The controller's images come from the Dockerfile. The others stand in for the official ones. */
