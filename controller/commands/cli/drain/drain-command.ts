@@ -5,7 +5,6 @@ import type { Status } from '../../../../crd/status.ts';
 import { conditionOf } from '../../../../reconcilers/facts/condition-of.ts';
 import { wholeSecond } from '../../../../reconcilers/facts/iso-time.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { lastingObstacles } from '../../../../reconcilers/primary/guards.ts';
 import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { GroupAccess } from '../../../ports/group-access.ts';
 import { firstResult, isServing, programsOn, untilTrue } from '../../operations/follow-status.ts';
@@ -70,7 +69,7 @@ export async function drainCommand(
 const differences: readonly (string | undefined)[] = [Reason.FilesDiffer, Reason.ClocksDiffer];
 
 /**
- * Shows the progress of the move off the node, until it can be shut down. An obstacle that status had
+ * Shows the progress of the move off the node, until it can be shut down. A difference that status had
  * `before` the request ends no wait: it may have been mended or overridden since.
  */
 async function followDrain(
@@ -78,28 +77,17 @@ async function followDrain(
   access: GroupAccess,
   { node, before, seconds }: { readonly node: string; readonly before: Status; readonly seconds: number },
 ): Promise<'done' | 'refused' | 'failed' | 'timeout'> {
-  const targets = targetCount(access, node, seconds);
-  // Status names the obstacle of one target only, and another may become ready.
-  const obstacles = targets > 1 ? differences : [...differences, ...lastingObstacles];
-  const reasonIn = (status: Status): string | undefined =>
-    status.currentPrimary === node ? conditionOf(status, 'PrimaryAsRequested')?.reason : undefined;
+  const differs = (status: Status): boolean =>
+    status.currentPrimary === node && differences.includes(conditionOf(status, 'PrimaryAsRequested')?.reason);
   const progress = new LiveProgress(terminal);
   return firstResult(access, seconds, (status) => {
-    if (targets === 0 && reasonIn(status) === Reason.NodeDrained) return 'refused';
-    if (obstacles.includes(reasonIn(status)) && !obstacles.includes(reasonIn(before))) return 'refused';
+    if (differs(status) && !differs(before)) return 'refused';
     if (hasFailed(status, node) && !hasFailed(before, node)) return 'failed';
     const { transition, currentPrimary } = status;
     const step = (transition?.from ?? currentPrimary) === node && moveStep(status, transition?.to ?? '');
     if (step) progress.step(step);
     return canBeShutDown(status, node) ? 'done' : undefined;
   }).finally(() => progress.end());
-}
-
-/** Counts the other nodes that are not drained, or whose drain ends within `seconds`. */
-function targetCount({ group: { metadata, spec } }: GroupAccess, node: string, seconds: number): number {
-  const drains = activeDrains(metadata.annotations?.[drainAnnotation] ?? '', Date.now() + seconds * 1000);
-  const excluded = [node, ...drains.map(({ name }) => name)];
-  return spec.nodes.filter(({ name, drain }) => drain !== true && !excluded.includes(name)).length;
 }
 
 /** True if the move off the node was rolled back, and the controller does not try again. */
@@ -142,8 +130,8 @@ export async function undrainCommand(access: GroupAccess, options: DrainOptions)
   return { code, text, document: { outcome: isUndrained ? 'done' : 'requested', node } };
 }
 
-const activeDrains = (value: string, at = Date.now()): readonly TimedName[] =>
-  parseDrains(value).names.filter(({ until }) => until === undefined || at < Date.parse(until));
+const activeDrains = (value: string): readonly TimedName[] =>
+  parseDrains(value).names.filter(({ until }) => until === undefined || Date.now() < Date.parse(until));
 
 const otherDrains = (value: string, node: string): readonly TimedName[] =>
   activeDrains(value).filter(({ name }) => name !== node);

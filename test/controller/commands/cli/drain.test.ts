@@ -53,17 +53,13 @@ test('a node that the group does not have cannot be drained', async (t) => {
 });
 
 /** Runs `drain a --wait` on a controller that gives `before` as its obstacle, and `after` once it is asked. */
-function drainBlockedBy(
-  before: string | undefined,
-  after: string,
-  { others = ['b'], drains = '' } = {},
-): Promise<CommandOutcome> {
+function drainBlockedBy(before: string | undefined, after: string, drains = ''): Promise<CommandOutcome> {
   let reason = before;
   const condition = { type: 'PrimaryAsRequested', status: 'False', message: 'Repeat it with --force.' };
   const access = {
     group: {
       metadata: { annotations: { [drainAnnotation]: drains } },
-      spec: { nodes: ['a', ...others].map((name) => ({ name })) },
+      spec: { nodes: [{ name: 'a' }, { name: 'b' }] },
     },
     controllerAdvice: {},
     isControllerRunning: async () => true,
@@ -87,14 +83,13 @@ test('drain --wait is refused when files or clocks differ, and says how to go on
   }
 });
 
-test('drain --wait is refused when every other node is drained, also when it is repeated', async () => {
-  for (const before of [undefined, 'NodeDrained'])
-    assert.equal((await drainBlockedBy(before, 'NodeDrained', { drains: 'b' })).code, 3);
-});
-
-test('drain --wait is refused when its only target needs an operator, and waits if there is another', async () => {
-  assert.equal((await drainBlockedBy(undefined, 'CandidatePriorityZero')).code, 3);
-  assert.equal((await drainBlockedBy(undefined, 'CandidatePriorityZero', { others: ['b', 'c'] })).code, 4);
+test('drain --wait waits for the only other node, whose maintenance may end meanwhile', async () => {
+  for (const reason of ['NodeDrained', 'CandidateDiskFailing', 'CandidateUnitMissing'])
+    assert.equal(
+      (await drainBlockedBy(undefined, reason, reason === 'NodeDrained' ? 'b' : '')).code,
+      4,
+      reason,
+    );
 });
 
 test('drain --wait waits for loading programs, and for a difference that may have been mended', async () => {
