@@ -144,14 +144,11 @@ export const switchoverWaits: readonly (string | undefined)[] = [
   Reason.WaitingForPrograms,
 ];
 
-/** Obstacles to a switchover that last until an operator removes them, so a wait is of no use. */
-export const lastingObstacles: readonly (string | undefined)[] = [
-  Reason.CandidateDiskFailing,
-  Reason.CandidateTooSmall,
-  Reason.CandidatePriorityZero,
-  Reason.CandidateUnitMissing,
-  Reason.ClientsLockedOut,
-];
+/**
+ * Obstacles to a switchover that last until an operator removes them, so a wait is of no use. Others can end by
+ * themselves: a failed save is retried, keys expire, and clients disconnect.
+ */
+const lastingObstacles: readonly Reason[] = [Reason.CandidatePriorityZero, Reason.CandidateUnitMissing];
 
 /** The message with which a drill or rollout fails if its next switchover has a lasting obstacle. */
 export function whyBlockedForGood(move: Move): string | undefined {

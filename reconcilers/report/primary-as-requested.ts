@@ -11,7 +11,6 @@ import { stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import type { Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
-import { lastingObstacles } from '../primary/guards.ts';
 import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
@@ -177,7 +176,14 @@ function whyNotDrained(
 }
 
 /** Obstacles to a failback that an operator has to fix. The others clear by themselves. */
-const reasonsForOperator = [...lastingObstacles, Reason.CandidateUnreachable, Reason.NodeDrained];
+const reasonsForOperator: readonly Reason[] = [
+  Reason.CandidateDiskFailing,
+  Reason.CandidateTooSmall,
+  Reason.CandidatePriorityZero,
+  Reason.CandidateUnitMissing,
+  Reason.CandidateUnreachable,
+  Reason.NodeDrained,
+];
 
 function failbackObstacle(group: GroupFacts, current: string, wanted: string): Finding | undefined {
   const [from, node] = [nodeOf(group, current), nodeOf(group, wanted)];

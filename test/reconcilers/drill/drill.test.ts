@@ -86,6 +86,18 @@ test('a drill fails at once, with the cause, if only an operator can clear its w
   assert.match(group.status.drills?.last?.message ?? '', /^The switchover to a is blocked\. .*priority 0/);
 });
 
+test('a drill waits out a failed save on its way back, since the controller saves again', async () => {
+  const group = await groupWithFences();
+  ask(group, 'switchover');
+  await group.pass();
+  Object.assign(group.world.get('a'), { isDiskFailing: true, savesFail: true });
+  await seconds(group, 40);
+  group.world.get('a').savesFail = false;
+  await seconds(group, 70);
+  const { last } = group.status.drills ?? {};
+  assert.deepEqual([last?.outcome, group.status.currentPrimary], ['Passed', 'a'], last?.message);
+});
+
 test('a drill whose standby dies stops where it is, and the schedule waits for a good one', async () => {
   const group = await groupWithFences();
   ask(group, 'switchover');

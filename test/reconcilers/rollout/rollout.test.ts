@@ -215,6 +215,17 @@ test('a rollout fails at once, with the cause, if only an operator can clear its
   assert.match((await stage.result()).message, /^The switchover to a is blocked\. a has replica-priority 0/);
 });
 
+test('a rollout waits out a failed save on its way back, since the controller saves again', async () => {
+  const stage = await RolloutStage.start();
+  stage.request();
+  await stage.untilStep('Load', 'a');
+  Object.assign(stage.group.world.get('a'), { isDiskFailing: true, savesFail: true });
+  await stage.seconds(60);
+  stage.group.world.get('a').savesFail = false;
+  const { outcome, message } = await stage.result();
+  assert.equal(outcome, 'Completed', message);
+});
+
 test('no switchover begins while a checked program is loading again', async () => {
   const stage = await RolloutStage.start();
   stage.request();
