@@ -15,12 +15,13 @@ function read_script(name, line,    is_one_line) {
     if (line ~ "^[ \t]*" here_document "$") here_document = ""
     return
   }
-  if (match(line, /<<[- \t"']*[A-Za-z_]+/)) here_document = substr(line, RSTART, RLENGTH)
+  if (match(line, /[^<0-9]<<[- \t"']*[A-Za-z_][A-Za-z0-9_]*/)) here_document = substr(line, RSTART + 1, RLENGTH - 1)
   sub(/^[^A-Za-z_]*/, "", here_document)
   if (match(line, /^(function +)?[A-Za-z0-9_]+ *[(][)][ {]*/)) {
     shell_function = substr(line, 1, RLENGTH)
     line = substr(line, RLENGTH + 1)
     gsub(/^function +|[ (){]/, "", shell_function)
+    is_function[shell_function] = 1
     is_one_line = line ~ /[}][ \t]*$/
   }
   if (shell_function != "") name = shell_function
@@ -29,9 +30,11 @@ function read_script(name, line,    is_one_line) {
 }
 
 # Returns "plain" or "container" for the last program that the script runs, or "" if it runs none that we know.
-function last_program(name,    commands, count, i, command, nesting, found, last) {
+function last_program(name,    commands, count, i, command, text, nesting, found, last) {
   if (is_open[name]++) return ""
-  count = split(with_whole_strings(scripts[name]), commands, /[;\n]|&&/)
+  text = with_whole_strings(scripts[name])
+  gsub(/[|][ \t]*\n/, "| ", text)
+  count = split(text, commands, /[;\n]|&&/)
   for (i = 1; i <= count; i++) {
     command = commands[i]
     if (command ~ /^[ \t]*(fi|esac|[}])([ \t]|$)/) nesting--
@@ -45,17 +48,31 @@ function last_program(name,    commands, count, i, command, nesting, found, last
   return last
 }
 
-function program_in(command,    words, count, i, name) {
+function program_in(command,    is_exec, words, count, i, name) {
   if (tolower(command) ~ start "|" engine " logs|sleep +inf|tail +-f") return "container"
+  # Without a program, exec only redirects.
+  is_exec = sub(/^exec( +[0-9]*[<>][<>&]* *[^ ]+)*( +|$)/, "", command) && command != ""
+  # It only reports how the program has ended.
+  if (!is_exec && command ~ /[$][?]/) return ""
+  sub(/^((env|nice|nohup)( +(-[^ ]+|[0-9]+|[A-Za-z_]+=[^ ]*))* +)*"?/, "", command)
   count = split(command, words, /[ \t"']+/)
-  if (words[1] ~ /(^|\/)(python|node|npm|deno|bun|java|ruby|php|perl|dotnet|uv|poetry)[0-9.]*$/) return "plain"
+  if (is_interpreter(tolower(words[1]))) return "plain"
   for (i = 1; i <= count; i++) {
     name = words[i]
     sub(/.*\//, "", name)
+    # exec runs no function, and a wrapper may have the name of its program.
+    if (is_exec && ((name in is_function) || is_open[name])) continue
     if (name != "" && name in scripts) return last_program(name)
   }
-  if (command ~ /^exec +[^0-9<>]/) return tolower(command) ~ engine "|sleep|tail" ? "container" : "plain"
+  if (is_exec) return tolower(command) ~ "(^|[^a-z])(" engine "|sleep|tail)([^a-z./]|$)" ? "container" : "plain"
   return command ~ /^[^ =]*\// && command !~ /^(\/usr)?\/s?bin\// ? "plain" : ""
+}
+
+function is_interpreter(word) {
+  sub(/^.*\/|^[$][{]?/, "", word)
+  sub(/[0-9.}]*$/, "", word)
+  if (word ~ /^(python|uv|poetry|gunicorn|uvicorn|celery)$/) return 1
+  return word ~ /^(node|npm|npx|yarn|pnpm|deno|bun|java|ruby|php|perl|dotnet)$/
 }
 
 # Drops comments, and keeps a quoted string from counting as several commands.

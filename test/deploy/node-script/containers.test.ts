@@ -261,6 +261,36 @@ const gates: readonly Case[] = [
     ['gateless'],
     script(`bot() { ${run} bot; }`, './migrate', 'bot'),
   ],
+  ...[
+    'exec /opt/retail/bot --detail',
+    'exec python composer.py',
+    'exec /opt/venv/bin/start',
+    'exec 2>&1 bot',
+    'log() { echo; }\nexec bot --to /var/log',
+    'read -r mode <<< fast\nexec bot',
+    'cat <<END1\nhello\nEND1\nexec bot',
+    'env TZ=UTC nice -n 5 python3 bot.py',
+    'gunicorn app',
+    '"$PYTHON" bot.py',
+  ].map(
+    (line): Case => [
+      `a helper before ${JSON.stringify(line)}`,
+      '/opt/bot/start',
+      [],
+      script('docker exec db true', line),
+    ],
+  ),
+  ...['exec sleep 1d', 'exec tail -F log', 'exec "$DOCKER" events'].map(
+    (line): Case => [
+      `a container before ${line}`,
+      '/opt/bot/start',
+      ['gateless'],
+      script(`${run} -d bot`, line),
+    ],
+  ),
+  ['a filter on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot |`, '  python3 log.py')],
+  ['a fallback on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot ||`, '  ./alert')],
+  ['a report of its exit code', '/opt/bot/start', ['gateless'], script(`${run} bot`, './report $?')],
   ['one of two services', up, ['gateless b'], services(`a: {${tied}, ${gated}}`, `b: {${tied}}`)],
 ];
 
