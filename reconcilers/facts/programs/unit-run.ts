@@ -142,6 +142,8 @@ function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
   const hasStopped = unit.state === 'stopped' && before.seen !== 'down';
   const count = Math.max(ends - before.ends, hasStopped ? 1 : 0);
   if (count > 0) return afterExit(before, unit, count, now);
+  // systemd raises NRestarts a moment before the restart, so a probe in between counts one exit too many.
+  if (before.seen === 'down' && unit.restarts > 0 && ends === before.ends - 1) return carryOver(before, ends);
   // No new exit, yet NRestarts has fallen or the main PID has changed: somebody started the unit, so the
   // counts start over.
   if (!isSameProcess(before, unit)) return newRun(before, ends, now);

@@ -77,3 +77,9 @@ test('an error exit of a program that is meant to be down does not prolong a tri
   const failed = { ...waiting, state: 'failed' } as const;
   assert.equal(trialAfter(runWhileKeptDown(begun, failed, 100_000)), 20_000);
 });
+
+test('a probe just between the count of a restart and that restart does not end a crash loop', () => {
+  const looping = runAfter({ ends: 3, crashes: 3, upSince: 0 }, { ...waiting, restarts: 4 }, 1000);
+  assert.equal(isCrashLoop(runAfter(looping, { ...running, restarts: 4 }, 2000)), true);
+  assert.equal(isCrashLoop(runAfter(looping, { ...running, restarts: 0 }, 2000)), false);
+});
