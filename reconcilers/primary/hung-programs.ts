@@ -160,7 +160,12 @@ function asFailure(group: GroupFacts, node: NodeFacts, { name, since }: Failing)
   const isRefused = node.memory.unitStarts?.refusal !== undefined;
   // A quick exit is no proof that it cannot start: a worker with an empty queue exits at once on any node.
   const cannotStart = (isRefused || (run?.lastedMs ?? 0) < minRunMs) && !hasQuickExit(run);
-  return { name, since, isNothingWorking: cannotStart && areOtherProgramsDown(group, node, name) };
+  return {
+    name,
+    since,
+    isFailure: true,
+    isNothingWorking: cannotStart && areOtherProgramsDown(group, node, name),
+  };
 }
 
 function asHang(group: GroupFacts, node: NodeFacts, { name, since, record }: HungProgram): ProgramProblem {

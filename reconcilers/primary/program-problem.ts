@@ -8,6 +8,8 @@ export interface ProgramProblem {
   readonly name: string;
   /** When the problem began (ms). */
   readonly since: number;
+  /** True if it fails, rather than hangs. That is timed per node, so it may have begun while this one was a standby. */
+  readonly isFailure?: boolean;
   /** True if it cannot even start and no other program works there, so a switchover would interrupt no program. */
   readonly isNothingWorking: boolean;
 }
@@ -45,13 +47,13 @@ function filesDiffer(comparison: Comparison): boolean {
 }
 
 /**
- * True if the problem began right after a failover from `to`, where the program worked. No rollback covers a failover.
+ * True if the problem has lasted since a failover from `to`, where the program worked. No rollback covers a failover.
  */
 function beganWithFailover({ group, to, problem }: Comparison): boolean {
   const last = group.status.lastTransition;
   if (last?.kind !== 'Failover' || last.from !== to.name) return false;
   const afterMs = problem.since - instantOf(group.wall, last.startTime);
-  return afterMs >= 0 && afterMs < retriedWithinMs;
+  return (afterMs >= 0 || problem.isFailure === true) && afterMs < retriedWithinMs;
 }
 
 /** Signs that this node is at fault. Without one, the cause (bad code, a poison job) would move with the program. */

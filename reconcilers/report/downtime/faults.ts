@@ -11,7 +11,7 @@ import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts
 import { processEvidence } from '../../facts/process-evidence.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { loadingPrograms } from '../../facts/programs/loading.ts';
-import { isCrashLooping } from '../../facts/programs/unit-failures.ts';
+import { failingPrograms, isCrashLooping } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { diskTrialMs } from '../../facts/replication/could-reconnect.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
@@ -201,6 +201,7 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||
     isBehindGate(unit) ||
     isCrashLooping(primary, unit.name) ||
+    (open !== undefined && failingPrograms(primary, now).some(({ name }) => name === unit.name)) ||
     (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
   const downUnits = host.units.filter(
     (unit) =>

@@ -218,3 +218,32 @@ for (const [objection, change] of Object.entries(objections))
     assert.deepEqual(story.moves, []);
     assert.ok(story.finding.includes(objection), story.finding);
   });
+
+/** The warm program keeps crashing on the standby b, and a's Redis then crashes. */
+async function failOverToBroken(): Promise<Story> {
+  const story = await Story.start((spec) => ({
+    ...warm(spec),
+    failback: { policy: 'Manual', stableSeconds: 5 },
+  }));
+  story.faults = [['b', broken, exits('failed')]];
+  await story.seconds(90);
+  endProcess(story.group.world.get('a'), 'crashed', story.group.world.now);
+  return story;
+}
+
+test('a warm program that was failing on the standby moves back after a failover to there', async () => {
+  const story = await failOverToBroken();
+  await story.seconds(180);
+  assert.deepEqual([story.moves, story.group.status.lastTransition?.cause], [['a'], 'ProgramFailed']);
+});
+
+test('the outage of a failover does not end with the start of a program that keeps failing there', async () => {
+  const story = await failOverToBroken();
+  // This run lasts long enough to be seen.
+  story.faults = [];
+  await story.seconds(4);
+  assert.equal(story.group.status.currentPrimary, 'b');
+  assert.equal(story.group.status.outage?.endTime, undefined);
+  await story.seconds(30);
+  assert.ok(story.group.status.outage?.endTime);
+});
