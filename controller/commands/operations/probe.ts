@@ -1,6 +1,6 @@
 import type { Status } from '../../../crd/status.ts';
 import { turnsControllerAway } from '../../../reconcilers/facts/clients/turned-away.ts';
-import { isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
+import { conditionOf, isStandbyReady, isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { groupInForce } from '../../../reconcilers/facts/members.ts';
 import { emptyMemory, type Memory, withNodeMemory } from '../../../reconcilers/facts/memory.ts';
 import { addressOf, type NodeObservation, type Observation } from '../../../reconcilers/facts/observation.ts';
@@ -62,6 +62,12 @@ const contradictsController = (view: GroupView): boolean =>
       isStandbyReady(view.situation.spec, view.recorded) &&
       isProbablySlow(view)));
 
+/** A host answers later than status and Redis. After a move in between, the programs would seem misplaced or down. */
+const mayBeOvertaken = ({ controllerRunning, recorded, decision }: GroupView): boolean =>
+  controllerRunning &&
+  isTrue(recorded, 'UnitsPlaced') &&
+  conditionOf(decision.status, 'UnitsPlaced')?.status === 'False';
+
 /**
  * Probes a group's nodes read-only, and computes what the controller would decide. For commands and standby
  * controllers.
@@ -113,6 +119,11 @@ export class Prober {
   }
 
   async probe(observer = this.#observer): Promise<GroupView> {
+    const view = await this.#view(observer);
+    return mayBeOvertaken(view) ? this.#view(observer) : view;
+  }
+
+  async #view(observer: Observer): Promise<GroupView> {
     const { location, commandOptions, specProblem } = this.#access;
     const [record, isRunning, observation] = await Promise.all([
       this.#access.record(),

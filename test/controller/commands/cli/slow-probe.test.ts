@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import { usingGroup } from '../../../../controller/commands/access/open-group.ts';
 import { Prober, probeBeforeChange, probeOnce } from '../../../../controller/commands/operations/probe.ts';
+import { Observer } from '../../../../controller/loop/pass/observe.ts';
+import { isTrue } from '../../../../reconcilers/facts/condition-of.ts';
 import { GroupStage } from './group-stage.ts';
 
 let stage: GroupStage;
@@ -50,4 +52,32 @@ test('status probes again while the controller reports a healthy group', async (
 
 test('status reports a Redis that keeps timing out', async (t) => {
   assert.equal(await replicaState(t, probeOnce, Number.POSITIVE_INFINITY), 'silent');
+});
+
+test('a probe that a move has overtaken is repeated, and programs that stay misplaced are reported', async (t) => {
+  const withUnit = await GroupStage.start({ unit: true });
+  t.after(() => withUnit.stop());
+  await withUnit.runController();
+  await withUnit.untilStatus('the unit to run', (status) => isTrue(status, 'UnitsPlaced'));
+  await withUnit.endController();
+  const { observe } = Observer.prototype;
+  let tornProbes = 0;
+  t.mock.method(
+    Observer.prototype,
+    'observe',
+    async function (this: Observer, ...options: Parameters<typeof observe>) {
+      const observation = await observe.apply(this, options);
+      const hosts = observation.nodes.map(({ host }) => host);
+      if (tornProbes-- > 0) hosts.reverse();
+      return { ...observation, nodes: observation.nodes.map((node, at) => ({ ...node, host: hosts[at] })) };
+    },
+  );
+  const arePlacedAfter = async (probes: number): Promise<boolean> => {
+    tornProbes = probes;
+    const { decision } = await usingGroup({ file: withUnit.file }, (access) =>
+      probeOnce({ ...access, isControllerRunning: async () => true }),
+    );
+    return isTrue(decision.status, 'UnitsPlaced');
+  };
+  assert.deepEqual([await arePlacedAfter(1), await arePlacedAfter(2)], [true, false]);
 });
