@@ -212,7 +212,7 @@ test('fencing from outside: a host that is frozen is switched off, and stays off
   await on(controller, `sed -i '/powerOn:/d' ${folder}/quantshift.yaml`);
   await sees(converged);
   await lab.freeze('n27');
-  await sees('ct101 is primary, but a failover is at risk. ct100 is off: the controller switched it off');
+  await sees('ct101 is primary, but a failover is at risk. ct100 is off. The controller switched it off');
   const { stdout } = await understudy('status --json');
   assert.deepEqual([lab.isOn('n27'), /"proof":"PoweredOff"/.test(stdout)], [false, true]);
   await lab.boot('n27');

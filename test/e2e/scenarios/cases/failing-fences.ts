@@ -211,7 +211,7 @@ export const slowStop: Scenario<'deb'> = {
     // People's sinks may hold it back for three minutes, since they know of the incident.
     const notified = site.expectNotification(
       'ProtectionLost',
-      new RegExp(`${primary} [^:]*: the controller switched it off`),
+      new RegExp(`${primary} is off\\. The controller switched it off`),
     );
     lab.breakPct(primary);
     await untilPower(site, primary, 'off');
