@@ -120,6 +120,8 @@ function noteNode(group: GroupFacts, node: NodeFacts, primary: string | undefine
     redisHeardAt: data === undefined ? before.redisHeardAt : begunAt,
     redisDownSince: data === undefined ? (before.redisDownSince ?? downSince(node, begunAt)) : undefined,
     exitedSince: hasExited(node) ? (before.exitedSince ?? now) : undefined,
+    hostMissingSince:
+      data !== undefined && host.state === 'silent' ? (before.hostMissingSince ?? now) : undefined,
     closedAt: closedAtNow(group, node),
     redisUnreachableAt: unreachableAt(node, begunAt),
     loadingSince: loadingSince(node, begunAt),

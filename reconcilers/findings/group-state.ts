@@ -128,7 +128,9 @@ const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
   return failedPrograms(group, primary).map(({ name, next }) => {
-    const why = group.whyIdle === undefined ? nextStepTexts[next] : `Nobody moves it: ${group.whyIdle}.`;
+    // An open change of primary may yet be rolled back for this.
+    const nextStep = group.status.transition === undefined ? nextStepTexts[next] : undefined;
+    const why = group.whyIdle === undefined ? nextStep : `Nobody moves it: ${group.whyIdle}.`;
     return worded({
       reason: Reason.ProgramFailed,
       subject: name,

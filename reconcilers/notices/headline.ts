@@ -115,12 +115,14 @@ export function headlineOf(status: Source): Headline | undefined {
   }
   if (worst === undefined) return undefined;
   if (isOutage(worst)) return layOut([impactOf(worst, problems)], worst);
-  const isAboutPrimary = worst.condition === 'PrimaryAvailable' || hasMoved(worst.reason);
+  const isAboutPrimary =
+    worst.condition === 'PrimaryAvailable' ||
+    hasMoved(worst.reason) ||
+    worst.reason === Reason.RolloutInProgress;
   if (primary === undefined || isAboutPrimary || stopsController(worst)) return layOut([''], worst);
-  return layOut(
-    [`${primary} is primary${caveats[worst.condition ?? ''] ?? ''}.`, `${primary} is primary.`],
-    worst,
-  );
+  // After a rollback, the requested node has to be fixed first.
+  const caveat = worst.reason === Reason.SwitchoverFailed ? undefined : caveats[worst.condition ?? ''];
+  return layOut([`${primary} is primary${caveat ?? ''}.`, `${primary} is primary.`], worst);
 }
 
 /** The findings for the list below a headline. Those that it names come first, without the parts that it shows. */

@@ -203,7 +203,7 @@ export function howToReach(
       one.lagSeconds <= 2,
   );
   if (redis.state === 'silent' && replicates === true)
-    return say`It still replicates, so check the network between the controller and ${name}.`;
+    return say`It was replicating a moment ago. If this lasts, check the network between the controller and ${name}.`;
   if (redis.state === 'silent' && host.state === 'silent')
     return say`Nor does its machine: switch it on, or look at its network.`;
   const unit = redisUnitOn(host);

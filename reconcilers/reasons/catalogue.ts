@@ -25,7 +25,7 @@ export const catalogue = {
   "NoReplica": {},
   "ReplicaLagging": {"step":"Wait."},
   "NoEligibleCandidate": {"advice":"judgement"},
-  "CandidateUnreachable": {"advice":"safe","step":"If it keeps crashing, read its log."},
+  "CandidateUnreachable": {"advice":"safe","step":"If this lasts, read its log."},
   "CandidateNotReplica": {"advice":"judgement"},
   "CandidateLinkDown": {"advice":"judgement"},
   "ReplicationAddressDiffers": {"severity":"info"},

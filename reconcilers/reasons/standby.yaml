@@ -21,7 +21,7 @@ reasons:
       ground: choice
   CandidateUnreachable:
     meaning: The standby's Redis is unreachable or unusable.
-    remedy: If it keeps crashing, read its log. Otherwise start it, or fix its address, password or network.
+    remedy: If this lasts, read its log. Then start it, or fix its address, password or network.
     advice: safe
     repaired:
       partly: starts a crashed Redis, with backoff (`repair.crashedRedis`)

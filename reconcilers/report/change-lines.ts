@@ -120,9 +120,17 @@ const secondsInto = (outage: Outage | undefined, time: string | undefined): numb
 /** A shorter outage (s) is reported only as part of a change of primary, or if its length is unknown. */
 const minReportedSeconds = 5;
 
-/** A lower bound that is too short to be reported says nothing, and would be taken for the length. */
-export function downtimeFigure(outage: Pick<Outage, 'atLeast'> | undefined, seconds: number): string {
-  if (!outage?.atLeast) return formatSeconds(seconds);
+/** After these, the old primary may only have been cut off, and have worked until it was fenced. */
+const cutOffCauses: readonly (string | undefined)[] = [
+  Reason.PrimaryHostDown,
+  Reason.PrimaryIsolated,
+  Reason.PrimaryUnreachable,
+];
+
+export function downtimeFigure(outage: Partial<Outage> | undefined, seconds: number): string {
+  if (!outage?.atLeast)
+    return `${cutOffCauses.includes(outage?.cause) ? 'up to ' : ''}${formatSeconds(seconds)}`;
+  // A lower bound that is too short to be reported says nothing, and would be taken for the length.
   return seconds < minReportedSeconds ? 'an unknown time' : `at least ${formatSeconds(seconds)}`;
 }
 
@@ -199,7 +207,7 @@ export function drillDowntime(
 }
 
 const downUntilHeartbeat = (gaps: readonly number[], outage?: Outage): string =>
-  `the programs were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat`;
+  `the programs were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat was seen`;
 
 export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): string[] => [
   ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds)])]),
@@ -229,7 +237,7 @@ function programDowntime(outage: Outage | undefined, writeSeconds: number, units
   const hasEnded = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
   const start = `the last program was started after ${downtimeFigure(outage, started)}`;
-  if (!hasEnded) return [`${start}, but have written no heartbeat yet`];
+  if (!hasEnded) return [`${start}, but a heartbeat is still missing`];
   // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   if (started < writeSeconds) return [];
   if (outage?.atLeast) return [`the programs were down for ${downtimeFigure(outage, started)}`];

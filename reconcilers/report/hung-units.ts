@@ -5,7 +5,7 @@
 import type { HungUnit, Status } from '../../crd/status.ts';
 import type { Effect } from '../action.ts';
 import { runOn, say } from '../facts/advice.ts';
-import { isTrue } from '../facts/condition-of.ts';
+import { conditionOf, isTrue } from '../facts/condition-of.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnreadable, sourceHash } from '../facts/programs/heartbeat.ts';
 import { isHeld } from '../facts/programs/held-units.ts';
@@ -180,13 +180,20 @@ const neverSeenFinding = ({ name }: HungProgram): Finding =>
     step: 'Check units[].heartbeat, and whether the program writes it.',
   });
 
+function primaryUpSince(group: GroupFacts): number {
+  const available = conditionOf(group.status, 'PrimaryAvailable');
+  if (available?.reason === Reason.PrimaryDiskFailing) return 0;
+  return available?.status === 'True' ? pastInstantOf(group, available.lastTransitionTime) : group.now;
+}
+
 function unreadableHeartbeats(group: GroupFacts): Finding[] {
   const { spec, memory } = group;
   return spec.units.flatMap(({ name, heartbeat }) => {
     const beatMemory = memory.heartbeats?.[name];
     if (heartbeat === undefined || beatMemory === undefined || isHeld(group, name)) return [];
-    if (!isUnreadable(beatMemory, heartbeat, beatMemory.goodAt + observedMs(group, beatMemory.goodAt)))
-      return [];
+    // A key cannot be read while the primary is down, which has its own finding.
+    const goodAt = Math.max(beatMemory.goodAt, heartbeat.redis === undefined ? 0 : primaryUpSince(group));
+    if (!isUnreadable({ goodAt }, heartbeat, goodAt + observedMs(group, goodAt))) return [];
     const fact = `It is not known whether ${name} works, and nothing is done because of that.`;
     const why = `The reason: ${beatMemory.problem ?? 'its source does not answer.'}`;
     return worded({

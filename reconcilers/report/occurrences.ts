@@ -219,11 +219,15 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
+/** An exact loss is reported once: PINGs and expiring keys keep raising the count until the old primary is demoted. */
+const isRepeat = (known: TransitionRecord, last: TransitionRecord): boolean =>
+  known.lostBytesExact === true && (known.lostBytes ?? 0) > 0 && last.preserved === known.preserved;
+
 /** Reports a corrected count of lost writes: the old primary is back, and its data shows more exactly what was lost. */
 function lossRecount({ lastTransition: known }: Status, after: Status): Occurrence[] {
   const last = after.lastTransition;
   if (last === undefined || known === undefined || !isSameChange(last, known)) return [];
-  if (lossFields.every((field) => last[field] === known[field])) return [];
+  if (lossFields.every((field) => last[field] === known[field]) || isRepeat(known, last)) return [];
   const message = `The lost writes of the ${last.kind.toLowerCase()} ${fromToText(last)} in epoch ${last.epoch} were counted again: ${lossTexts(last).join(', ')}.`;
   const event = observed(last.lostBytes === 0 ? 'info' : 'warning', Reason.LossRecounted, message);
   const notice = recountNotice(withoutPendingSnapshot(known, after), withoutPendingSnapshot(last, after));
@@ -237,9 +241,7 @@ export const fromToText = ({ from, to }: { from?: string | undefined; to: string
 function recountNotice(known: TransitionRecord, last: TransitionRecord): News | undefined {
   const texts = lossTexts(last);
   if (texts.join() === lossTexts(known).join()) return undefined;
-  // Notify an exact loss only once: PINGs and expiring keys keep raising the count until the old primary is demoted.
-  const isReported = known.lostBytesExact === true && (known.lostBytes ?? 0) > 0;
-  if (isReported && last.preserved === known.preserved) return undefined;
+  if (isRepeat(known, last)) return undefined;
   const from = last.from ?? 'the old primary';
   const common = { kind: 'PrimaryChanged', subject: `epoch-${last.epoch}` } as const;
   const isFirstLoss = last.lostBytesKnown === true && !known.lostBytes && (last.lostBytes ?? 0) > 0;

@@ -9,7 +9,7 @@ import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
-import type { Pass } from '../findings/reported.ts';
+import type { Found, Pass } from '../findings/reported.ts';
 import { whyNotTakeOver } from '../primary/candidate.ts';
 import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
@@ -61,13 +61,18 @@ function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   const { from, to, cause } = open;
   const end = trialEnd(nodeOf(group, to), group);
   if (from === undefined || !isPlanned(open) || cause === Reason.PutBack || end === 0) return undefined;
-  const fact = `The programs run on ${to}, and the controller watches them until ${stampSecond(group.wall, end)}.`;
+  // One probe can find a program running that keeps crashing.
+  if (group.status.findings?.some(({ reason }) => reason === Reason.ProgramFailed)) return undefined;
+  // A command's own probe sees the programs for the first time, so it cannot tell when the trial began.
+  const isEndKnown = end !== group.now + group.spec.switchover.trialSeconds * 1000;
+  const watches = isEndKnown ? `watches them until ${stampSecond(group.wall, end)}` : 'still watches them';
+  const fact = `The programs run on ${to}, and the controller ${watches}.`;
   if (!canRevert(group, open)) return { fact };
-  return { fact, why: `If one of them fails before that, ${from} becomes primary again.` };
+  return { fact, why: `If one of them fails meanwhile, ${from} becomes primary again.` };
 }
 
 /** Returns the finding for PrimaryAsRequested: why `spec.primary` is not primary, or a drained node still is. */
-export function whyNotAsRequested(pass: Pass): Finding | undefined {
+export function whyNotAsRequested(pass: Pass, earlier: readonly Found[]): Finding | undefined {
   const { group, verdict, plan } = pass;
   const { spec, status } = group;
   const { current, change } = verdict;
@@ -108,7 +113,9 @@ export function whyNotAsRequested(pass: Pass): Finding | undefined {
           more: paragraph(obstacle, say`Once it can, ${command}`),
         });
   const isAutomatic = spec.failback.policy === 'Automatic' && !isFailbackManual(group, wanted);
-  const failbackAdvice = isAutomatic ? automaticFailbackText(group) : manualAdvice;
+  const failbackAdvice = isAutomatic
+    ? automaticFailbackText(group)
+    : (programAdvice(earlier, wanted) ?? manualAdvice);
   const how = leftFaultAdvice(group, wanted) ?? failbackAdvice;
   if (status.lastTransition?.cause === Reason.Restored)
     return worded(
@@ -125,6 +132,15 @@ function leftFaultAdvice(group: GroupFacts, node: string): Advice | undefined {
     unit === undefined ? `${node} refused writes` : `${unit} did not work on ${node}`,
   );
   return faults.length === 0 ? undefined : say`First fix why ${faults.join(', and why ')}.`;
+}
+
+const programFaults: readonly Reason[] = [Reason.UnitsNotRunning, Reason.CheckFailed];
+
+/** A failback to a standby on which a program fails would only stop the others, and be rolled back. */
+function programAdvice(findings: readonly Found[], node: string): Advice | undefined {
+  const isFault = ({ reason, subject = '' }: Found): boolean =>
+    programFaults.includes(reason) && (subject === node || subject.startsWith(`${node}/`));
+  return findings.some(isFault) ? say`First fix why the programs cannot run on ${node}.` : undefined;
 }
 
 function automaticFailbackText(group: GroupFacts): Advice {

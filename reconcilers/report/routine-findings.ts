@@ -16,6 +16,9 @@ const stagesOfJoining: readonly Reason[] = [
   Reason.CandidateNeverInSync,
 ];
 
+/** A node that returns has these while its Redis answers before its host. */
+const needHost: readonly Reason[] = [Reason.PreserveImpossible, Reason.ConfigFileNotWritten];
+
 /** How long (ms) sshd, a program or a watchdog may take to come up before that is a fault. */
 const startUpMs = 10_000;
 
@@ -39,22 +42,27 @@ function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
   if (reason === Reason.LoginWrong)
     return getsLogin(pass, node) && isFresh(group, found, 'FailoverReady', criticalGraceMs);
   if (stagesOfJoining.includes(reason)) return isJoining(pass, node);
+  if (needHost.includes(reason))
+    return group.now - (node.memory.hostMissingSince ?? Number.NEGATIVE_INFINITY) < startUpMs;
   if (condition === undefined || node.name !== primary?.name) return false;
-  return isStartingUp(pass, node, found) && isFresh(group, found, condition, startUpMs);
+  return isPassingStep(pass, node, found) && isFresh(group, found, condition, startUpMs);
 }
 
-/** Whether the finding is a step that the primary takes after a reboot or an undrain. */
-function isStartingUp(pass: Pass, primary: NodeFacts, { reason }: Found): boolean {
+/** Whether the finding is a step that the primary takes in a reboot, a move or an undrain. */
+function isPassingStep(pass: Pass, primary: NodeFacts, { reason }: Found): boolean {
   // Redis can answer before sshd does.
   if (reason === Reason.CandidateHostSilent) return primary.host.state === 'silent';
-  if (reason === Reason.UnitsNotRunning) return getsCleanStart(pass, primary);
+  if (reason === Reason.UnitsNotRunning) return areAboutToRun(pass, primary) && haveNotFailed(primary);
   return reason === Reason.FencingMissing && awaitsWatchdog(pass.group, primary);
 }
 
-/** Whether this pass starts the node's programs, and none of them has failed. */
-const getsCleanStart = ({ plan }: Pass, { name, host, memory }: NodeFacts): boolean =>
+/** Whether this pass starts the primary's programs, or moves them to another node. */
+const areAboutToRun = ({ plan, verdict }: Pass, { name }: NodeFacts): boolean =>
   plan.unitsBlocked === undefined &&
-  plan.actions.some((action) => action.kind === 'startUnits' && action.node === name) &&
+  (verdict.change !== undefined ||
+    plan.actions.some((action) => action.kind === 'startUnits' && action.node === name));
+
+const haveNotFailed = ({ host, memory }: NodeFacts): boolean =>
   unitsOn(host).every(({ state }) => state !== 'failed') &&
   Object.values(memory.unitRuns ?? {}).every(({ crashes, quickExits = 0 }) => crashes + quickExits === 0);
 

@@ -16,7 +16,7 @@ export function unreadyStandbys(
     reason === Reason.WaitingForPrograms && group.status.transition !== undefined;
   return (
     othersThan(group.nodes, from)
-      .filter(({ isDrained, data }) => !isDrained && data !== undefined)
+      .filter(({ isDrained, isLeaving, data }) => !isDrained && !isLeaving && data !== undefined)
       .flatMap((to) => everyUnreadiness({ group, from, to }))
       .filter((one) => !isKnown(one) && !isMoot(one))
       // Files differ during every deployment, so they raise no alert until SettingsDiffer takes over.

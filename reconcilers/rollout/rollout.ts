@@ -59,7 +59,7 @@ function advanceRollout(group: GroupFacts, rollouts: Running): Rollouts {
   const [following, ...next] = open.next;
   if (following !== undefined)
     return { ...rollouts, open: { ...open, steps, ...following, stepTime: stamp(wall, now), next } };
-  const message = `The programs were restarted in ${formatSeconds(secondsSince(group, open.startTime))}, and ${open.node} is primary again.`;
+  const message = `The programs were restarted, and ${open.node} is primary again. The rollout took ${formatSeconds(secondsSince(group, open.startTime))}.`;
   return endRollout({ ...rollouts, open: { ...open, steps } }, { outcome: 'Completed', message }, group);
 }
 

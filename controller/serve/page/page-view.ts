@@ -224,7 +224,7 @@ function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
     steps: timeline.map(({ name, seconds }) => ({
       name,
       share: seconds / totalSeconds,
-      text: downtimeFigure(record.outage, seconds),
+      text: downtimeFigure({ atLeast: record.outage?.atLeast }, seconds),
     })),
     lines: [
       ...lastChangeLines(record),

@@ -3,7 +3,7 @@ import { type Advice, type Finding, Reason } from '../../reasons.ts';
 import { say } from '../advice.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import { redisCommand } from '../redis-command.ts';
-import { paragraph, worded } from '../wording.ts';
+import { worded } from '../wording.ts';
 
 /** The possible causes of a failed snapshot. INFO reports only that it failed. */
 export const snapshotCauses =
@@ -27,8 +27,8 @@ export function failedSave(spec: Pick<FailoverGroupSpec, 'redis'>, node: NodeFac
     });
   return worded({
     fact: `The last snapshot on ${name} failed.`,
-    why: paragraph(diskHint, snapshotCauses),
-    step: say`Fix that, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`,
+    why: diskHint ?? snapshotCauses,
+    step: say`${isDiskShort ? 'Free disk space' : 'Fix the cause in its Redis log'}, then run there: ${redisCommand(spec, node, ['BGSAVE'])}`,
   });
 }
 

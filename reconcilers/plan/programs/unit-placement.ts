@@ -193,10 +193,12 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const { name, host } = node;
 
   // The target of a switchover starts the virtual IP's unit early, but takes the IP only once it is primary.
-  const isEarlyAddress = (other: string, unit: string): boolean =>
-    isAddressUnit(unit) && group.status.transition?.to === other;
+  // A program may have moved there between the probe of Redis and that of its host.
+  const isExpected = (other: string, unit: string): boolean =>
+    group.status.transition?.to === other &&
+    (isAddressUnit(unit) || node.activeUnits?.includes(unit) === false);
   const misplaced = othersThan(group.nodes, node).filter(({ name: other, activeUnits = [] }) =>
-    activeUnits.some((unit) => !isEarlyAddress(other, unit)),
+    activeUnits.some((unit) => !isExpected(other, unit)),
   );
   if (misplaced.length > 0) return misplacedFinding(group, node, misplaced);
   if (host.state !== 'answers')
@@ -222,10 +224,11 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const startError = lastingError(node, 'startUnits', group.now);
   if (startError !== undefined) return failedStart(node, idle, startError);
   if (isVacated(group, node)) return vacatedFinding(group, name);
-  return {
+  return worded({
     reason: Reason.UnitsNotRunning,
-    message: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
-  };
+    fact: `${idle.join(', ')} ${isOrAre(idle)} not running on ${name}.`,
+    why: node.isLeaving ? 'That node is shutting down, or its Redis is about to stop.' : undefined,
+  });
 }
 
 type UnitFilter = (unit: string) => boolean;

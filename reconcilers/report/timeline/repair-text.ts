@@ -6,7 +6,7 @@ type RepairText = Pick<Notice, 'title' | 'text'>;
 const texts: Readonly<Partial<Record<string, (repair: RepairRecord) => RepairText>>> = {
   crashedRedis: ({ node }) => ({
     title: `The crashed Redis on ${node} is started again`,
-    text: 'Its log there has the cause of the crash.',
+    text: 'Look for the cause in its log and in the journal there.',
   }),
   pausedWrites: ({ node }) => ({
     title: `Writes on ${node} were left paused`,

@@ -45,7 +45,12 @@ const incident = ({ name, about, cause, counts, story, mayLose }: Incident): Sce
     const { title, text } = sent.at(-1) ?? assert.fail();
     const isLost = history.some((change) => change.epoch > epoch && change.lostBytes);
     assert.match(title, isLost ? /^Protected again, but writes were lost$/ : /^Protected again/, all);
-    for (const part of [story, /The programs were down for \d/, /No writes for \d/, /^.*\blost\b/m])
+    for (const part of [
+      story,
+      /The programs were down for (up to )?\d/,
+      /No writes for (up to )?\d/,
+      /^.*\blost\b/m,
+    ])
       assert.match(text, part, all);
     const left = findings.filter(({ reason, severity }) => severity !== 'info' || reason === 'FailedOver');
     for (const remedy of left.flatMap(({ remedies = [] }) => remedies))

@@ -248,7 +248,7 @@ test('a heartbeat in Redis is waited for, although the outage itself made it unr
   for (const one of Object.values(bots.bots)) one.writes = true;
   await bots.minutes(1);
   assertLasted(group, 58, 71);
-  assert.match(reported(group), /incident began.*until their first heartbeat. No writes for 4\d s/s);
+  assert.match(reported(group), /incident began.*until their first heartbeat was seen. No writes for 4\d s/s);
 });
 
 for (const [kind, loadMs, expected] of [

@@ -1,0 +1,141 @@
+/** A command probes for itself, without the controller's memory, and may catch a move or a shutdown half-way. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Status, Transition } from '../../../crd/status.ts';
+import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { headlineOf } from '../../../reconcilers/notices/headline.ts';
+import { planFor } from '../../../reconcilers/plan/plan-for.ts';
+import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
+import { downtimeFigure } from '../../../reconcilers/report/change-lines.ts';
+import { conditionsOf } from '../../../reconcilers/report/conditions.ts';
+import { whyNotAlive } from '../../../reconcilers/report/hung-units.ts';
+import { plainUnit } from '../../support/node/plain-unit.ts';
+import { units } from '../../support/world/sim-group.ts';
+import { ago, type GroupOptions, groupOf, machine, now, primaryView } from '../group-of.ts';
+
+function reportOf(options: GroupOptions) {
+  const group = groupOf(options);
+  const verdict = decidePrimary(group);
+  return { ...group.status, ...conditionsOf(group, verdict, planFor(group, verdict)) };
+}
+
+const findingOf = (reason: string, options: GroupOptions) =>
+  reportOf(options).findings.find((one) => one.reason === reason);
+const criticalIn = (options: GroupOptions): string[] =>
+  reportOf(options).findings.flatMap(({ severity, reason }) => (severity === 'critical' ? reason : []));
+
+const switchover = (from: string, to: string): Transition => ({
+  kind: 'Switchover',
+  cause: 'Requested',
+  from,
+  to,
+  epoch: 3,
+  fromEpoch: 2,
+  step: 'StartUnits',
+  startTime: ago(1),
+});
+const moving = { spec: { primary: 'ct101' }, status: { transition: switchover('ct100', 'ct101') } };
+const condition = (type: string, status: 'True' | 'False', seconds: number): Status => ({
+  conditions: [
+    { type, status, reason: 'Any', message: '', observedGeneration: 1, lastTransitionTime: ago(seconds) },
+  ],
+});
+
+test('programs that have reached the target between two probes are not called misplaced', () => {
+  const nodes = { ct100: { host: machine('stopped') }, ct101: { host: machine('running') } };
+  assert.deepEqual(criticalIn({ ...moving, nodes }), []);
+});
+
+test('programs that run on both ends of a move are misplaced', () => {
+  assert.deepEqual(criticalIn({ ...moving, nodes: { ct101: { host: machine('running') } } }), [
+    'UnitsMisplaced',
+  ]);
+});
+
+test('programs that a shutdown has stopped are critical only if the move away takes 10 s', () => {
+  const nodes = { ct100: { host: machine('stopped', { leaving: 'waits' }) } };
+  assert.deepEqual(criticalIn({ nodes }), []);
+  assert.match(findingOf('UnitsNotRunning', { nodes })?.message ?? '', /shutting down/);
+  const status = { findings: reportOf({ nodes }).findings, ...condition('UnitsPlaced', 'False', 10) };
+  assert.deepEqual(criticalIn({ nodes, status }), ['UnitsNotRunning']);
+});
+
+test('the programs of a standby that shuts down are not called loading', () => {
+  const spec = { units: groupOf().spec.units.map((unit) => ({ ...unit, standby: 'Warm' as const })) };
+  const stopped = {
+    units: units.map((name) => ({ ...plainUnit(name, 'stopped'), gate: 'closed' as const })),
+  };
+  const waitsOn = (more: object) =>
+    findingOf('WaitingForPrograms', {
+      spec,
+      nodes: { ct101: { host: machine('stopped', { ...stopped, ...more }) } },
+    });
+  assert.ok(waitsOn({}));
+  assert.equal(waitsOn({ leaving: 'goes' }), undefined);
+});
+
+test('the end of a trial is named only by whoever has seen the programs before', () => {
+  const status = { transition: switchover('ct101', 'ct100') };
+  const textFor = (upSince: number) => {
+    const unitRuns = Object.fromEntries(units.map((name) => [name, { ends: 0, crashes: 0, upSince }]));
+    return (
+      findingOf('SwitchoverInProgress', { status, nodes: { ct100: { memory: { unitRuns } } } })?.message ?? ''
+    );
+  };
+  assert.match(textFor(now - 5_000), /watches them until \d{4}/);
+  assert.match(textFor(now), /still watches them\./);
+});
+
+test('a rollout that has moved the primary is not said to call for a handover', () => {
+  const message = 'b is primary during a rollout.';
+  const finding = { reason: 'RolloutInProgress', severity: 'info', condition: 'PrimaryAsRequested' } as const;
+  const findings = [{ ...finding, subject: 'group', message }];
+  assert.ok(headlineOf({ currentPrimary: 'b', findings })?.message.startsWith(message));
+});
+
+test('a heartbeat in Redis is not called unreadable for the time that Redis was down', () => {
+  const heartbeat = { redis: { key: 'beat' }, staleAfterSeconds: 10, startupSeconds: 120 };
+  const reasonAfter = (seconds: number) => {
+    const base = groupOf({ status: condition('PrimaryAvailable', 'True', seconds) });
+    const [first = ''] = units;
+    const known = { source: '', readAt: now - 2_000, goodAt: now - 60_000, movedAt: now - 60_000 };
+    const spec = { ...base.spec, units: base.spec.units.map((unit) => ({ ...unit, heartbeat })) };
+    const group = { ...base, spec, memory: { ...base.memory, heartbeats: { [first]: known } } };
+    return whyNotAlive(group, nodeOf(group, 'ct100')).map(({ reason }) => reason);
+  };
+  assert.ok(!reasonAfter(2).includes('HeartbeatUnreadable'));
+  assert.ok(reasonAfter(6).includes('HeartbeatUnreadable'));
+});
+
+test('an old primary whose Redis answers before its host is a warning only after 10 s', () => {
+  const severityAfter = (seconds: number) => {
+    const redis = primaryView({ replicationId: 'id-2', runId: 'run-2', replicas: [] });
+    const memory = { hostMissingSince: now - seconds * 1000 };
+    return findingOf('PreserveImpossible', { nodes: { ct101: { redis, host: { state: 'silent' }, memory } } })
+      ?.severity;
+  };
+  assert.deepEqual([severityAfter(1), severityAfter(10)], ['info', 'warning']);
+});
+
+test('no failback is advised to a node where a warm program keeps ending', () => {
+  const [first = ''] = units;
+  const spec = {
+    primary: 'ct101',
+    units: groupOf().spec.units.map((unit) => ({ ...unit, standby: 'Warm' as const })),
+  };
+  const host = machine('running', {
+    units: units.map((name) => ({ ...plainUnit(name, 'running'), gate: 'waiting' })),
+  });
+  const adviceAfter = (crashes: number) => {
+    const memory = { unitRuns: { [first]: { ends: crashes, crashes, upSince: now } } };
+    const status = { lastRequestedPrimary: 'ct101' };
+    return findingOf('FailedOver', { spec, status, nodes: { ct101: { host, memory } } })?.message ?? '';
+  };
+  assert.match(adviceAfter(0), /run: understudy failback/);
+  assert.match(adviceAfter(3), /First fix why the programs cannot run on ct101\.$/);
+});
+
+test('the downtime of a primary that may only have been cut off is an upper bound', () => {
+  const figures = ['PrimaryHostDown', 'PrimaryProcessDead'].map((cause) => downtimeFigure({ cause }, 10));
+  assert.deepEqual(figures, ['up to 10 s', '10 s']);
+});
