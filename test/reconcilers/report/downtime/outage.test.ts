@@ -52,7 +52,7 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   crash(group);
   await bots.minutes(0.1);
   assert.equal(group.status.transition, undefined);
-  assert.match(reported(group), /Failover: b is primary.*no heartbeat yet/);
+  assert.match(reported(group), /Failover: b is primary.*a heartbeat is still missing/);
   await bots.minutes(1);
   // The simulated source is read every 10 s.
   assertLasted(group, 12, 22);
@@ -141,7 +141,7 @@ test('programs that waited for a lease to expire are down until they start', asy
   group.world.power('a', false);
   await runLoop(group, 90);
   assertLasted(group, 15, 40);
-  assert.match(reported(group), /last program was started after \d\d s/);
+  assert.match(reported(group), /last program was started after up to \d\d s/);
 });
 
 test('a rollback is one outage from the switchover on, and is not called requested', async () => {
