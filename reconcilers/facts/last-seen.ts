@@ -44,10 +44,16 @@ export function lastSeenAtDemotion({ memory: { lastSeen }, replica }: NodeFacts)
 /**
  * True if the observation is newer than `status.primaryLastSeen`, so status cannot have recorded a loss of its data.
  */
-const isUnrecorded = (
-  { status: { primaryLastSeen: seen }, wall }: GroupRecords,
-  { time }: LastSeen,
-): boolean => seen === undefined || instantOf(wall, time) > instantOf(wall, seen.time);
+function isUnrecorded(group: GroupRecords, { replicationId, time }: LastSeen): boolean {
+  const { status, wall } = group;
+  const seen = status.primaryLastSeen;
+  if (seen === undefined) return true;
+  // The clock may have been set back since. An ID from before the parent of the recorded one is older in any case.
+  const ids = ledgerOf(group).map((entry) => entry.replicationId);
+  const parentAt = ids.indexOf(seen.previousReplicationId ?? '');
+  if (parentAt >= 0 && ids.indexOf(replicationId) > parentAt) return false;
+  return instantOf(wall, time) > instantOf(wall, seen.time);
+}
 
 type GroupRecords = Pick<GroupFacts, 'status' | 'memory' | 'wall'>;
 

@@ -93,3 +93,19 @@ test('the fastest of all nodes counts, and lately means the last minute', () => 
   assert.equal(peakWriteRate(memory, now + 60_001), 100);
   assert.equal(peakWriteRate({ nodes: { ct102: {} } }, now), undefined);
 });
+
+test('an ID from before two changes of primary is not counted again after the clock was set back', () => {
+  const primaryLastSeen = {
+    replicationId: 'id-2',
+    previousReplicationId: 'id-1',
+    offset: 1,
+    time: ago(3_600),
+  };
+  const ledger = [
+    { replicationId: 'id-2', node: 'ct100' },
+    { replicationId: 'id-1', node: 'ct101' },
+    { replicationId: 'id-0', node: 'ct100', last: before },
+  ];
+  const group = groupOf({ ledger, status: { primaryReplicationId: 'id-2', primaryLastSeen } });
+  assert.deepEqual(endedHistories(group, 'ct100'), []);
+});
