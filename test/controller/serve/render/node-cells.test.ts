@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { cellNames, nodeCells } from '../../../../controller/serve/render/node-cells.ts';
+import { plainUnit } from '../../../support/node/plain-unit.ts';
+import {
+  groupView,
+  healthyNodes,
+  machine,
+  settledStatus,
+  type ViewOptions,
+} from '../../commands/cli/view-fixture.ts';
+
+function unitsCells(options: ViewOptions): (string | undefined)[] {
+  const view = groupView(options);
+  return view.situation.observation.nodes.map(
+    (node) => nodeCells(view, node)[cellNames.indexOf('units')]?.text,
+  );
+}
+
+test('a program that waits at its gate is not counted as loading', () => {
+  const units = [
+    { ...plainUnit('equity.service', 'running'), gate: 'waiting' as const },
+    { ...plainUnit('crypto.service', 'running'), gate: 'closed' as const },
+  ];
+  const nodes = healthyNodes.map((node, at) =>
+    at === 0 ? node : { ...node, host: { ...machine('running'), units } },
+  );
+  assert.deepEqual(unitsCells({ nodes }), ['2 running', '1 loading']);
+});
+
+test('programs that a probe finds between two crashes are only called started', () => {
+  const finding = { reason: 'UnitsNotRunning', severity: 'critical', subject: 'ct100', message: '' } as const;
+  const status = { ...settledStatus, findings: [{ ...finding, condition: 'UnitsPlaced' }] };
+  assert.deepEqual(unitsCells({ status }), ['2 started', 'stopped']);
+  assert.deepEqual(unitsCells({ status, controllerRunning: false }), ['2 running', 'stopped']);
+});
