@@ -112,7 +112,7 @@ const programsHaveLoaded: Check<Move> = ({ group, to, cause }) => {
   const isRollout = cause === Reason.Rollout;
   const names = isRollout ? programsExcept(group, to, isLoaded) : loadingPrograms(group, to);
   if (names.length === 0 || (!isRollout && cause !== undefined && isForced(group))) return undefined;
-  const fact = `${names.join(', ')} ${forCount(names.length, 'is', 'are')} still loading on ${to.name}.`;
+  const fact = `${names.join(', ')} ${forCount(names.length, 'is', 'are')} not loaded on ${to.name} yet.`;
   const why = 'A planned move waits for that.';
   return worded({ reason: Reason.WaitingForPrograms, subject: to.name, fact, why });
 };

@@ -237,7 +237,7 @@ function programDowntime(outage: Outage | undefined, writeSeconds: number, units
   const hasEnded = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
   const start = `the last program was started after ${downtimeFigure(outage, started)}`;
-  if (!hasEnded) return [`${start}, but a heartbeat is still missing`];
+  if (!hasEnded) return [`${start}, but no heartbeat has been seen yet`];
   // Omit a start that came before writes resumed: programs can do nothing without Redis, so that time would mislead.
   if (started < writeSeconds) return [];
   if (outage?.atLeast) return [`the programs were down for ${downtimeFigure(outage, started)}`];

@@ -4,6 +4,7 @@ import { nodeOf } from '../facts/derive.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { secondsSince } from '../facts/time/wall-clock.ts';
+import { withoutWording, worded } from '../facts/wording.ts';
 import { hasWatchdog } from '../fencing/lease.ts';
 import { criticalGraceMs, type Found, isSameFinding, type Pass } from '../findings/reported.ts';
 import { Reason } from '../reasons.ts';
@@ -32,9 +33,18 @@ export function withRoutineSteps(pass: Pass, found: readonly Found[]): Found[] {
   return found.flatMap((one): Found[] => {
     const node = nodeOf(group, one.subject ?? '');
     if (one.reason === Reason.SplitBrain) return node.data?.keys === 0 && isJoining(pass, node) ? [] : [one];
-    return [isRoutine(pass, node, one) ? { ...one, severity: 'info' } : one];
+    if (!isRoutine(pass, node, one)) return [one];
+    return [{ ...(one.reason === Reason.PreserveImpossible ? awaitingHost(one) : one), severity: 'info' }];
   });
 }
+
+/** The way to give data up would stay among the events, long after the host has answered. */
+const awaitingHost = (found: Found): Found =>
+  worded({
+    ...withoutWording(found),
+    fact: found.fact,
+    why: 'The controller waits for its host, to keep a snapshot.',
+  });
 
 function isRoutine(pass: Pass, node: NodeFacts, found: Found): boolean {
   const { group, primary } = pass;

@@ -107,14 +107,16 @@ test('a heartbeat in Redis is not called unreadable for the time that Redis was 
   assert.ok(reasonAfter(6).includes('HeartbeatUnreadable'));
 });
 
-test('an old primary whose Redis answers before its host is a warning only after 10 s', () => {
-  const severityAfter = (seconds: number) => {
+test('an old primary whose Redis answers before its host is a warning, with a way to give up, only after 10 s', () => {
+  const [early, late] = [1, 10].map((seconds) => {
     const redis = primaryView({ replicationId: 'id-2', runId: 'run-2', replicas: [] });
     const memory = { hostMissingSince: now - seconds * 1000 };
-    return findingOf('PreserveImpossible', { nodes: { ct101: { redis, host: { state: 'silent' }, memory } } })
-      ?.severity;
-  };
-  assert.deepEqual([severityAfter(1), severityAfter(10)], ['info', 'warning']);
+    return findingOf('PreserveImpossible', {
+      nodes: { ct101: { redis, host: { state: 'silent' }, memory } },
+    });
+  });
+  assert.deepEqual([early?.severity, early?.remedies, late?.severity], ['info', undefined, 'warning']);
+  assert.match(late?.message ?? '', /accept-data-of/);
 });
 
 test('no failback is advised to a node where a warm program keeps ending', () => {

@@ -52,7 +52,7 @@ test('a failover is announced at once, and its downtime when the first heartbeat
   crash(group);
   await bots.minutes(0.1);
   assert.equal(group.status.transition, undefined);
-  assert.match(reported(group), /Failover: b is primary.*a heartbeat is still missing/);
+  assert.match(reported(group), /Failover: b is primary.*no heartbeat has been seen yet/);
   await bots.minutes(1);
   // The simulated source is read every 10 s.
   assertLasted(group, 12, 22);
