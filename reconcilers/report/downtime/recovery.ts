@@ -54,7 +54,13 @@ function withEnd(recovery: Recovery, outage: Outage, backAt: number, beats: read
   const observedFrom = primary.memory.run?.since ?? 0;
   const isEndUnseen =
     beats.length > 0 && backAt < observedFrom - slackMs && lastBeat < observedFrom + slackMs;
-  const beatAt = beats.length === 0 || isEndUnseen ? undefined : Math.max(backAt, lastBeat);
+  // Nor do they after a crash loop, which counts as over only once the program has stayed up for a while.
+  const isProvenLate =
+    recovery.startedAt === undefined &&
+    outage.unitsStartTime !== undefined &&
+    primary.memory.unitFailures !== undefined &&
+    backAt < now - slackMs;
+  const beatAt = beats.length === 0 || isEndUnseen || isProvenLate ? undefined : Math.max(backAt, lastBeat);
   // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down until now.
   const end = held.length > (before.heldUnits?.length ?? 0) ? now : (beatAt ?? backAt);
   return withFields(outage, {

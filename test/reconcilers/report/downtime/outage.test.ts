@@ -369,3 +369,17 @@ test('a clean stop that no host can tell from a crash is not called a death', as
   assert.equal(group.status.lastTransition?.cause, 'PrimaryProcessDead');
   assert.match(reported(group), /b is primary now, because Redis on a had exited/);
 });
+
+test('the time that a program needs to prove its recovery from a crash loop is no downtime', async () => {
+  const bots = await withHeartbeats();
+  const { group } = bots;
+  const unit = group.world.host('a').units.get(bot);
+  assert.ok(unit);
+  const { kind } = unit;
+  Object.assign(unit, { kind: 'crashes', state: 'failed' });
+  await bots.minutes(1);
+  Object.assign(unit, { kind });
+  await bots.minutes(3);
+  const { endTime = '' } = group.status.outage ?? {};
+  assert.ok(Math.abs(Date.parse(endTime) - unit.since) <= 5_000, `${Date.parse(endTime) - unit.since} ms`);
+});
