@@ -178,7 +178,7 @@ describe('FailoverReady is the same after every connection is dropped', { concur
       edit();
     };
     await lockOut(stage, () => standby.restart('AllowUsers somebody-else'), repair);
-    await untilNoNewLogin(stage, /SSH connection to b .* does not take the key/);
+    await untilNoNewLogin(stage, /SSH connection to b .* does not take the key/s);
     await assertSameAfterDrop(stage, edit, /does not take the key/);
     await repair();
     await untilClear(stage);
