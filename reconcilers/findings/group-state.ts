@@ -1,7 +1,7 @@
 /** Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed programs. */
 
 import { say } from '../facts/advice.ts';
-import { isClosedSinceStart, isClosedToWrites } from '../facts/closed-to-writes.ts';
+import { isClosedSinceStart, isClosedToWrites, isFenced } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
@@ -95,8 +95,8 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
       data && !isClosedSinceStart(data) && !(isClosedToWrites(data) && isPartOfRestore(name)),
   );
   return extra.map(({ name, primary: view }) => {
-    const isFenced = view !== undefined && (view.writeBlock === 'replicas' || isClosedToWrites(view));
-    const [fact, why] = isFenced
+    const refusesWrites = view?.writeBlock === 'replicas' || isFenced(view);
+    const [fact, why] = refusesWrites
       ? [
           `${name} still has the role of a primary, but is fenced and refuses writes.`,
           `The recorded primary is ${primary.name}.`,
@@ -107,7 +107,7 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
         ];
     return worded({
       reason: Reason.SplitBrain,
-      severity: isFenced ? 'warning' : 'critical',
+      severity: refusesWrites ? 'warning' : 'critical',
       subject: name,
       fact,
       why,
@@ -118,7 +118,7 @@ export function splitBrain({ nodes, status }: GroupFacts, primary: NodeFacts | u
 const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
   move: 'The primary moves once, as soon as a standby is ready on which no program is known to fail.',
   stay: 'The primary stays, because nothing shows that another node would do better.',
-  moved: 'A switchover did not help, so the primary stays.',
+  moved: 'The primary stays, because it has moved for this program already.',
   untried: 'The primary stays, because the program was added and has never stayed up.',
   manual: 'The primary stays, because failover.mode is Manual.',
   turnedOff: 'The primary stays, because repair.failedPrograms is false.',

@@ -168,7 +168,7 @@ test('the only program, if it starts nowhere, moves once, also under a new contr
   await story.seconds(800);
   assert.deepEqual(story.moves, ['b']);
   assert.equal(story.group.status.transition, undefined);
-  assert.match(story.finding, /A switchover did not help/);
+  assert.match(story.finding, /has moved for this program already/);
   story.faults = [];
   await story.seconds(700);
   assert.deepEqual([story.group.status.hungUnits, story.finding], [undefined, '']);

@@ -141,3 +141,14 @@ test('the downtime of a primary that may only have been cut off is an upper boun
   const figures = ['PrimaryHostDown', 'PrimaryProcessDead'].map((cause) => downtimeFigure({ cause }, 10));
   assert.deepEqual(figures, ['up to 10 s', '10 s']);
 });
+
+test('a second primary whose write fence has closed is not critical, even before a write was tried there', () => {
+  const severityWith = (config: Record<string, string>) => {
+    const redis = primaryView({ replicationId: 'id-2', runId: 'run-2', replicas: [], config });
+    return findingOf('SplitBrain', { nodes: { ct101: { redis } } })?.severity;
+  };
+  assert.deepEqual(
+    [severityWith({ 'min-replicas-to-write': '1' }), severityWith({})],
+    ['warning', 'critical'],
+  );
+});
