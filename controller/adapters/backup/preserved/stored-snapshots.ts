@@ -83,8 +83,9 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   #runId: string | undefined;
   /** The run ID of Redis when the store was last checked for damaged files. */
   #listedRunId: string | undefined;
-  /** By folder: a token of the latest listing, so that a slower, earlier one cannot overwrite its result. */
-  readonly #listings = new Map<string, object>();
+  #listingsBegun = 0;
+  /** By folder: the number of the listing in use, so that a slower, earlier one cannot overwrite its result. */
+  readonly #listings = new Map<string, number>();
   /** The result of `ranksIn`, by folder. */
   readonly #ranks = new Map<string, ReadonlyMap<string, number>>();
 
@@ -171,12 +172,13 @@ export class StoredSnapshots implements PulledSnapshotsPort {
   }
 
   async #list(place: SnapshotPlace, store: FileStore): Promise<void> {
-    const [{ folder }, listing, runId] = [place, {}, this.#runId];
-    this.#listings.set(folder, listing);
+    this.#listingsBegun += 1;
+    const [{ folder }, listing, runId] = [place, this.#listingsBegun, this.#runId];
     const names = await store.names();
     const listed = names.flatMap((name) => parseLabel(folder, name) ?? []);
     if (place === this.#options.places[0]) this.#freeBytes = await store.freeBytes?.();
-    if (this.#listings.get(folder) !== listing) return;
+    if ((this.#listings.get(folder) ?? 0) > listing) return;
+    this.#listings.set(folder, listing);
     if (place.getsDamagedFiles === true) this.#listedRunId = runId;
     const others = this.#copies.filter(({ path }) => dirname(path) !== folder);
     this.#ranks.set(folder, ranksIn(names));

@@ -13,7 +13,7 @@ import {
   StoredSnapshots,
 } from '../../../../../controller/adapters/backup/preserved/stored-snapshots.ts';
 import { foldersIn } from '../../../../../controller/adapters/stores/postgres/database-folder.ts';
-import type { OpenFolder } from '../../../../../controller/ports/files/file-store.ts';
+import type { FileStore, OpenFolder } from '../../../../../controller/ports/files/file-store.ts';
 import { Secret } from '../../../../../controller/ports/secret.ts';
 import type { FailoverGroup } from '../../../../../crd/failover-group.ts';
 import { freePort } from '../../../../support/redis/free-port.ts';
@@ -210,4 +210,28 @@ test('snapshots keep their order whatever the clock said, also for the next cont
     commands.push(view.copies?.map(({ replicationId }) => replicationId?.[0]).join(''));
   }
   assert.deepEqual(commands, ['1', '21', '32', '43']);
+});
+
+test('a deleted snapshot is gone from the view at once, though a later listing is still under way', async () => {
+  const path = 'volume:/data/2026-01-02T03-04-05Z-damaged';
+  const later = Promise.withResolvers<string[]>();
+  const listings: (() => Promise<string[]>)[] = [
+    async () => [],
+    async () => {
+      void snapshots.refresh();
+      await until('the later listing', async () => listings.length === 0);
+      return [];
+    },
+    () => later.promise,
+  ];
+  const store = { names: () => listings.shift()?.(), close: () => undefined } as unknown as FileStore;
+  const snapshots: StoredSnapshots = new StoredSnapshots({
+    places: [{ folder: 'volume:/data', open: async () => store }],
+    recorded: [{ path, bytes: 10, epoch: 0 }],
+    open: () => assert.fail('nothing is pulled'),
+    isPolling: false,
+  });
+  assert.equal((await snapshots.removeCopy(path)).kind, 'done');
+  assert.deepEqual(snapshots.view().copies, []);
+  later.resolve([]);
 });
