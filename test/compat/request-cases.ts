@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { formatMark } from '../../controller/adapters/redis/membership/group-mark.ts';
 import { overridesOf } from '../../controller/loop/pass/overrides.ts';
-import { keysRestoredAnnotation } from '../../crd/annotations.ts';
+import { forceAnnotation, keysRestoredAnnotation } from '../../crd/annotations.ts';
 import { lastRestoreAt } from '../../reconcilers/facts/replication/snapshot-comparisons.ts';
 import { agreedWall } from '../../reconcilers/facts/time/wall-clock.ts';
 import type { StageOptions } from '../controller/commands/cli/group-stage.ts';
@@ -63,6 +63,15 @@ export const requestCases: Readonly<Record<string, RequestCase>> = {
           heldUnits?.[0]?.until !== undefined &&
           nodes.every(({ units }) => units?.[0]?.state === 'stopped'),
       ),
+  },
+  force: {
+    sentence: 'the time of --force is understood',
+    commands: ['drain a --force'],
+    check: async (group) => {
+      const { requests } = JSON.parse(await readFile(group.path(requestFile), 'utf8'));
+      const [value] = requests[forceAnnotation].added;
+      assert.equal(overridesOf({ [forceAnnotation]: value }).forcedAt, Date.parse(value));
+    },
   },
   failback: {
     sentence: 'a failback moves the primary back',

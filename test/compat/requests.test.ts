@@ -70,6 +70,7 @@ test('every released annotation that a command submits is in a recorded request 
   );
   assert.deepEqual(
     released.filter((name) => !recorded.includes(name)),
-    ['understudy.dev/services'],
+    // Only `setup` and `node install` submit these, and they need hosts with SSH and systemd.
+    ['understudy.dev/retry-logins', 'understudy.dev/services'],
   );
 });
