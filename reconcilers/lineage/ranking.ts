@@ -169,7 +169,9 @@ export function leadInBytes(past: Past, one: DataSet, other: DataSet): number {
   if (oneLacks === undefined || otherLacks === undefined || oneLacks === otherLacks) return 0;
   const [ahead, behind] = oneLacks < otherLacks ? [one, other] : [other, one];
   // Trust the key counts if they clearly disagree: one estimate may count bytes of a stream, the other those of a file.
-  const doKeysDisagree = isDepleted(past, ahead) && hasMoreKeys(behind, ahead, 2);
+  // If both have lost most keys, the estimates say nothing, so any lead in keys counts.
+  const factor = isDepleted(past, behind) ? 1 : 2;
+  const doKeysDisagree = isDepleted(past, ahead) && hasMoreKeys(behind, ahead, factor);
   return doKeysDisagree ? oneLacks - otherLacks : otherLacks - oneLacks;
 }
 
