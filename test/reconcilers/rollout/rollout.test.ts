@@ -96,7 +96,10 @@ test('the failback policy does not return to programs that a stopped rollout has
   group.edit({ paused: false });
   await stage.seconds(60);
   assert.deepEqual(stage.workers, ['a', 'b']);
-  assert.match(group.condition('PrimaryAsRequested')?.message ?? '', /understudy failback$/);
+  assert.match(
+    group.condition('PrimaryAsRequested')?.message ?? '',
+    /First fix why the programs cannot run on a\.$/,
+  );
 });
 
 test('another switchover in the pass that begins a rollout stops it', async () => {
