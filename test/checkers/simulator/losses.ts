@@ -218,9 +218,9 @@ export class Losses {
     }
   }
 
-  /** What the new primary lacks of the history on record, where the old one had lost that already. */
-  #lostBefore({ history, recorded, got }: Lost): number {
-    const past = history === recorded ? undefined : this.#bench.stage.log.whole(recorded)?.data;
+  /** What the new primary lacks of the history on record: the old one had lost that already, or had only inherited it. */
+  #lostBefore({ recorded, got }: Lost): number {
+    const past = this.#bench.stage.log.whole(recorded)?.data;
     return past === undefined ? 0 : missingFrom(got, past);
   }
 
