@@ -96,6 +96,8 @@ export class Promotions {
     for (const past of this.#pasts(old, server)) {
       const lacking = missingFrom(server.data, past);
       if (lacking <= store.spec.failover.maxLagBytes) continue;
+      // The primary has restarted from its own files, and no other node has any data to lead with.
+      if (old === server && this.#areOthersEmpty(server)) continue;
       const text = `, which lacks ${lacking} bytes of ${old.name}'s ${past.segment.id}`;
       yield {
         rule: 'S4',
@@ -104,6 +106,11 @@ export class Promotions {
         costMs: writingMs(this.#bench.stage, lacking),
       };
     }
+  }
+
+  #areOthersEmpty(server: Server): boolean {
+    const others = [...this.#bench.stage.servers.values()].filter((other) => other !== server);
+    return others.every(({ process, data }) => ['running', 'loading'].includes(process) && data.offset === 0);
   }
 
   /** What the returned one lost is nowhere else any more: of what is left of it, the most has to lead. */
