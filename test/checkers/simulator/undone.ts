@@ -127,7 +127,7 @@ export const undone: readonly Undone[] = [
   },
   {
     scenario: 'a switchover from a node that takes writes as a replica, too',
-    mutation: { 'read-only-replica': 'true' },
+    mutation: { 'read-only-replica': 'undefined' },
   },
   {
     scenario:
