@@ -21,10 +21,10 @@ phase == "Main" && kind != "other" { read_script(file, $0) }
 { read_commands($0) }
 
 END {
-  is_plain = last_program("") == "plain"
+  program = last_program("")
   for (n = 1; n <= starts; n++) {
-    is_program = !is_plain && !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
-    needs_gate = is_program && !is_gated[n]
+    is_program = program != "plain" && !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
+    needs_gate = is_program && program != "either" && !is_gated[n]
     if (commands[n] ~ /(exec|attach|wait)[^a-z]*$/ && !is_program) continue
     if (commands[n] ~ /^compose/) judge_compose(commands[n], options[n])
     else if (commands[n] ~ /(run|create)[^a-z]*$/) judge_new(options[n])

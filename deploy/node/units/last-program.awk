@@ -1,7 +1,7 @@
 # Tells container-starts.awk whether a unit's program runs outside any container. A service ends with its program, so
 # that is the last one in its script. The containers before it have only prepared for it.
 #
-# In doubt the container is the program, since it would otherwise work on a standby.
+# Any command counts as a program, unless it is a known tool or only handles an error.
 
 # Collects the text of ExecStart=, under the name "", and that of each shell script and function.
 function read_script(name, line,    is_one_line) {
@@ -29,32 +29,47 @@ function read_script(name, line,    is_one_line) {
   scripts[name] = scripts[name] line "\n"
 }
 
-# Returns "plain" or "container" for the last program that the script runs, or "" if it runs none that we know.
-function last_program(name,    commands, count, i, command, text, nesting, found, last) {
+# Returns "plain" or "container" for the last program that the script runs, or "" if it runs only tools.
+# It is "either" if "docker exec" follows a plain program: that may be the program, or tidy up after it.
+function last_program(name,    commands, count, i, command, text, nesting, handler, found, last) {
   if (is_open[name]++) return ""
   text = with_whole_strings(scripts[name])
   gsub(/[|][ \t]*\n/, "| ", text)
   count = split(text, commands, /[;\n]|&&/)
   for (i = 1; i <= count; i++) {
     command = commands[i]
+    # handler is the nesting of a branch that only handles an error.
+    if (command ~ /^[ \t]*(else|elif|fi|esac|[}])([ \t]|$)/ && handler == nesting) handler = 0
     if (command ~ /^[ \t]*(fi|esac|[}])([ \t]|$)/) nesting--
-    if (command ~ /^[ \t]*((then|do|else)[ \t]+)?(if|case) |(^|[ \t)])[{]([ \t]|$)/) nesting++
-    sub(/^[ \t]*((then|do|else|while|until|[A-Za-z_]+=[^ ]*)[ \t]+)*/, "", command)
+    if (command ~ /^[ \t]*((then|do|else)[ \t]+)?(if|case) |(^|[ \t)])[{]([ \t]|$)/) {
+      nesting++
+      if (!handler && tolower(command) ~ "[|][|] *[{]|(-ne|-gt|!=) \"?0|if ! .*" start) handler = nesting
+    }
+    command = without_prefix(command)
     found = program_in(command)
-    # A branch may only handle an error.
-    if (found == "container" || (found == "plain" && (nesting < 1 || command ~ /^exec /))) last = found
+    if (found == "plain" && handler && command !~ /^exec /) continue
+    if (last ~ /plain|either/ && command ~ "^[^ ]*" engine " exec ") found = "either"
+    if (found != "") last = found
   }
   is_open[name] = 0
   return last
 }
 
+# Drops the keywords, the label of a case and the variables that precede a command.
+function without_prefix(command) {
+  sub(/^[ \t]*(case [^ ]+ in[ \t]+)?([^ \t()=]+[)])?[ \t]*/, "", command)
+  while (sub(/^(then|do|else|while|until|[{]|[A-Za-z0-9_]+=("[^"]*"|'[^']*'|[^ "'`(])*)[ \t]+/, "", command)) continue
+  return command
+}
+
 function program_in(command,    is_exec, words, count, i, name) {
+  if (command ~ /^trap /) return ""
   if (tolower(command) ~ start "|" engine " logs|sleep +inf|tail +-f") return "container"
   # Without a program, exec only redirects.
   is_exec = sub(/^exec( +[0-9]*[<>][<>&]* *[^ ]+)*( +|$)/, "", command) && command != ""
   # It only reports how the program has ended.
   if (!is_exec && command ~ /[$][?]/) return ""
-  sub(/^((env|nice|nohup)( +(-[^ ]+|[0-9]+|[A-Za-z_]+=[^ ]*))* +)*"?/, "", command)
+  sub(/^((env|nice|nohup|sudo|timeout)( +(-[^ ]+|[0-9]+[smhd]?|[A-Za-z_]+=[^ ]*))* +)*"?/, "", command)
   count = split(command, words, /[ \t"']+/)
   if (is_interpreter(tolower(words[1]))) return "plain"
   for (i = 1; i <= count; i++) {
@@ -65,7 +80,18 @@ function program_in(command,    is_exec, words, count, i, name) {
     if (name != "" && name in scripts) return last_program(name)
   }
   if (is_exec) return tolower(command) ~ "(^|[^a-z])(" engine "|sleep|tail)([^a-z./]|$)" ? "container" : "plain"
-  return command ~ /^[^ =]*\// && command !~ /^(\/usr)?\/s?bin\// ? "plain" : ""
+  return words[1] ~ /^[A-Za-z.\/$~][^=(]*$/ && !is_tool(tolower(words[1])) ? "plain" : ""
+}
+
+# True for the shell's own words and the usual tools of a script, none of which is a service's program.
+function is_tool(word) {
+  gsub(/^.*\/|[${}]/, "", word)
+  if (word ~ /^(if|then|elif|else|fi|case|esac|for|do|done|break|continue|return|exit|true|false|test|[.])$/) return 1
+  if (word ~ /^(source|eval|set|unset|export|local|readonly|declare|shift|read|cd|popd|wait|kill|pkill)$/) return 1
+  if (word ~ /^(echo|printf|logger|date|sleep|cat|tee|head|tail|grep|sed|awk|jq|find|sync|sh|bash)$/) return 1
+  if (word ~ /^(rm|rmdir|mkdir|mv|cp|ln|ls|touch|chmod|chown|tar|gzip|rsync|scp|umount|ip|iptables|nft)$/) return 1
+  if (word ~ /^(curl|wget|nc|mail|sendmail|notify-send|redis-cli|psql|systemctl|systemd-notify)$/) return 1
+  return word ~ engine "$"
 }
 
 function is_interpreter(word) {

@@ -27,6 +27,12 @@ const script = (...lines: string[]): Unit => ({ files: { start: ['#!/bin/sh', ..
 
 const ties: readonly Case[] = [
   ['the recipe', `${docker} run --rm --init ${tie} bot`, [], { pre: `${docker} rm -f bot` }],
+  [
+    'docker exec after another program',
+    '/opt/bot/start',
+    ['foreign'],
+    script('./migrate', 'docker exec app bot'),
+  ],
   ['a Quadlet', '/usr/bin/podman run --name=bot --cgroups=split -d bot', []],
   ['docker run', `${docker} run --rm bot`, ['untied']],
   ['podman run', '/usr/bin/podman run -d bot', ['untied']],
@@ -272,6 +278,16 @@ const gates: readonly Case[] = [
     'env TZ=UTC nice -n 5 python3 bot.py',
     'gunicorn app',
     '"$PYTHON" bot.py',
+    'bot --live',
+    '/usr/bin/bot',
+    '"$BOT" --live',
+    'NAME="my bot" timeout 1d bot',
+    'if [ -e live ]; then python live.py; else python paper.py; fi',
+    'case $1 in\n  live) bot --live ;;\n  *) exit 2 ;;\nesac',
+    'case $1 in live) bot ;; esac',
+    'if [ $? != 0 ]; then exit 1; else bot; fi',
+    'python bot.py\ndocker exec db unlock',
+    "bot &\ntrap 'docker stop db; docker run unlock' EXIT\nwait",
   ].map(
     (line): Case => [
       `a helper before ${JSON.stringify(line)}`,
@@ -280,14 +296,30 @@ const gates: readonly Case[] = [
       script('docker exec db true', line),
     ],
   ),
-  ...['exec sleep 1d', 'exec tail -F log', 'exec "$DOCKER" events'].map(
+  ...[
+    'exec sleep 1d',
+    'exec tail -F log',
+    'exec "$DOCKER" events',
+    'until nc -z localhost 80; do sleep 1; done',
+    'ended=$(date +%s)\nlogger "ended at $ended"',
+    'code=$?\nif [ "$code" -ne 0 ]; then\n  if [ -e loud ]; then alert; fi\n  report\nfi',
+    'test -e pid || {\n  alert\n}',
+    'sudo rm -f pid\n"$DOCKER" rm bot',
+    './register\nexec docker exec bot work',
+  ].map(
     (line): Case => [
-      `a container before ${line}`,
+      `a container before ${JSON.stringify(line)}`,
       '/opt/bot/start',
       ['gateless'],
       script(`${run} -d bot`, line),
     ],
   ),
+  [
+    'a container whose ID is kept',
+    '/opt/bot/start',
+    ['gateless'],
+    script('./migrate', `id=$(${run} -d bot)`, 'code=$(docker wait "$id")'),
+  ],
   ['a filter on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot |`, '  python3 log.py')],
   ['a fallback on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot ||`, '  ./alert')],
   ['a report of its exit code', '/opt/bot/start', ['gateless'], script(`${run} bot`, './report $?')],
