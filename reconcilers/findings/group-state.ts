@@ -9,7 +9,7 @@ import type { InForce } from '../facts/in-force.ts';
 import { isRemoved } from '../facts/members.ts';
 import { unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
-import { unitLog } from '../facts/programs/unit-failures.ts';
+import { runsAgain, standingOf, unitLog } from '../facts/programs/unit-failures.ts';
 import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
 import { instantOf, stampSecond } from '../facts/time/wall-clock.ts';
 import { worded } from '../facts/wording.ts';
@@ -131,11 +131,12 @@ export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | un
     // An open change of primary may yet be rolled back for this.
     const nextStep = group.status.transition === undefined ? nextStepTexts[next] : undefined;
     const why = group.whyIdle === undefined ? nextStep : `Nobody moves it: ${group.whyIdle}.`;
+    const isUnproven = standingOf(primary, name, group.now) === 'unproven';
     return worded({
       reason: Reason.ProgramFailed,
       subject: name,
       severity: 'info',
-      fact: `${name} cannot run on ${primary.name}.`,
+      fact: isUnproven ? runsAgain(group, primary, name).fact : `${name} cannot run on ${primary.name}.`,
       why,
       step: unitLog(primary, name),
     });

@@ -23,6 +23,8 @@ const idleReasons: readonly string[] = [
 /** The controller does not act, so no other problem is repaired until this one is. */
 const stopsController: Test = ({ reason }) => idleReasons.includes(reason);
 const isOutage: Test = (one) => one.severity === 'critical' && !isLatent(one) && !stopsController(one);
+/** Only `info`, as UnitsPlaced raises the alert. But that takes a few crashes on a new primary. */
+const isFailedProgram: Test = ({ reason }) => reason === Reason.ProgramFailed;
 const isProgress: Test = ({ reason, severity }) => severity === 'info' && reason.endsWith('InProgress');
 
 /** A change of primary does not wait for these: they are its cause, its result, or concern a later move. */
@@ -34,6 +36,7 @@ const ranks: readonly Test[] = [
   (one) => isOutage(one) && one.condition === 'PrimaryAvailable',
   isOutage,
   stopsController,
+  isFailedProgram,
   (one) => one.condition === 'Ready' || isDisruption(one),
   ({ reason }) => reason === Reason.ProgramsOverlapped,
   ({ condition, reason }) => condition === 'PrimaryAsRequested' && !hasMoved(reason),
@@ -105,7 +108,8 @@ export function headlineOf(status: Source): Headline | undefined {
     const short = `${kind}InProgress`;
     // Ready has this finding only while nothing else blocks it.
     const trial = problems.find((one) => isProgress(one) && one.condition === 'Ready');
-    if (trial !== undefined && primary === to && kind !== 'Failover' && !problems.some(stopsController))
+    const isSmooth = !problems.some((one) => stopsController(one) || isFailedProgram(one));
+    if (trial !== undefined && primary === to && kind !== 'Failover' && isSmooth)
       return { ...layOut([message], trial), short };
     // Add what the change may be waiting for, but no past event and no obstacle to a later failover.
     const delay = problems

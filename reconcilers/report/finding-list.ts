@@ -190,7 +190,7 @@ function unitFaults({ group, verdict, primary, plan }: Pass): Found[] {
     outdatedAddress({ group }) ??
     (fault.reason === Reason.UnitsStopping ? slowStop(group, fault) : { ...fault, subject: name });
   const others = unitsOn(host).flatMap((unit) => {
-    const finding = isHeld(group, unit.name) ? undefined : unitFault(primary, unit);
+    const finding = isHeld(group, unit.name) ? undefined : unitFault(group, primary, unit);
     return finding === undefined ? [] : { ...finding, subject: `${name}/${unit.name}` };
   });
   // Avoid duplicates: a main fault of UnitsNotRunning covers every program with that reason, any other only the first.

@@ -7,6 +7,7 @@ import { type GroupFacts, othersThan } from '../facts/group-facts.ts';
 import { leftFaultsOn } from '../facts/internal.ts';
 import { isRemoved } from '../facts/members.ts';
 import { understudy } from '../facts/operator-command.ts';
+import { isFailureRecorded } from '../facts/programs/unit-failures.ts';
 import { stampSecond } from '../facts/time/wall-clock.ts';
 import { paragraph, type Wording, worded } from '../facts/wording.ts';
 import type { Found, Pass } from '../findings/reported.ts';
@@ -50,7 +51,7 @@ export function changeInProgress({ group, verdict: { current, change } }: Pass):
   const open = group.status.transition;
   if (change === undefined && open === undefined) return undefined;
   const isWatched = change === undefined && open !== undefined && open.to === current;
-  const wording = (isWatched ? trialText(group, open) : undefined) ?? {
+  const wording = (isWatched && !isFailureRecorded(group.status) ? trialText(group, open) : undefined) ?? {
     fact: 'A change of primary is under way.',
   };
   return worded({ reason: Reason.SwitchoverInProgress, ...wording });
@@ -59,12 +60,11 @@ export function changeInProgress({ group, verdict: { current, change } }: Pass):
 /** Describes the trial of a switchover. It is reported only while nothing is wrong with the programs. */
 function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   const { from, to, cause } = open;
-  const end = trialEnd(nodeOf(group, to), group);
+  const node = nodeOf(group, to);
+  const end = trialEnd(node, group);
   if (from === undefined || !isPlanned(open) || cause === Reason.PutBack || end === 0) return undefined;
-  // One probe can find a program running that keeps crashing.
-  if (group.status.findings?.some(({ reason }) => reason === Reason.ProgramFailed)) return undefined;
   // A command's own probe sees the programs for the first time, so it cannot tell when the trial began.
-  const isEndKnown = end !== group.now + group.spec.switchover.trialSeconds * 1000;
+  const isEndKnown = !Object.values(node.memory.unitRuns ?? {}).some((run) => run.isFirstSight);
   const watches = isEndKnown ? `watches them until ${stampSecond(group.wall, end)}` : 'still watches them';
   const fact = `The programs run on ${to}, and the controller ${watches}.`;
   if (!canRevert(group, open)) return { fact };

@@ -1,7 +1,7 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { type HostView, isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
+import { isFailureRecorded } from '../../../reconcilers/facts/programs/unit-failures.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
 
@@ -67,22 +67,14 @@ function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Ce
     const loading = unitViews.filter((unit) => unit.gate === 'closed').length;
     return { text: loading === 0 ? `${waiting} waiting` : `${loading} loading` };
   }
-  if (isPrimary && running > 0 && running === wanted && areProgramsFailing(groupView))
-    return bad(`${running} started`);
+  const isFailing = groupView.controllerRunning && isFailureRecorded(groupView.recorded);
+  if (isPrimary && running > 0 && running === wanted && isFailing) return bad(`${running} started`);
   const text =
     running === 0 ? 'stopped' : running === wanted ? `${running} running` : `${running}/${wanted} run`;
   const isExpected = isPrimary ? running === wanted : running === 0;
   const heldNote = isPrimary && held.length > 0 ? `, ${held.length} held` : '';
   return isExpected ? { text: `${text}${heldNote}` } : bad(`${text}${heldNote}`);
 }
-
-/** One probe can find a program running that keeps crashing. Only the controller knows. */
-const areProgramsFailing = ({ controllerRunning, recorded }: GroupView): boolean =>
-  controllerRunning &&
-  (recorded.findings ?? []).some(
-    ({ reason, condition, severity }) =>
-      reason === Reason.UnitsNotRunning && condition === 'UnitsPlaced' && severity === 'critical',
-  );
 
 function hostCell(groupView: GroupView, node: NodeObservation): Cell {
   const isUp =

@@ -1,20 +1,26 @@
-import type { Advice } from '../../reasons.ts';
+import type { Status } from '../../../crd/status.ts';
+import { type Advice, Reason } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import { isBehindGate, isUnitDown, type UnitView, withoutLeftovers } from '../observation.ts';
+import { stampSecond } from '../time/wall-clock.ts';
+import type { Wording } from '../wording.ts';
 import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
 import { isBetweenRuns } from './unit-exit.ts';
 import { logFile } from './unit-folders.ts';
-import { isCrashLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
+import { hasQuickExit, isCrashLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
 type Failures = Readonly<Record<string, UnitFailure>>;
+type Remembered = { readonly memory: Pick<NodeMemory, 'unitRuns' | 'unitFailures'> };
 
 /** A program that has neither hung nor failed for this long (ms) has recovered. */
 export const recoveredMs = 600_000;
 /** A deployment may break a program for a moment, so it has to fail for this long (ms). */
 const minFailingMs = 15_000;
+/** A run that is shorter than this (ms) is not told apart from the failed ones before it. */
+const minSteadyMs = 5_000;
 const maxFailedStarts = 3;
 /**
  * The limit for a warm program that is stopped, not failed. It is higher, as the controller itself stops such programs.
@@ -94,7 +100,7 @@ export const hasFailedLately = ({ memory }: NodeFacts, unit: string): boolean =>
  * The programs that have failed for at least `minFailingMs`, and still do: they failed just now, or are in a
  * crash loop.
  */
-export function failingPrograms(node: NodeFacts, now: number): ({ readonly name: string } & UnitFailure)[] {
+export function failingPrograms(node: Remembered, now: number): ({ readonly name: string } & UnitFailure)[] {
   return Object.entries(node.memory.unitFailures ?? {})
     .filter(([name, { at }]) => now - at < minFailingMs || isCrashLooping(node, name))
     .filter(([, { since, at }]) => at - since >= minFailingMs)
@@ -102,8 +108,44 @@ export function failingPrograms(node: NodeFacts, now: number): ({ readonly name:
 }
 
 /** Whether a unit keeps crashing. A single probe cannot show that: it may find the unit starting, running or failed. */
-export function isCrashLooping({ memory }: NodeFacts, unit: string): boolean {
+export function isCrashLooping({ memory }: Remembered, unit: string): boolean {
   return isCrashLoop(memory.unitRuns?.[unit]);
+}
+
+/**
+ * Whether a program still fails, for reports. `unproven`: it runs again, but has not stayed up long enough to count as
+ * recovered. After an exit, that takes twice the failed run's time, so that a crash loop is `failing` at every probe.
+ */
+export function standingOf(node: Remembered, unit: string, now: number): 'failing' | 'unproven' | 'fine' {
+  if (!isCrashLooping(node, unit) && !failingPrograms(node, now).some(({ name }) => name === unit))
+    return 'fine';
+  const run = node.memory.unitRuns?.[unit];
+  if (run?.seen !== 'running' || run.isGated === true) return 'failing';
+  const hasExited = run.crashes > 0 || hasQuickExit(run);
+  return hasExited && now - run.upSince <= Math.max(minSteadyMs, 2 * (run.lastedMs ?? 0))
+    ? 'failing'
+    : 'unproven';
+}
+
+/** Whether status has a program on the primary that is not `fine`. A command's single probe may find it running. */
+export const isFailureRecorded = ({ findings = [] }: Status): boolean =>
+  findings.some(
+    ({ reason, condition, severity }) =>
+      reason === Reason.ProgramFailed ||
+      (reason === Reason.UnitsNotRunning && condition === 'UnitsPlaced' && severity === 'critical'),
+  );
+
+/** Says what is known of an `unproven` program. */
+export function runsAgain(
+  { now, wall }: Pick<GroupFacts, 'now' | 'wall'>,
+  node: NodeFacts,
+  unit: string,
+): Wording {
+  const since = stampSecond(wall, node.memory.unitRuns?.[unit]?.upSince ?? now);
+  return {
+    fact: `${unit} failed on ${node.name}, but has run since ${since}.`,
+    why: 'The controller watches whether it stays up.',
+  };
 }
 
 /** Advice on where to find a unit's log. It ends with a command, so it must come last in a message. */

@@ -39,6 +39,8 @@ export interface UnitRun extends EndingRun {
   readonly exitedWith?: string;
   /** The controller has asked it to stop, so no exit counts as a crash. */
   readonly isAsked?: boolean;
+  /** No earlier probe has seen the unit, so it may have been up long before `upSince`. */
+  readonly isFirstSight?: boolean;
 }
 
 /** The first and the latest probe (ms) that found a program unable to run on a node. */
@@ -90,6 +92,7 @@ export function runAfter(before: UnitRun | undefined, probed: UnitView, now: num
   return {
     ...tally,
     upSince,
+    ...(before === undefined ? { isFirstSight: true } : {}),
     ...(startedAt === upSince ? {} : { startedAt }),
     ...(seen === undefined ? {} : { seen }),
     ...(rests ? { restingSince } : {}),

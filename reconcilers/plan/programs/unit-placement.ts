@@ -18,7 +18,7 @@ import {
 } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
-import { isCrashLooping, unitLog } from '../../facts/programs/unit-failures.ts';
+import { isCrashLooping, runsAgain, standingOf, unitLog } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { stampSecond } from '../../facts/time/wall-clock.ts';
 import { hostProblem } from '../../facts/why-unusable.ts';
@@ -100,7 +100,8 @@ export function startUnitsOn(
     return [{ kind: 'startUnits', node: node.name, units: batch, proofs }];
   });
   if (delayed.length === 0) return { actions, ...blocked };
-  const loop = starts?.refusal === undefined ? crashLoop(unitsToRun(group), node) : undefined;
+  const failing = unitsToRun(group).filter((unit) => standingOf(node, unit, group.now) === 'failing');
+  const loop = starts?.refusal === undefined ? crashLoop(group, failing, node) : undefined;
   return { actions, blocked: { ...(loop ?? failedStart(node, delayed, starts?.refusal)), retryInMs } };
 }
 
@@ -163,9 +164,17 @@ function oneshotFinding(node: string, unit: string): Finding {
   });
 }
 
-function crashLoop(units: readonly string[], node: NodeFacts): Finding | undefined {
-  const names = units.filter((name) => isCrashLooping(node, name));
-  if (names.length === 0) return undefined;
+function crashLoop(group: GroupFacts, units: readonly string[], node: NodeFacts): Finding | undefined {
+  const looping = units.filter((name) => isCrashLooping(node, name));
+  const [first] = looping;
+  if (first === undefined) return undefined;
+  const names = looping.filter((name) => standingOf(node, name, group.now) === 'failing');
+  if (names.length === 0)
+    return worded({
+      reason: Reason.UnitsNotRunning,
+      ...runsAgain(group, node, first),
+      step: unitLog(node, first),
+    });
   return worded({
     reason: Reason.UnitsNotRunning,
     fact: `${names.join(', ')} on ${node.name} ${forCount(names.length, 'keeps', 'keep')} ending soon after each start.`,
@@ -181,8 +190,12 @@ const endedByWatchdog = (node: NodeFacts, unit: string): Finding =>
     step: unitLog(node, unit),
   });
 
-export function unitFault(node: NodeFacts, { name, runsOnce, result }: UnitView): Finding | undefined {
-  const loop = crashLoop([name], node);
+export function unitFault(
+  group: GroupFacts,
+  node: NodeFacts,
+  { name, runsOnce, result }: UnitView,
+): Finding | undefined {
+  const loop = crashLoop(group, [name], node);
   if (isResting(node.memory, name)) return loop;
   if (runsOnce === true) return oneshotFinding(node.name, name);
   return loop ?? (result === 'watchdog' ? endedByWatchdog(node, name) : undefined);
@@ -209,7 +222,7 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const units = host.units.filter((unit) => !isHeld(group, unit.name) && !isResting(node.memory, unit.name));
   const oneshot = units.find(({ runsOnce }) => runsOnce === true);
   if (oneshot !== undefined) return oneshotFinding(name, oneshot.name);
-  const unsteady = crashLoop(unitsToRun(group), node) ?? stillStopping(node, group);
+  const unsteady = crashLoop(group, unitsToRun(group), node) ?? stillStopping(node, group);
   if (unsteady !== undefined) return unsteady;
   const stuck = units.find(({ result }) => result === 'watchdog');
   if (stuck !== undefined) return endedByWatchdog(node, stuck.name);

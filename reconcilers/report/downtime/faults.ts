@@ -11,7 +11,7 @@ import { isBehindGate, type UnitView, unitsOn } from '../../facts/observation.ts
 import { processEvidence } from '../../facts/process-evidence.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
 import { loadingPrograms } from '../../facts/programs/loading.ts';
-import { failingPrograms, isCrashLooping } from '../../facts/programs/unit-failures.ts';
+import { standingOf } from '../../facts/programs/unit-failures.ts';
 import { isResting } from '../../facts/programs/unit-run.ts';
 import { diskTrialMs } from '../../facts/replication/could-reconnect.ts';
 import { activeRestore } from '../../facts/replication/restoring.ts';
@@ -197,11 +197,12 @@ export function programFault(pass: Pass, primary: NodeFacts, open: Outage | unde
       ? undefined
       : notRunning;
   }
+  // A program that runs again opens no outage, but ends one only once it has stayed up.
+  const downStandings = open === undefined ? ['failing'] : ['failing', 'unproven'];
   const isDown = (unit: UnitView): boolean =>
     (unit.state !== 'running' && !isResting(memory, unit.name)) ||
     isBehindGate(unit) ||
-    isCrashLooping(primary, unit.name) ||
-    (open !== undefined && failingPrograms(primary, now).some(({ name }) => name === unit.name)) ||
+    downStandings.includes(standingOf(primary, unit.name, now)) ||
     (memory.unitRuns?.[unit.name]?.exitedWith !== undefined && hasHeartbeat(pass, unit.name));
   const downUnits = host.units.filter(
     (unit) =>

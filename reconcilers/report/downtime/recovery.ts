@@ -7,6 +7,7 @@ import type { NodeFacts } from '../../facts/group-facts.ts';
 import { unitsOn } from '../../facts/observation.ts';
 import { isUnreadable, lastBeatAt, sharedSource } from '../../facts/programs/heartbeat.ts';
 import { wantedPrograms } from '../../facts/programs/held-units.ts';
+import { standingOf } from '../../facts/programs/unit-failures.ts';
 import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
@@ -48,19 +49,18 @@ export function withRecovery(pass: Pass, primary: NodeFacts, outage: Outage): Ou
 
 /** Ends the outage with its last heartbeat, or else at `backAt` (ms), when writes and units were back. */
 function withEnd(recovery: Recovery, outage: Outage, backAt: number, beats: readonly number[]): Outage {
-  const { primary, held, before, now, wall } = recovery;
+  const { primary, held, before, previous, now, wall } = recovery;
   const lastBeat = Math.max(...beats);
   // If the group was back before this controller first saw Redis, the first heartbeats it reads do not date the end.
   const observedFrom = primary.memory.run?.since ?? 0;
   const isEndUnseen =
     beats.length > 0 && backAt < observedFrom - slackMs && lastBeat < observedFrom + slackMs;
-  // Nor do they after a crash loop, which counts as over only once the program has stayed up for a while.
-  const isProvenLate =
-    recovery.startedAt === undefined &&
-    outage.unitsStartTime !== undefined &&
-    primary.memory.unitFailures !== undefined &&
-    backAt < now - slackMs;
-  const beatAt = beats.length === 0 || isEndUnseen || isProvenLate ? undefined : Math.max(backAt, lastBeat);
+  // Nor do they if the outage was kept open until now, to see whether a failed program stays up.
+  const memory = previous.nodes[primary.name];
+  const wasWatched = wantedPrograms(recovery).some(
+    ({ name }) => memory && standingOf({ memory }, name, memory.hostHeardAt ?? now) !== 'fine',
+  );
+  const beatAt = beats.length === 0 || isEndUnseen || wasWatched ? undefined : Math.max(backAt, lastBeat);
   // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down until now.
   const end = held.length > (before.heldUnits?.length ?? 0) ? now : (beatAt ?? backAt);
   return withFields(outage, {

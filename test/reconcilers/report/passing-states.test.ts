@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Status, Transition } from '../../../crd/status.ts';
 import { nodeOf } from '../../../reconcilers/facts/derive.ts';
+import { runAfter, type UnitRun } from '../../../reconcilers/facts/programs/unit-run.ts';
 import { headlineOf } from '../../../reconcilers/notices/headline.ts';
 import { planFor } from '../../../reconcilers/plan/plan-for.ts';
 import { decidePrimary } from '../../../reconcilers/primary/decide-primary.ts';
@@ -76,14 +77,19 @@ test('the programs of a standby that shuts down are not called loading', () => {
 
 test('the end of a trial is named only by whoever has seen the programs before', () => {
   const status = { transition: switchover('ct101', 'ct100') };
-  const textFor = (upSince: number) => {
-    const unitRuns = Object.fromEntries(units.map((name) => [name, { ends: 0, crashes: 0, upSince }]));
+  const textFor = (probes: readonly number[]) => {
+    const runOf = (name: string) =>
+      probes.reduce<UnitRun | undefined>(
+        (run, at) => runAfter(run, plainUnit(name, 'running'), at),
+        undefined,
+      ) as UnitRun;
+    const unitRuns = Object.fromEntries(units.map((name) => [name, runOf(name)]));
     return (
       findingOf('SwitchoverInProgress', { status, nodes: { ct100: { memory: { unitRuns } } } })?.message ?? ''
     );
   };
-  assert.match(textFor(now - 5_000), /watches them until \d{4}/);
-  assert.match(textFor(now), /still watches them\./);
+  assert.match(textFor([now - 5_000, now]), /watches them until \d{4}/);
+  assert.match(textFor([now]), /still watches them\./);
 });
 
 test('a rollout that has moved the primary is not said to call for a handover', () => {
@@ -151,4 +157,33 @@ test('a second primary whose write fence has closed is not critical, even before
     [severityWith({ 'min-replicas-to-write': '1' }), severityWith({})],
     ['warning', 'critical'],
   );
+});
+
+/** The report while the first program runs on ct100, where it has failed for a minute. Its last run lasted `lastedMs`. */
+function afterFailures(run: Pick<UnitRun, 'crashes' | 'lastedMs'>, upMs: number) {
+  const [first = ''] = units;
+  const upSince = now - upMs;
+  const memory = {
+    unitRuns: { [first]: { ...run, ends: run.crashes, seen: 'running' as const, upSince } },
+    unitFailures: { [first]: { since: upSince - 60_000, at: upSince } },
+  };
+  const report = reportOf({ nodes: { ct100: { memory } } });
+  return { ...report, headline: headlineOf(report)?.message ?? '' };
+}
+
+test('a program that has outlived its failed runs is said to run again, with no all-clear', () => {
+  const { headline, findings, conditions } = afterFailures({ crashes: 5, lastedMs: 2_000 }, 6_000);
+  assert.match(headline, /failed on ct100, but has run since \d{4}/);
+  assert.doesNotMatch(JSON.stringify(findings), /keeps ending|cannot run/);
+  assert.equal(conditions.find(({ type }) => type === 'Ready')?.status, 'False');
+});
+
+test('a program keeps ending for as long as its run is like the failed ones', () => {
+  assert.match(afterFailures({ crashes: 5, lastedMs: 0 }, 3_000).headline, /keeps ending/);
+  assert.match(afterFailures({ crashes: 5, lastedMs: 8_000 }, 12_000).headline, /keeps ending/);
+});
+
+test('the headline names a failed program before it has crashed three times on a new primary', () => {
+  assert.match(afterFailures({ crashes: 0 }, 1_000).headline, /failed on ct100, but has run since/);
+  assert.match(afterFailures({ crashes: 1, lastedMs: 2_000 }, 1_000).headline, /cannot run on ct100/);
 });

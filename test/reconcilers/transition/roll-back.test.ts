@@ -243,5 +243,5 @@ test('a trial promises the way back only while the old primary could take over',
     return changeInProgress({ group, verdict: { current: 'ct101' } } as Pass)?.message ?? '';
   };
   assert.match(said(programEnded), /ct100 becomes primary again/);
-  assert.match(said(outOfSync), /still watches them\.$/);
+  assert.match(said(outOfSync), /watches them until \S+\.$/);
 });
