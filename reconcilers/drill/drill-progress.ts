@@ -8,7 +8,7 @@ import { loadSeconds } from '../facts/programs/loading.ts';
 import { scheduleInForce, withOutcome } from '../facts/schedule-in-force.ts';
 import { observedMs } from '../facts/time/observed-time.ts';
 import { instantOf, pastInstantOf, secondsSince, stamp } from '../facts/time/wall-clock.ts';
-import { whyBlockedForGood } from '../primary/guards.ts';
+import { whyBlockedForGood, whyNotSwitchOver } from '../primary/guards.ts';
 import { isPrimaryRequested, requestForDrill } from '../primary/request.ts';
 import type { ConditionType } from '../reasons.ts';
 import { stepsOf } from '../transition/drill.ts';
@@ -144,7 +144,9 @@ function whyFailed(group: GroupFacts, drill: Drill): string | undefined {
 function whyBlocked(group: GroupFacts): string | undefined {
   const from = recordedPrimary(group);
   const request = requestForDrill(group, from);
-  return request && whyBlockedForGood({ group, from, to: nodeOf(group, request.to), cause: request.cause });
+  if (request === undefined || group.status.transition !== undefined) return undefined;
+  const { to, cause } = request;
+  return whyBlockedForGood(to, whyNotSwitchOver({ group, from, to: nodeOf(group, to), cause }));
 }
 
 /** Closes the drill. The primary stays where it is, and whatever was killed is restarted as after any failure. */

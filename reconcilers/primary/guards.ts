@@ -150,11 +150,10 @@ export const switchoverWaits: readonly (string | undefined)[] = [
  */
 const lastingObstacles: readonly Reason[] = [Reason.CandidatePriorityZero, Reason.CandidateUnitMissing];
 
-/** The message with which a drill or rollout fails if its next switchover has a lasting obstacle. */
-export function whyBlockedForGood(move: Move): string | undefined {
-  const finding = move.group.status.transition === undefined ? whyNotSwitchOver(move) : undefined;
+/** The message with which a drill or rollout fails if `finding`, from `whyNotSwitchOver`, is a lasting obstacle. */
+export function whyBlockedForGood(to: string, finding: Finding | undefined): string | undefined {
   if (finding === undefined || !lastingObstacles.includes(finding.reason)) return undefined;
-  return `The switchover to ${move.to.name} is blocked. ${finding.message}`;
+  return `The switchover to ${to} is blocked. ${finding.message}`;
 }
 
 const inProgressGuards = [targetCanTakeOver, unitsCanBeStopped, oldPrimaryWillRefuseWrites];

@@ -120,9 +120,9 @@ function switchoverProgress(group: GroupFacts, to: NodeFacts): Progress {
   if (transition !== undefined) return { waitsFor: `the switchover to ${to.name} to complete.` };
   if (currentPrimary === to.name) return 'done';
   const move = { group, from: nodeOf(group, currentPrimary), to, cause: Reason.Rollout };
-  const blocked = whyBlockedForGood(move);
-  if (blocked !== undefined) return failed(blocked);
   const why = whyNotSwitchOver(move);
+  const blocked = whyBlockedForGood(to.name, why);
+  if (blocked !== undefined) return failed(blocked);
   const waitsFor = `the switchover to ${to.name}.${why === undefined ? '' : ` ${why.message}`}`;
   return whyNotLoading(group, to) ?? { waitsFor };
 }
