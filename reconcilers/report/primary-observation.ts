@@ -19,8 +19,11 @@ export function primaryObservation(
   const isSettled = livePrimary !== undefined && livePrimary === currentPrimary;
   const stop = status.internal?.cleanStop;
   const hasStopped = stop !== undefined && stop.replicationId === status.primaryReplicationId;
-  // Update the position while the recorded primary answers as a primary, and after its clean stop.
-  const seen = isSettled || hasStopped ? memory.nodes[currentPrimary ?? '']?.lastSeen : undefined;
+  const latest = memory.nodes[currentPrimary ?? '']?.lastSeen;
+  const hasNewWrites = before !== undefined && latest !== undefined && isShortOf(before, lastWriteOf(latest));
+  // Update the position while the recorded primary answers as a primary, and after its clean stop. After a failure,
+  // record the last writes that were seen: the controller may be gone before the node is back without them.
+  const seen = isSettled || hasStopped || hasNewWrites ? latest : undefined;
   if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = stop?.isComplete === true || nodes.some(({ inSyncWith }) => inSyncWith === currentPrimary);
   return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };

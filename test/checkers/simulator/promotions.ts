@@ -21,6 +21,8 @@ export const unreplicatedSeconds = 36;
 export class Promotions {
   #restoredAt = Number.NEGATIVE_INFINITY;
   readonly #bench: Bench;
+  /** The loss of a primary that was promoted with older data, until status reports it. */
+  #owed: { readonly epoch: number; readonly bytes: number } | undefined;
   /** Since when a replica has heard its primary without a break. */
   readonly #hearsSince = new Map<string, number>();
 
@@ -31,6 +33,7 @@ export class Promotions {
   /** An older record: of the writes before it, only what Redis itself reports is left. */
   restored(): void {
     this.#restoredAt = this.#bench.stage.now;
+    this.#owed = undefined;
   }
 
   /** To be called whenever the stage has settled. */
@@ -41,6 +44,18 @@ export class Promotions {
       if (!hears) this.#hearsSince.delete(server.name);
       else if (!this.#hearsSince.has(server.name)) this.#hearsSince.set(server.name, now);
     }
+    this.#requireReport();
+  }
+
+  /** The report of a loss is due when the change that promoted the node is over. */
+  #requireReport(): void {
+    const { transition, history = [] } = this.#bench.store.status;
+    if (this.#owed === undefined || transition !== undefined) return;
+    const { epoch, bytes } = this.#owed;
+    this.#owed = undefined;
+    if (history.some((one) => one.epoch >= epoch && (one.lostBytes ?? 0) > 0)) return;
+    const words = `the primary of epoch ${epoch} came back without ${bytes} bytes, and status reports no loss`;
+    this.#bench.breach({ rule: 'S4', words, excuse: undefined });
   }
 
   /** `late`: its controller was frozen since it decided on it. */
@@ -97,7 +112,11 @@ export class Promotions {
       const lacking = missingFrom(server.data, past);
       if (lacking <= store.spec.failover.maxLagBytes) continue;
       // The primary has restarted from its own files, and no other node has any data to lead with.
-      if (old === server && this.#areOthersEmpty(server)) continue;
+      // The loss must then be reported.
+      if (old === server && this.#areOthersEmpty(server)) {
+        this.#owed = { epoch: store.status.epoch ?? 0, bytes: lacking };
+        continue;
+      }
       const text = `, which lacks ${lacking} bytes of ${old.name}'s ${past.segment.id}`;
       yield {
         rule: 'S4',
