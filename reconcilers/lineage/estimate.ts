@@ -5,7 +5,7 @@
  */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
 import type { LastSeen } from '../../crd/status.ts';
-import { compare, extraBytesOf, offsetsById } from './compare.ts';
+import { compare, extraBytesOf, hasReached, offsetsById } from './compare.ts';
 import {
   entryOf,
   type History,
@@ -67,12 +67,24 @@ export function isEarlier(ledger: Ledger, replicationId: string, history: Histor
   );
 }
 
-/** Returns 0 if `bytes` are only PINGs: all after `idleFrom`, the offset where writes ended, and perhaps one before. */
-function withoutPings({ offset, idleFrom }: Probe, bytes: number): number {
+/**
+ * Returns 0 if the probe's last `bytes` are only PINGs: all after `idleFrom`, the offset where writes ended, and
+ * perhaps one before. No write is as short as one PING, but a write may be as long as two.
+ */
+export function withoutPings({ offset, idleFrom = offset }: Probe, bytes: number): number {
   if (offset === noOffset) return 0;
-  if (idleFrom === undefined) return bytes;
   const missingBeforeIdle = bytes - (offset - idleFrom);
   return missingBeforeIdle <= 0 || missingBeforeIdle === pingBytes ? 0 : bytes;
+}
+
+/** Adds to a position where its writes ended, if one of the `probes` saw only PINGs from there up to the position. */
+export function withKnownIdle<Position extends Probe>(
+  position: Position,
+  probes: readonly Probe[],
+): Position {
+  const { idleFrom: own = position.offset } = position;
+  const idle = probes.find((probe) => hasReached(probe, position) && (probe.idleFrom ?? own) < own);
+  return idle === undefined ? position : { ...position, idleFrom: idle.idleFrom };
 }
 
 export interface AofContext {

@@ -1,11 +1,14 @@
 /** Estimates how much data a Redis lost in a restart, from its AOF size, key count and offset before and after. */
 import type { LineageEntry } from '../../crd/status/lineage-status.ts';
+import { withoutPings } from './estimate.ts';
 import { type Counts, nonTtlKeys } from './expiry-estimate.ts';
 import { type History, hasNoPosition, isRedis6, type Server } from './history.ts';
 
 /** The data of a node at the last probe before a restart. */
 export interface BeforeRestart extends History, Counts {
   readonly aofBytes?: number | undefined;
+  /** The offset at which its writes had ended, if only PINGs followed. */
+  readonly idleFrom?: number | undefined;
   /** The probe may be long before the restart, so the AOF may have been rewritten in between. */
   readonly isOld?: boolean;
   /** True if Redis had a replication backlog. Only then do its RDB files contain its replication ID. */
@@ -44,13 +47,13 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
   if (byFile !== undefined) return byFile;
   // Redis has restarted from an RDB more than once, or from an older one. Offsets continue from the file.
   if (server.previousEndOffset !== undefined)
-    return Math.max(0, before.offset + 1 - server.previousEndOffset);
+    return withoutPings(before, before.offset + 1 - server.previousEndOffset);
   // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no loss.
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
   // After an old probe, the replica may have loaded an RDB of a later replication ID. Offsets continue, so
   // compare those.
   if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))
-    return Math.max(0, before.offset - server.offset);
+    return withoutPings(before, before.offset - server.offset);
   // Redis 6.2 ignores the replication ID in an RDB when it starts as a primary. Any other server started
   // without a file.
   const mayHaveLoaded = server.role === 'primary' && isRedis6(server);

@@ -1,5 +1,12 @@
 import { type Changes, changesOf, hasOnlyExpired } from './expiry.ts';
-import { type History, isMovedByPings, isOnlyProtocol, mayBeFlushed, type Server } from './history.ts';
+import {
+  type History,
+  isMovedByPings,
+  isOnlyProtocol,
+  mayBeFlushed,
+  pingBytes,
+  type Server,
+} from './history.ts';
 
 /** What the controller remembers of one Redis process (one `run_id`), to tell whether and when clients wrote to it. */
 export interface Run extends Changes {
@@ -61,16 +68,22 @@ function lastWriteIfIdle(run: Run | undefined, server: Server, now: number): Run
   if (written === undefined || position === undefined || run?.keys !== server.keys) return undefined;
   // Without a backlog, Redis sends no PINGs and may not count writes in its offset, so the offset proves nothing.
   if (server.hasNoBacklog === true || server.offset < position.offset) return undefined;
+  const growth = server.offset - position.offset;
+  // Redis counts every write. That tells any number of PINGs from a write of the same size.
+  if (hasOnlyExpired(server, run) && isOnlyProtocol(growth, (now - written.at) / 1000)) return written;
+  if (growth > pingBytes && mayHaveCountedWrite(server, run)) return undefined;
   // A primary sends its replicas at most one PING a second. Allow for only 5 s, or a write could pass for many PINGs.
   const withinMs = Math.min(now - written.at, 5_000);
   if (isMovedByPings(position.offset, server.offset, withinMs)) return written;
   // The REPLCONF GETACK of a clean stop is as long as a short write, but only a write would move this counter.
   const counter = server.aofBytes === undefined ? 'unsavedChanges' : 'aofBytes';
   const isUnchanged = server[counter] !== undefined && server[counter] === run[counter];
-  return isUnchanged && isOnlyProtocol(server.offset - position.offset, withinMs / 1000)
-    ? written
-    : undefined;
+  return isUnchanged && isOnlyProtocol(growth, withinMs / 1000) ? written : undefined;
 }
+
+/** A save resets the count of changes, so it may hide a write. */
+const mayHaveCountedWrite = (server: Changes, before: Changes): boolean =>
+  server.unsavedChanges !== before.unsavedChanges || server.lastSave !== before.lastSave;
 
 /** The shortest time (ms) without a write that counts as idle. Probes may follow each other within a millisecond. */
 const minIdleMs = 200;

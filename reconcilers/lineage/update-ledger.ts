@@ -131,6 +131,7 @@ const beforeRestart = ({
   expiringHashes,
   aofBytes,
   hasNoBacklog,
+  written,
 }: Run): BeforeRestart | undefined =>
   position && {
     ...position,
@@ -138,6 +139,7 @@ const beforeRestart = ({
     persistentKeys,
     expiringHashes,
     aofBytes,
+    idleFrom: written?.offset,
     hadBacklog: hasNoBacklog !== true,
   };
 

@@ -1,7 +1,7 @@
 /** Judges whether a server has the writes that it should have, and counts the bytes that a change of primary lost. */
 import type { LastSeen } from '../../crd/status.ts';
 import { compare, extraBytesOf } from './compare.ts';
-import { isEarlier, missingBytes, restartsBehind } from './estimate.ts';
+import { isEarlier, missingBytes, restartsBehind, withKnownIdle, withoutPings } from './estimate.ts';
 import { type Counts, mayHaveAppendedExpiry, writtenSinceStart } from './expiry-estimate.ts';
 import { branchOf, entryOf, type History, hasNoPosition, type Ledger, type Server } from './history.ts';
 import { allBytesOf, hasLostMostKeys } from './restart.ts';
@@ -60,7 +60,7 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
   if (returned.replicationId === lastSeen.replicationId) {
     // Only a primary under the same ID is the old process, with all its writes. A restarted replica keeps its RDB's ID.
     const isExact = returned.role === 'primary' && verdictOn(ledger, successor, returned).by === 'history';
-    return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(returned)), isExact };
+    return { bytes: Math.max(bytesLacking(lastSeen), bytesLacking(atLastWrite(returned, run))), isExact };
   }
   // The node is back under another ID. A primary that loaded an RDB has that file's ID and offset as its branch point.
   const { replicationId = returned.replicationId, offset } = branchOf(returned);
@@ -69,17 +69,23 @@ export function lossOf(ledger: Ledger, successor: DataSet, { lastSeen, returned,
     returned.role === 'replica' &&
     !hasNoPosition(returned) &&
     entryOf(ledger, replicationId)?.parent?.replicationId === lastSeen.replicationId
-      ? extraBytesOf(compare(ledger, returned, successor))
+      ? withoutPings(returned, extraBytesOf(compare(ledger, returned, successor)))
       : 0;
   // Ignore an RDB of an ID before that of `lastSeen`: what the successor lacks of it was lost in an earlier event.
   const lostInRdb =
     returned.previousReplicationId === undefined || isEarlier(ledger, replicationId, lastSeen)
       ? lostAsReplica
-      : bytesLacking({ replicationId, offset, keys: returned.keys });
+      : bytesLacking(withKnownIdle({ replicationId, offset, keys: returned.keys }, [lastSeen]));
   // The probe and the RDB show the same process, so the greater loss counts. Writes since the restart come on top.
   const ofBothProcesses = Math.max(bytesLacking(lastSeen), lostInRdb) + writtenSinceStart(returned, run);
   // The growth of the AOF measures the writes of both processes a second time, so it is not added to that sum.
   return { bytes: Math.max(ofBothProcesses, bytesLacking(advanceByAof(lastSeen, returned))), isExact: false };
+}
+
+/** Returns the server's data without the PINGs since its last write. An old primary sends them until it is demoted. */
+function atLastWrite(server: Server, run: Run | undefined): DataSet {
+  const isCurrent = run?.runId === server.runId && run.position?.offset === server.offset;
+  return isCurrent && run.written !== undefined ? { ...server, offset: run.written.offset } : server;
 }
 
 /** Returns the last probe, advanced by the AOF's growth since. Growth that expired keys may explain is not counted. */

@@ -219,7 +219,7 @@ function outageEnd(before: Status, after: Status): Occurrence[] {
 
 const lossFields = ['lostBytes', 'lostBytesExact', 'preserved', 'preservedBytes'] as const;
 
-/** An exact loss is reported once: PINGs and expiring keys keep raising the count until the old primary is demoted. */
+/** An exact loss is reported once: expiring keys may keep raising the count until the old primary is demoted. */
 const isRepeat = (known: TransitionRecord, last: TransitionRecord): boolean =>
   known.lostBytesExact === true && (known.lostBytes ?? 0) > 0 && last.preserved === known.preserved;
 

@@ -9,6 +9,7 @@ import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
+import { withKnownIdle, withoutPings } from '../lineage/estimate.ts';
 import { entryOf, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lostKeysOf } from '../lineage/ranking.ts';
 import { verdictOn } from '../lineage/verdict.ts';
@@ -41,7 +42,7 @@ export function lossFound(
     ...recorded.map((seen) =>
       lossSince(group, seen, view, isSameNode ? seen.offset : replicatedOffset(seen)),
     ),
-    ...positions.map((seen) => lossSince(group, seen, view, seen.offset)),
+    ...positions.map((seen) => lossSince(group, withKnownIdle(seen, recorded), view, seen.offset)),
     ...(cancelled === undefined ? [] : writesOfFailedTarget(group, view, cancelled)),
   ];
   // The losses may overlap, so only the greatest is reported. It is a lower bound, since later writes were not seen.
@@ -95,7 +96,10 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, ass
     };
   // The IDs are unrelated, and the key counts show no loss. So only the bytes beyond `assumedOffset` count as lost.
   const isUnrelated = kind === 'unknown' && by === 'keys';
-  return { lastSeen, lostBytes: isUnrelated ? Math.max(0, lastSeen.offset - assumedOffset) : bytes };
+  return {
+    lastSeen,
+    lostBytes: isUnrelated ? withoutPings(lastSeen, lastSeen.offset - assumedOffset) : bytes,
+  };
 }
 
 /** True if the failover away from the node was cancelled, and the node is back with another replication ID. */

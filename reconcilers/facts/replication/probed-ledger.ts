@@ -49,7 +49,7 @@ function dataOnRecord({ status, now, wall }: GroupFacts, name: string): BeforeRe
     hadBacklog: hadReplica(status, seen),
   };
   const isOld = now - instantOf(wall, seen.time) > maxRecordAgeMs;
-  if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, isOld };
+  if (name === currentPrimary) return { ...shared, aofBytes: seen.aofBytes, idleFrom: seen.idleFrom, isOld };
   const file = seen.replicaFiles?.find(({ node }) => node === name);
   // Give up if nothing in status shows that any replica ever had data of this primary: its offset would be a guess.
   if (!shared.hadBacklog && (file ?? seen.syncedOffset ?? seen.previousEndOffset) === undefined)
