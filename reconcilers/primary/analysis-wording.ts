@@ -20,8 +20,10 @@ const texts = {
     fact: `${name} restarted without data that its replica still has.`,
     why: `Copying from ${name} now would destroy that data.`,
   }),
-  diskFailing: (node, { spec }) =>
-    worded({ fact: `${node.name} answers, but cannot save its data.` }, failedSave(spec, node)),
+  diskFailing: (node, { spec }) => {
+    const state = node.primary?.writeBlock === 'disk' ? 'refuses writes (MISCONF): it' : 'answers, but';
+    return worded({ fact: `${node.name} ${state} cannot save its data.` }, failedSave(spec, node));
+  },
   alive: ({ name }) => ({ fact: `${name} answers as the primary.` }),
   demoted: ({ name }) => ({ fact: `${name} answers as a replica, and no node answers as the primary.` }),
   loading: ({ name }) => ({
