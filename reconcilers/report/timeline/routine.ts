@@ -55,16 +55,17 @@ export function mainEvents(timeline: readonly RecordedEvent[]): RecordedEvent[] 
   let readyId = 0;
   return timeline.filter((event) => {
     const { id, time, kind, severity, reason, subject, ended } = event;
+    const isRecovering = Math.abs(Date.parse(time) - faultAt) < recoveryMs;
+    const isPassing = (one: RecordedEvent): boolean => isRecovering && stages.includes(one.reason);
     if (reason === Reason.FindingEnded) {
       // Earlier releases did not record which findings ended.
       const over = open.filter((one) => one.subject === subject && (ended?.includes(one.reason) ?? true));
       open = open.filter((one) => !over.includes(one));
       // Converged reports the end of a fault, unless the group became ready in spite of it.
-      return over.some((one) => !isFault(one) || one.id < readyId);
+      // A stage's end is hidden like its start: `open` may hold an earlier one, whose end was trimmed.
+      return over.some((one) => !isPassing(one) && (!isFault(one) || one.id < readyId));
     }
-    const isStage = stages.includes(reason);
-    if (steps.includes(reason) || (isStage && Math.abs(Date.parse(time) - faultAt) < recoveryMs))
-      return false;
+    if (steps.includes(reason) || isPassing(event)) return false;
     if (reason === Reason.Converged) [faultAt, readyId] = [Number.NEGATIVE_INFINITY, id];
     else if (isFault(event)) faultAt = Date.parse(time);
     if (kind === 'observed' && (severity !== 'info' || subject !== undefined))

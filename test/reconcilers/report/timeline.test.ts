@@ -84,6 +84,16 @@ test('the end of a critical finding is shown only if the group became ready in s
   assert.deepEqual(shown([fault, ready, end]), ['CertificateExpiring', 'Converged', 'FindingEnded']);
 });
 
+test('a hidden stage has no end shown, even if the end of its earlier occurrence was trimmed', () => {
+  const [stage, fault] = [event('UnitsNotRunning', '', 'critical'), event('PrimaryHostDown', '', 'critical')];
+  assert.deepEqual(shown([stage, ready, fault, stage, endOf('UnitsNotRunning'), ready]), [
+    'UnitsNotRunning',
+    'Converged',
+    'PrimaryHostDown',
+    'Converged',
+  ]);
+});
+
 test('different faults keep their recoveries, and a flapping one shares an entry', () => {
   const faults = ['A', 'B', 'C'].flatMap((reason) => [event(reason, reason, 'critical'), ready]);
   assert.equal(
