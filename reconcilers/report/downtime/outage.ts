@@ -18,6 +18,7 @@ import { freshWatchdogStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
 import {
   type Fault,
+  hasHeartbeat,
   isHostBack,
   justResumed,
   lacksWrites,
@@ -243,13 +244,26 @@ const newOutage = ({ before, now, wall }: Pass, { cause, since, atLeast }: Fault
 function newOrReopened(pass: Pass, fault: Fault): Outage {
   const { transition, currentPrimary } = pass.before;
   const outage = restamped(pass.before.outage, pass.wall);
-  if (outage?.unitsStartTime === undefined || outage.heartbeatTime !== undefined)
-    return newOutage(pass, fault);
-  const { endTime: _ended, unitsStartTime, ...continued } = outage;
+  // A rollback ends an outage. What began it is the failure that the rollback answers.
+  const failure = fault.cause === Reason.PutBack ? pass.status.failedAttempt?.reason : undefined;
+  const fresh = newOutage(pass, { ...fault, cause: failure ?? fault.cause });
+  if (outage?.unitsStartTime === undefined || wasConfirmed(pass, outage)) return fresh;
+  const { endTime: _ended, heartbeatTime: _beat, unitsStartTime, ...continued } = outage;
   const isSoon = transition !== undefined || fault.since - instantOf(pass.wall, unitsStartTime) < recoveryMs;
   // After a promotion by hand, the programs have not exited: they have yet to move.
   const hasExited = fault.cause === Reason.UnitsNotRunning && currentPrimary === pass.verdict.current;
   const isShutDown = nodeOf(pass, currentPrimary ?? '').isLeaving || fault.atLeast === true;
   const hasFailed = fault.cause === Reason.PutBack || (hasExited && !isShutDown);
-  return isSoon && hasFailed ? { ...continued, relapsed: true } : newOutage(pass, fault);
+  return isSoon && hasFailed ? { ...continued, relapsed: true } : fresh;
+}
+
+/** Whether heartbeats confirmed the end of an outage. They say nothing of a program that has none and failed since. */
+function wasConfirmed(pass: Pass, { heartbeatTime, startTime }: Outage): boolean {
+  const { unitRuns = {} } = nodeOf(pass, pass.verdict.current ?? '').memory;
+  const hasFailed = (unit: string): boolean =>
+    (unitRuns[unit]?.failedAt ?? 0) >= instantOf(pass.wall, startTime);
+  return (
+    heartbeatTime !== undefined &&
+    wantedPrograms(pass).every(({ name }) => hasHeartbeat(pass, name) || !hasFailed(name))
+  );
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { drillAnnotation, failbackAnnotation } from '../../../../crd/annotations.ts';
 import { formatDrillRequest } from '../../../../crd/requests/drill-request.ts';
 import type { Notice } from '../../../../crd/status/notice-status.ts';
+import { headlineOf } from '../../../../reconcilers/notices/headline.ts';
 import { describeChange } from '../../../../reconcilers/report/change-lines.ts';
 import { endProcess, startProcess } from '../../../support/node/server.ts';
 import { start } from '../../../support/node/unit.ts';
@@ -154,6 +155,42 @@ test('a rollback is one outage from the switchover on, and is not called request
   assert.equal(last?.cause, 'PutBack');
   assert.equal(Date.parse(last.outage?.startTime ?? ''), Math.floor(since));
   assert.equal(news(group).at(-1)?.title, 'a is primary now, because a switchover was rolled back');
+});
+
+/** Switches over to b, where `bot` crashes after the first heartbeats. Returns when (ms) the switchover began. */
+async function crashOnTrial(bots: SimBots): Promise<number> {
+  const { group } = bots;
+  const since = group.world.now;
+  bots.readEveryMs = 500;
+  for (const one of Object.values(bots.bots)) one.loadMs = 0;
+  for (const unit of group.world.host('b').units.values()) Object.assign(unit, { hasTrial: true });
+  group.edit({ primary: 'b' });
+  await bots.minutes(0.05);
+  assert.ok(group.status.outage?.heartbeatTime, JSON.stringify(group.status.outage));
+  Object.assign(group.world.host('b').units.get(bot) ?? {}, { kind: 'crashes' });
+  await bots.minutes(1);
+  assert.equal(group.status.lastTransition?.cause, 'PutBack');
+  return since;
+}
+
+test('the outage of a program that fails its trial after a heartbeat is not blamed on the rollback', async () => {
+  const bots = await withHeartbeats();
+  await crashOnTrial(bots);
+  const { cause, node } = bots.group.status.outage ?? {};
+  assert.deepEqual([cause, node], ['UnitsNotRunning', 'b']);
+});
+
+test("another program's heartbeat does not split the outage of a rollback", async () => {
+  const bots = await withHeartbeats();
+  const { group } = bots;
+  group.edit({
+    units: group.spec.units.map(({ heartbeat, ...unit }) =>
+      unit.name === bot ? unit : { ...unit, heartbeat },
+    ),
+  });
+  await bots.minutes(0.5);
+  const since = await crashOnTrial(bots);
+  assert.equal(Date.parse(group.status.outage?.startTime ?? ''), Math.floor(since));
 });
 
 test('an outage that ends without a change of primary is reported', async () => {
@@ -382,4 +419,15 @@ test('the time that a program needs to prove its recovery from a crash loop is n
   await bots.minutes(3);
   const { endTime = '' } = group.status.outage ?? {};
   assert.ok(Math.abs(Date.parse(endTime) - unit.since) <= 5_000, `${Date.parse(endTime) - unit.since} ms`);
+});
+
+test('the headline says that a primary with a full disk refuses writes', async () => {
+  const group = await healthy();
+  group.edit({ repair: { refusedWrites: false } });
+  blockWrites(group.world.get('a'), 'fillDisk', group.world.now);
+  await runLoop(group, 5);
+  assert.match(
+    headlineOf(group.status)?.message ?? '',
+    /^a refuses writes \(MISCONF\): it cannot save its data/,
+  );
 });
