@@ -1,5 +1,6 @@
 /** Builds the findings for a pause, holds, drains, failing notification sinks, split brain and failed programs. */
 
+import type { Status } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
 import { isClosedSinceStart, isClosedToWrites, isFenced } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
@@ -142,3 +143,11 @@ export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | un
     });
   });
 }
+
+/** Whether status has a program on the primary that is not `fine`. A command's single probe may find it running. */
+export const isFailureRecorded = ({ findings = [] }: Status): boolean =>
+  findings.some(
+    ({ reason, condition, severity }) =>
+      reason === Reason.ProgramFailed ||
+      (reason === Reason.UnitsNotRunning && condition === 'UnitsPlaced' && severity === 'critical'),
+  );

@@ -29,6 +29,22 @@ export function verdictOn(ledger: Ledger, server: DataSet, expected: DataSet): V
   return { kind: bytes > 0 ? 'lacksWrites' : 'unknown', bytes, by: missing === undefined ? 'keys' : 'files' };
 }
 
+/**
+ * Like `verdictOn`, to count a loss. If the IDs are unrelated and the key counts show no loss, the bytes beyond
+ * `assumedOffset` count as lost. The other `probes` may show that the last bytes of `expected` were only PINGs.
+ */
+export function verdictWithAssumedOffset(
+  ledger: Ledger,
+  server: DataSet,
+  expected: DataSet,
+  { assumedOffset, probes }: { readonly assumedOffset: number; readonly probes: readonly DataSet[] },
+): Verdict {
+  const position = withKnownIdle(expected, probes);
+  const verdict = verdictOn(ledger, server, position);
+  if (verdict.kind !== 'unknown' || verdict.by !== 'keys') return verdict;
+  return { ...verdict, bytes: withoutPings(position, position.offset - assumedOffset) };
+}
+
 /** True if the only sign of a loss is that the server lagged at its last probe before a restart that lost nothing. */
 export function mayHaveCaughtUp(ledger: Ledger, server: DataSet, expected: DataSet): boolean {
   const { kind, by } = verdictOn(ledger, server, expected);

@@ -9,10 +9,9 @@ import type { PrimaryView } from '../facts/observation.ts';
 import { replicatedOffset } from '../facts/replication/probed-ledger.ts';
 import { epochOf } from '../facts/situation.ts';
 import { stamp } from '../facts/time/wall-clock.ts';
-import { withKnownIdle, withoutPings } from '../lineage/estimate.ts';
 import { entryOf, historyOf } from '../lineage/history.ts';
 import { hasMoreKeys, lostKeysOf } from '../lineage/ranking.ts';
-import { verdictOn } from '../lineage/verdict.ts';
+import { verdictOn, verdictWithAssumedOffset } from '../lineage/verdict.ts';
 import { Reason } from '../reasons.ts';
 import { isPlanned } from './change.ts';
 
@@ -42,7 +41,7 @@ export function lossFound(
     ...recorded.map((seen) =>
       lossSince(group, seen, view, isSameNode ? seen.offset : replicatedOffset(seen)),
     ),
-    ...positions.map((seen) => lossSince(group, withKnownIdle(seen, recorded), view, seen.offset)),
+    ...positions.map((seen) => lossSince(group, seen, view, seen.offset)),
     ...(cancelled === undefined ? [] : writesOfFailedTarget(group, view, cancelled)),
   ];
   // The losses may overlap, so only the greatest is reported. It is a lower bound, since later writes were not seen.
@@ -83,7 +82,8 @@ function positionsOfRecordedPrimary(group: GroupFacts): LastSeen[] {
 
 /** Returns what the primary (`view`) lacks of `lastSeen`. `assumedOffset`: how much it has if nothing shows that. */
 function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, assumedOffset: number): Loss {
-  const { kind, bytes, by } = verdictOn(ledgerOf(group), view, lastSeen);
+  const known = { assumedOffset, probes: positionsOfRecordedPrimary(group) };
+  const { bytes, by } = verdictWithAssumedOffset(ledgerOf(group), view, lastSeen, known);
   // The estimate from file sizes can count a whole restored backup as lost. Count at most the bytes since the restore.
   if (
     by === 'files' &&
@@ -94,12 +94,7 @@ function lossSince(group: GroupFacts, lastSeen: LastSeen, view: PrimaryView, ass
       lastSeen,
       lostBytes: Math.min(bytes, Math.max(1, lastSeen.offset + 1 - (lastSeen.previousEndOffset ?? 1))),
     };
-  // The IDs are unrelated, and the key counts show no loss. So only the bytes beyond `assumedOffset` count as lost.
-  const isUnrelated = kind === 'unknown' && by === 'keys';
-  return {
-    lastSeen,
-    lostBytes: isUnrelated ? withoutPings(lastSeen, lastSeen.offset - assumedOffset) : bytes,
-  };
+  return { lastSeen, lostBytes: bytes };
 }
 
 /** True if the failover away from the node was cancelled, and the node is back with another replication ID. */

@@ -1,7 +1,7 @@
 import { isAddressUnit } from '../../../crd/spec/address-spec.ts';
 import { type HostView, isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { heldUnits } from '../../../reconcilers/facts/programs/held-units.ts';
-import { isFailureRecorded } from '../../../reconcilers/facts/programs/unit-failures.ts';
+import { isFailureRecorded } from '../../../reconcilers/findings/group-state.ts';
 import { formatBytes } from '../../../reconcilers/report/quantities.ts';
 import type { GroupView } from './group-view.ts';
 

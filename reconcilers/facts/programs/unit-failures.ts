@@ -1,5 +1,4 @@
-import type { Status } from '../../../crd/status.ts';
-import { type Advice, Reason } from '../../reasons.ts';
+import type { Advice } from '../../reasons.ts';
 import { runOn, say } from '../advice.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
@@ -126,14 +125,6 @@ export function standingOf(node: Remembered, unit: string, now: number): 'failin
     ? 'failing'
     : 'unproven';
 }
-
-/** Whether status has a program on the primary that is not `fine`. A command's single probe may find it running. */
-export const isFailureRecorded = ({ findings = [] }: Status): boolean =>
-  findings.some(
-    ({ reason, condition, severity }) =>
-      reason === Reason.ProgramFailed ||
-      (reason === Reason.UnitsNotRunning && condition === 'UnitsPlaced' && severity === 'critical'),
-  );
 
 /** Says what is known of an `unproven` program. */
 export function runsAgain(
