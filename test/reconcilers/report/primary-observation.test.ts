@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runLoop, runWithWrites, settledGroup } from '../../support/world/sim-steps.ts';
+import { bytesPerWrite } from '../../support/world/world.ts';
 import { alone, seconds } from '../alone.ts';
 
 test('while no replica is in sync, where the primary stands is written ever less often, and not at all when it rests', async () => {
@@ -24,4 +26,22 @@ test('an API server that drops the field is not written to for it', async () => 
   );
   group.status = { ...status, conditions, internal: { ...status.internal, resyncGuard: undefined } };
   assert.equal(await seconds(group, 600, 1), 0);
+});
+
+test('the last write seen of a hung primary is reported as lost, even by the next controller', async () => {
+  const group = await settledGroup(['a', 'b'], 15);
+  const { world } = group;
+  await runLoop(group, 15);
+  await runWithWrites(group, 5_000);
+  const replicated = world.get('b').data;
+  world.write();
+  await group.pass();
+  world.hang('a');
+  world.get('b').data = replicated;
+  await runLoop(group, 3);
+  assert.equal(group.status.transition, undefined);
+  group.restart();
+  await runLoop(group, 50);
+  assert.equal(group.status.currentPrimary, 'b');
+  assert.equal(group.status.lastTransition?.lostBytes, bytesPerWrite);
 });
