@@ -17,7 +17,7 @@ function read_script(name, line,    is_one_line) {
   }
   if (match(line, /[^<0-9]<<[- \t"']*[A-Za-z_][A-Za-z0-9_]*/)) here_document = substr(line, RSTART + 1, RLENGTH - 1)
   sub(/^[^A-Za-z_]*/, "", here_document)
-  if (match(line, /^(function +)?[A-Za-z0-9_]+ *[(][)][ {]*/)) {
+  if (match(line, /^(function +[A-Za-z0-9_]+( *[(][)])?|[A-Za-z0-9_]+ *[(][)])[ {]*/)) {
     shell_function = substr(line, 1, RLENGTH)
     line = substr(line, RLENGTH + 1)
     gsub(/^function +|[ (){]/, "", shell_function)
@@ -45,7 +45,7 @@ function last_program(name,    commands, count, i, command, text, nesting, handl
       nesting++
       if (!handler && tolower(command) ~ "[|][|] *[{]|(-ne|-gt|!=) \"?0|if ! .*" start) handler = nesting
     }
-    command = without_prefix(command)
+    command = without_prefix(without_asides(command))
     found = program_in(command)
     if (found == "plain" && handler && command !~ /^exec /) continue
     if (last ~ /plain|either/ && command ~ "^[^ ]*" engine " exec ") found = "either"
@@ -53,6 +53,14 @@ function last_program(name,    commands, count, i, command, text, nesting, handl
   }
   is_open[name] = 0
   return last
+}
+
+# Drops a message that only mentions a container, and a "docker exec" that only fetches a value for a plain program.
+function without_asides(command,    rest) {
+  sub(/(echo|printf|logger) +("[^"`(]*"|'[^']*')( *>&2)? *$/, "echo", command)
+  rest = command
+  if (!gsub("[$][(][^()]*" engine " exec [^()]*[)]", "", rest)) return command
+  return program_in(without_prefix(rest)) == "plain" ? rest : command
 }
 
 # Drops the keywords, the label of a case and the variables that precede a command.
@@ -64,14 +72,19 @@ function without_prefix(command) {
 
 function program_in(command,    is_exec, words, count, i, name) {
   if (command ~ /^trap /) return ""
-  if (tolower(command) ~ start "|" engine " logs|sleep +inf|tail +-f") return "container"
+  # A variable may hold the command that starts the container.
+  if (match(command, /^[A-Za-z0-9_]+=["'(]/) && tolower(command) ~ start)
+    holds_start[substr(command, 1, RLENGTH - 2)] = 1
+  if (tolower(command) ~ start "|" engine " logs.* (-[a-z]*f|--follow)|sleep +inf|tail +-f") return "container"
   # Without a program, exec only redirects.
   is_exec = sub(/^exec( +[0-9]*[<>][<>&]* *[^ ]+)*( +|$)/, "", command) && command != ""
-  # It only reports how the program has ended.
-  if (!is_exec && command ~ /[$][?]/) return ""
+  # It only reports how the program has ended. After "||", that is its own exit code.
+  if (!is_exec && command ~ /[$][?]/ && command !~ /[|][|].*[$][?]/) return ""
   sub(/^((env|nice|nohup|sudo|timeout)( +(-[^ ]+|[0-9]+[smhd]?|[A-Za-z_]+=[^ ]*))* +)*"?/, "", command)
   count = split(command, words, /[ \t"']+/)
-  if (is_interpreter(tolower(words[1]))) return "plain"
+  if (is_interpreted(command)) return "plain"
+  name = words[1]
+  if (gsub(/^[$][{]?|(\[@\])?[}]$/, "", name) && name in holds_start) return "container"
   for (i = 1; i <= count; i++) {
     name = words[i]
     sub(/.*\//, "", name)
@@ -90,11 +103,16 @@ function is_tool(word) {
   if (word ~ /^(source|eval|set|unset|export|local|readonly|declare|shift|read|cd|popd|wait|kill|pkill)$/) return 1
   if (word ~ /^(echo|printf|logger|date|sleep|cat|tee|head|tail|grep|sed|awk|jq|find|sync|sh|bash)$/) return 1
   if (word ~ /^(rm|rmdir|mkdir|mv|cp|ln|ls|touch|chmod|chown|tar|gzip|rsync|scp|umount|ip|iptables|nft)$/) return 1
+  if (word ~ /^(git|aws|rclone|pgrep|disown|umask|ulimit|usage|die|fail|fatal|warn|log|log_[a-z]+)$/) return 1
   if (word ~ /^(curl|wget|nc|mail|sendmail|notify-send|redis-cli|psql|systemctl|systemd-notify)$/) return 1
   return word ~ engine "$"
 }
 
-function is_interpreter(word) {
+# True if the command runs an interpreter, also as a condition or in a shell of its own.
+function is_interpreted(command,    word) {
+  word = tolower(command)
+  sub(/^((el)?if +(! +)?|[(] *|(ba)?sh +-[a-z]*c +["'])/, "", word)
+  sub(/[ \t"'].*/, "", word)
   sub(/^.*\/|^[$][{]?/, "", word)
   sub(/[0-9.}]*$/, "", word)
   if (word ~ /^(python|uv|poetry|gunicorn|uvicorn|celery)$/) return 1
