@@ -47,7 +47,13 @@ export function redisToStart(
   others: readonly NodeFacts[] = othersThan(nodes, primary),
 ): Remedy | undefined {
   // It must have failed or been fenced, not stopped by an operator. No start may overwrite another node's newer data.
-  const down = [primary, ...others].filter((node) => hasUnitFailed(node) || isOursToStart({ status }, node));
+  // If its host reports the primary's last save, its port may be unreachable: the node opens it to writes by itself.
+  const down = [primary, ...others].filter(
+    (node) =>
+      hasUnitFailed(node) ||
+      isOursToStart({ status }, node) ||
+      (node === primary && hasSavedForWatchdog(node)),
+  );
   const node = down.find(({ name }) =>
     name === primary.name ? !mayWipeReplica(status, primary, others) : !wouldOverwrite(name, primary),
   );

@@ -107,6 +107,16 @@ const cases: readonly (readonly [string, GroupOptions, string | undefined])[] = 
     { nodes: { ct100: stopped() }, status: { stoppedRedis: ['ct100'] } },
     'ct100',
   ],
+  [
+    'its watchdog stopped ct100, and only its host can be reached',
+    { nodes: { ct100: { ...byWatchdog(true), redis: { state: 'silent' } } } },
+    'ct100',
+  ],
+  [
+    'its watchdog is still stopping ct100, and only its host can be reached',
+    { nodes: { ct100: { ...byWatchdog(true, { state: 'stopping' }), redis: { state: 'silent' } } } },
+    undefined,
+  ],
   ['ct100 was killed', { nodes: { ct100: stopped({ result: 'signal' }) } }, 'ct100'],
   ['ct100’s host is silent', { nodes: { ct100: unreachableFor(5) } }, undefined],
   [
