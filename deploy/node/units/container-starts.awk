@@ -12,6 +12,7 @@ BEGIN {
   # Matches commands like "docker run", "podman container start" and "docker compose -f FILE up".
   start = engine gap "((container|pod|-[^ ]*( +[^- ][^ ]*)?)" gap ")*"
   start = start "(run|create|up|start|restart|exec|attach|wait)(" gap "|$)"
+  gate_read = "(cat|<) *\"?[$]+[{]?UNDERSTUDY_GATE"
 }
 
 /^#(Pre|Main|Post)$/ { phase = substr($0, 2); kind = "command"; file = ""; next }
@@ -47,7 +48,7 @@ function read_commands(line,    has_start) {
     variables[starts] = kind == "other" || line ~ /[$]/ ? earlier : ""
     phases[starts] = phase
     is_aside[starts] = kind == "other"
-    is_gated[starts] = earlier ~ /understudy-gate |(cat|<) *"?[$]+[{]?UNDERSTUDY_GATE/
+    is_gated[starts] = earlier ~ "understudy-gate |" gate_read
     has_start = 1
   }
   if (!has_start) earlier = earlier " " line

@@ -93,7 +93,18 @@ function program_in(command,    is_exec, words, count, i, name) {
     if (name != "" && name in scripts) return last_program(name)
   }
   if (is_exec) return tolower(command) ~ "(^|[^a-z])(" engine "|sleep|tail)([^a-z./]|$)" ? "container" : "plain"
+  # A program in shell may run only tools. It is known by its wait at the gate.
+  if (command ~ gate_read && !may_run_behind()) return "plain"
   return words[1] ~ /^[A-Za-z.\/$~][^=(]*$/ && !is_tool(tolower(words[1])) ? "plain" : ""
+}
+
+# True if a container may still run after the command that has started it.
+function may_run_behind(    i) {
+  for (i = 1; i <= starts; i++) {
+    if (commands[i] !~ /(run|exec)[^a-z]*$/) return 1
+    if (options[i] ~ /(^|[ \t])(-[a-z]*d[a-z]*|--detach)([ \t=]|$)|[^>&]&([^>&]|$)/) return 1
+  }
+  return 0
 }
 
 # True for the shell's own words and the usual tools of a script, none of which is a service's program.

@@ -208,6 +208,19 @@ const gates: readonly Case[] = [
     [],
     { files: { 'one.sh': './two.sh\nexec bot', 'two.sh': `${run} migrate` } },
   ],
+  ...['./bot.sh', 'exec /bin/bash bot.sh'].map(
+    (line): Case => [
+      `a helper before a program in shell, as ${line}`,
+      '/bin/sh one.sh',
+      [],
+      {
+        files: {
+          'one.sh': `${run} migrate\n${line}`,
+          'bot.sh': 'cat "$UNDERSTUDY_GATE" || exit 1\nwhile sleep 1; do redis-cli incr n; done',
+        },
+      },
+    ],
+  ),
   [
     'a container in the last script',
     '/bin/sh one.sh',
@@ -290,6 +303,7 @@ const gates: readonly Case[] = [
     'python bot.py || exit $?',
     'if ! python bot.py; then echo failed; fi',
     '(python bot.py)',
+    'cat "$UNDERSTUDY_GATE"\nwhile sleep 1; do redis-cli incr n; done',
     'bash -lc "python bot.py"',
     'KEY=$(docker exec vault get) python bot.py',
     'exec bot --key "$(docker exec vault get)"',
@@ -344,6 +358,9 @@ const gates: readonly Case[] = [
     `CMD="${run} bot"\n$CMD`,
     `cmd=(${run} bot)\nexec "\${cmd[@]}"`,
     'git pull\ndocker exec app python bot.py',
+    `${run} -d bot\ncat "$UNDERSTUDY_GATE"\nwhile pgrep bot; do sleep 5; done`,
+    `${run} bot &\ncat "$UNDERSTUDY_GATE"\nwait`,
+    `inside() { ${run} bot "$@"; }\ninside sh -c 'cat "$UNDERSTUDY_GATE"; work'`,
   ].map((text): Case => [JSON.stringify(text), '/opt/bot/start', ['gateless'], script(text)]),
   ['a filter on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot |`, '  python3 log.py')],
   ['a fallback on its own line', '/opt/bot/start', ['gateless'], script(`${run} bot ||`, '  ./alert')],
