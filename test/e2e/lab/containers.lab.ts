@@ -31,7 +31,7 @@ while :; do read -r now _ </proc/uptime; echo "$now ${version}" >>/log; /bin/sle
 const printed = /```ini\n(# \S+bot.service[\s\S]*?)```/.exec(guide('docker'))?.[1] ?? '';
 const recipe = printed
   .replace('--network host', '--network host -e NAME=%N -v /var/log/%N:/log')
-  .replace(/TimeoutStopSec=\d+/, 'TimeoutStopSec=2\nRestart=always\n[Install]\nWantedBy=multi-user.target');
+  .replace(/TimeoutStopSec=\d+/, 'TimeoutStopSec=2\nRestart=always');
 const units = {
   // Without ExecStopPost=, so that only the slice ends this container.
   'compose-bot': recipe.replace(
