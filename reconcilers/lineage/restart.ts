@@ -50,10 +50,9 @@ function lostAtRestart(before: BeforeRestart, server: Server): number {
     return withoutPings(before, before.offset + 1 - server.previousEndOffset);
   // An AOF has no replication ID, nor has an RDB that was saved without a backlog. A missing ID then shows no loss.
   if (!before.hadBacklog || before.aofBytes !== undefined || server.aofBytes !== undefined) return 0;
-  // After an old probe, the replica may have loaded an RDB of a later replication ID. Offsets continue, so
-  // compare those.
-  if (before.isOld === true && server.role === 'replica' && !hasNoPosition(server))
-    return withoutPings(before, before.offset - server.offset);
+  // A replica with a position has loaded an RDB, perhaps of a later replication ID. Offsets continue, so compare those.
+  if (server.role === 'replica' && !hasNoPosition(server))
+    return Math.max(withoutPings(before, before.offset - server.offset), lostByKeys(before, server));
   // Redis 6.2 ignores the replication ID in an RDB when it starts as a primary. Any other server started
   // without a file.
   const mayHaveLoaded = server.role === 'primary' && isRedis6(server);

@@ -65,11 +65,11 @@ export function lossAtOpening(group: GroupFacts, change: Change, lastSeen: LastS
   return lostBytes === 0 ? {} : { lostBytes, lostBytesExact: false };
 }
 
-/** The loss if `accept-data-of` chose data of an unrelated replication ID: all bytes, or with an AOF an estimate. */
+/** The loss if `accept-data-of` chose data of an unrelated replication ID: what files show, or else all bytes. */
 function bytesGivenUp(group: GroupFacts, data: Server, seen: LastSeen): number {
   const { by, bytes } = verdictOn(ledgerOf(group), data, seen);
   if (by === 'history' || mayHaveCaughtUp(ledgerOf(group), data, seen)) return 0;
-  return data.aofBytes === undefined ? seen.offset : bytes;
+  return by === 'keys' && data.aofBytes === undefined ? seen.offset : bytes;
 }
 
 /** Returns the loss figures for the history's record of a change of primary, when that change is closed. */

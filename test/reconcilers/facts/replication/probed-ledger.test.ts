@@ -75,3 +75,9 @@ test('a replica whose RDB is further than an old record has not started without 
   const lost = (offset: number) => restartOfReplica({ offset }, { time: ago(7_200) }, true)?.lostBytes;
   assert.deepEqual([lost(9_000), lost(4_000), lost(1)], [0, 1_000, 5_000]);
 });
+
+test('nor has one whose RDB has an ID that no probe saw, just after the record (seed 513274917)', () => {
+  const lost = (view: object) => restartOfReplica(view, { time: ago(5) }, true)?.lostBytes;
+  const views = [{ offset: 5_000 }, { offset: 4_000 }, { offset: 9_000, keys: 8 }, { offset: 1 }];
+  assert.deepEqual(views.map(lost), [0, 1_000, 1_000, 5_000]);
+});
