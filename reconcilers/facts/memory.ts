@@ -343,7 +343,7 @@ export interface OutcomeMemory {
   /** The controller's consecutive starts of units that did not stay up. The last was sent at `sentAt` (ms). */
   readonly unitStarts?: (Attempts & { readonly refusal?: string; readonly sentAt?: number }) | undefined;
   /** By kind of action: the starts and stops that have failed in a row, and the last error. */
-  readonly failedCommands?: Readonly<Record<string, Attempts & { readonly message: string }>> | undefined;
+  readonly failedCommands?: Readonly<Record<string, FailedCommand>> | undefined;
   /** The recent starts of warm units behind their gates, for the backoff. */
   readonly warmUps?: Attempts | undefined;
   /** The latest preserved snapshot of its diverged data. */
@@ -392,6 +392,11 @@ interface FencingMemory {
   readonly replicaContact?: ReplicaContact | undefined;
   readonly reception?: Reception | undefined;
   readonly fence?: FenceMemory | undefined;
+}
+
+interface FailedCommand extends Attempts {
+  readonly message: string;
+  readonly units?: readonly string[] | undefined;
 }
 
 export interface NodeMemory extends ProbeMemory, ConfigMemory, OutcomeMemory, FencingMemory {}

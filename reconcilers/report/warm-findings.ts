@@ -4,7 +4,7 @@
 
 import { firstAmong } from '../checklist.ts';
 import { say } from '../facts/advice.ts';
-import { lastingError } from '../facts/causes/failed-commands.ts';
+import { lastingError, unitsOfFailed } from '../facts/causes/failed-commands.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import { isUnitDown, type UnitView, unitsOn } from '../facts/observation.ts';
 import { installNode, understudy } from '../facts/operator-command.ts';
@@ -47,7 +47,8 @@ function gateFault(group: GroupFacts, { name, spec }: NodeFacts, unit: UnitView)
 
 function failingStart({ now }: GroupFacts, node: NodeFacts, unit: UnitView): Finding | undefined {
   const error = lastingError(node, 'warmUp', now);
-  if (error === undefined || !isUnitDown(unit)) return undefined;
+  const wasTried = unitsOfFailed(node, 'warmUp', [unit.name]).length > 0;
+  if (error === undefined || !wasTried || !isUnitDown(unit)) return undefined;
   const message = `${unit.name} should wait on ${node.name}, but its start keeps failing: ${error}`;
   return { reason: Reason.UnitsNotRunning, message };
 }

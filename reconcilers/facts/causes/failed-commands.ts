@@ -8,7 +8,7 @@ const recentMs = 120_000;
 
 export function noteFailedCommand(
   memory: Memory,
-  action: { readonly kind: string; readonly node?: string },
+  action: { readonly kind: string; readonly node?: string; readonly units?: readonly string[] },
   outcome: { readonly kind: 'done' } | { readonly kind: 'refused' | 'unknown'; readonly message: string },
   at: number,
 ): Memory {
@@ -18,7 +18,7 @@ export function noteFailedCommand(
   if (outcome.kind === 'done')
     return before === undefined ? memory : withNodeMemory(memory, action.node, { failedCommands: others });
   const count = before !== undefined && at - before.at < recentMs ? before.count + 1 : 1;
-  const failedCommands = { ...others, [kind]: { count, at, message: outcome.message } };
+  const failedCommands = { ...others, [kind]: { count, at, message: outcome.message, units: action.units } };
   return withNodeMemory(memory, action.node, { failedCommands });
 }
 
@@ -31,3 +31,10 @@ export function lastingError(
   const failed = memory.failedCommands?.[kind];
   return failed !== undefined && failed.count > 1 && now - failed.at < recentMs ? failed.message : undefined;
 }
+
+/** Those of `units` that the last failed command of this kind was for. Its error says nothing of the others. */
+export const unitsOfFailed = (
+  { memory }: NodeFacts,
+  kind: (typeof kinds)[number],
+  units: readonly string[],
+): string[] => units.filter((unit) => memory.failedCommands?.[kind]?.units?.includes(unit));

@@ -6,7 +6,7 @@ import type { Effect, EffectOf } from '../../action.ts';
 import { backoffLeftMs } from '../../backoff.ts';
 import { firstAmong } from '../../checklist.ts';
 import { say } from '../../facts/advice.ts';
-import { lastingError } from '../../facts/causes/failed-commands.ts';
+import { lastingError, unitsOfFailed } from '../../facts/causes/failed-commands.ts';
 import { howToUndrain, isVacated } from '../../facts/drained-nodes.ts';
 import { type GroupFacts, type NodeFacts, othersThan } from '../../facts/group-facts.ts';
 import {
@@ -235,7 +235,8 @@ export function unitsFinding(group: GroupFacts, node: NodeFacts): Finding | unde
   const idle = idleUnits(group, node).filter((unit) => !isResting(node.memory, unit));
   if (idle.length === 0) return undefined;
   const startError = lastingError(node, 'startUnits', group.now);
-  if (startError !== undefined) return failedStart(node, idle, startError);
+  const tried = unitsOfFailed(node, 'startUnits', idle);
+  if (startError !== undefined && tried.length > 0) return failedStart(node, tried, startError);
   if (isVacated(group, node)) return vacatedFinding(group, name);
   return worded({
     reason: Reason.UnitsNotRunning,

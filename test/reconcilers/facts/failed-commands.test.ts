@@ -18,7 +18,11 @@ function memoryAfter(action: Effect & { node: string }, outcomes: readonly Outco
 }
 
 function afterStarts(outcomes: readonly Outcome[], at?: number): string {
-  const memory = memoryAfter({ kind: 'startUnits', node: 'ct100', units, proofs: [] }, outcomes, at);
+  const memory = memoryAfter(
+    { kind: 'startUnits', node: 'ct100', units: ['bot-a.service'], proofs: [] },
+    outcomes,
+    at,
+  );
   const group = groupOf({ nodes: { ct100: { redis: primaryView(), host: machine('stopped'), memory } } });
   return unitsFinding(group, nodeOf(group, 'ct100'))?.message ?? '';
 }
@@ -59,4 +63,23 @@ test('a warm program that cannot be started is reported with the error, not as a
     whyNotWarm(group, nodeOf(group, 'ct101'))?.message ?? '',
     /keeps failing: ct101: cannot write/,
   );
+});
+
+test('a warm program is not blamed for the failed start of another', () => {
+  const memory = memoryAfter({ kind: 'warmUp', node: 'ct101', units: ['other.service'] }, [full, full]);
+  const host = machine('stopped', { units: [{ ...plainUnit('bot.service', 'stopped'), gate: 'open' }] });
+  const group = groupOf({
+    spec: { units: [{ name: 'bot.service', standby: 'Warm' }] },
+    nodes: { ct101: { redis: replicaOf('ct100'), host, memory } },
+  });
+  assert.equal(whyNotWarm(group, nodeOf(group, 'ct101')), undefined);
+});
+
+test('nor is a program on the primary', () => {
+  const memory = memoryAfter({ kind: 'startUnits', node: 'ct100', units: ['other.service'], proofs: [] }, [
+    full,
+    full,
+  ]);
+  const group = groupOf({ nodes: { ct100: { host: machine('stopped'), memory } } });
+  assert.match(unitsFinding(group, nodeOf(group, 'ct100'))?.message ?? '', /not running on ct100\.$/);
 });
