@@ -94,9 +94,9 @@ export class NodeStage {
     return this.#sh([this.#installer, ...args], { stdin: `${key}\n${script}`, env: this.#surroundings() });
   }
 
-  async survey(args: readonly string[]): Promise<Ended> {
+  async survey(args: readonly string[], env: Record<string, string> = {}): Promise<Ended> {
     const { text } = await NodeScript.read('understudy-survey');
-    return this.#sh(['-c', text, 'understudy-survey', ...args], { env: this.#surroundings() });
+    return this.#sh(['-c', text, 'understudy-survey', ...args], { env: { ...this.#surroundings(), ...env } });
   }
 
   #surroundings() {
