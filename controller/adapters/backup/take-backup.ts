@@ -165,5 +165,6 @@ async function chooseSource({ nodes, from }: BackupOptions): Promise<{ node: Gro
         reachable.find(({ view }) => view.role === 'primary'))
       : reachable.find(({ node }) => node.name === from);
   if (source !== undefined) return source;
-  throw backupFailure(`No Redis ${from === undefined ? 'of the group' : `on ${from}`} answers.`);
+  const nobody = from === undefined ? 'Neither a primary nor a connected standby' : `No Redis on ${from}`;
+  throw backupFailure(`${nobody} answered.`);
 }
