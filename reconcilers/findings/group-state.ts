@@ -128,7 +128,10 @@ const nextStepTexts: Readonly<Record<FailedProgram['next'], string>> = {
 /** Reports what the controller does about programs that cannot run on the primary. UnitsPlaced raises the alert. */
 export function failedProgramFindings(group: GroupFacts, primary: NodeFacts | undefined): Finding[] {
   if (primary === undefined) return [];
-  return failedPrograms(group, primary).map(({ name, next }) => {
+  const failed = failedPrograms(group, primary).filter(
+    ({ name }) => standingOf(primary, name, group.now) !== 'fine',
+  );
+  return failed.map(({ name, next }) => {
     // An open change of primary may yet be rolled back for this.
     const nextStep = group.status.transition === undefined ? nextStepTexts[next] : undefined;
     const why = group.whyIdle === undefined ? nextStep : `Nobody moves it: ${group.whyIdle}.`;

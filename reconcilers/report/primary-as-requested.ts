@@ -16,7 +16,7 @@ import { failbackWait, isFailbackManual } from '../primary/request.ts';
 import { type Advice, type Finding, Reason } from '../reasons.ts';
 import { isPlanned } from '../transition/change.ts';
 import { waitsForPerson } from '../transition/failed-attempt.ts';
-import { canRevert, trialEnd } from '../transition/roll-back.ts';
+import { alreadyFailing, canRevert, trialEnd } from '../transition/roll-back.ts';
 
 export const inProgress: Readonly<Record<TransitionKind, Reason>> = {
   Switchover: Reason.SwitchoverInProgress,
@@ -67,7 +67,7 @@ function trialText(group: GroupFacts, open: Transition): Wording | undefined {
   const isEndKnown = !Object.values(node.memory.unitRuns ?? {}).some((run) => run.isFirstSight);
   const watches = isEndKnown ? `watches them until ${stampSecond(group.wall, end)}` : 'still watches them';
   const fact = `The programs run on ${to}, and the controller ${watches}.`;
-  if (!canRevert(group, open)) return { fact };
+  if (!canRevert(group, open) || alreadyFailing(group).length > 0) return { fact };
   return { fact, why: `If one of them fails meanwhile, ${from} becomes primary again.` };
 }
 

@@ -19,7 +19,7 @@ import { processEvidence } from '../facts/process-evidence.ts';
 import { failedChecks } from '../facts/programs/failed-checks.ts';
 import { failedLoads } from '../facts/programs/failed-loads.ts';
 import { loadedCodeOnRecord } from '../facts/programs/loaded-code.ts';
-import { isCrashLooping } from '../facts/programs/unit-failures.ts';
+import { keepsCrashing } from '../facts/programs/unit-failures.ts';
 import { repairsOnRecord } from '../facts/repairs.ts';
 import { groupIdOnRecord } from '../facts/replication/group-id.ts';
 import { integrityOnRecord } from '../facts/replication/integrity.ts';
@@ -147,7 +147,7 @@ export function nodeStatuses(group: GroupFacts, current: string | undefined): No
         linkStatus: replica?.link,
         lastIoSecondsAgo: replica?.lastIoSeconds,
         usedMemoryBytes: data?.usedMemoryBytes,
-        units: unitStates(node),
+        units: unitStates(node, group.now),
         // Controllers that do not lead pass these two on to clients, also while the node is down.
         replicaPriority: priority === defaultReplicaPriority ? undefined : priority,
         unannounced: (data === undefined ? recorded?.unannounced : data.isUnannounced) || undefined,
@@ -208,11 +208,11 @@ function withClosing(lease: NodeStatus['lease'], node: NodeFacts): NodeStatus['l
   return lease === undefined || lease.closing === closing ? lease : withFields(lease, { closing });
 }
 
-function unitStates(node: NodeFacts): NodeStatus['units'] {
+function unitStates(node: NodeFacts, now: number): NodeStatus['units'] {
   if (node.host.state !== 'answers') return unmanagedUnits(node.recorded);
   return node.host.units.map((unit) => ({
     name: unit.name,
-    state: isCrashLooping(node, unit.name) ? 'crashLooping' : recordedState(unit),
+    state: keepsCrashing(node, unit.name, now) ? 'crashLooping' : recordedState(unit),
   }));
 }
 

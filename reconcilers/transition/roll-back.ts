@@ -107,7 +107,12 @@ function refusedWrites({ spec, now }: GroupFacts, primary: NodeFacts, old: NodeF
 type TrialFacts = Pick<GroupFacts, 'spec' | 'status' | 'held' | 'nodes' | 'now' | 'wall'>;
 
 /** Lists the programs that were failing on the old primary too. A revert for them would only stop the others again. */
-function alreadyFailing({ status: { transition, hungUnits = [] }, nodes, spec, wall }: TrialFacts): string[] {
+export function alreadyFailing({
+  status: { transition, hungUnits = [] },
+  nodes,
+  spec,
+  wall,
+}: TrialFacts): string[] {
   if (transition === undefined || switchoverCause(transition.cause).triesAllPrograms) return [];
   const startedAt = instantOf(wall, transition.startTime);
   const failures = nodes.find(({ name }) => name === transition.from)?.memory.unitFailures;

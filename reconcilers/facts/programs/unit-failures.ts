@@ -120,11 +120,16 @@ export function standingOf(node: Remembered, unit: string, now: number): 'failin
     return 'fine';
   const run = node.memory.unitRuns?.[unit];
   if (run?.seen !== 'running' || run.isGated === true) return 'failing';
+  if (run.isFailureOld === true) return 'fine';
   const hasExited = run.crashes > 0 || hasQuickExit(run);
   return hasExited && now - run.upSince <= Math.max(minSteadyMs, 2 * (run.lastedMs ?? 0))
     ? 'failing'
     : 'unproven';
 }
+
+/** For reports: a crash loop, unless it dates from before the node was a standby and the program runs now. */
+export const keepsCrashing = (node: Remembered, unit: string, now: number): boolean =>
+  isCrashLooping(node, unit) && standingOf(node, unit, now) !== 'fine';
 
 /** Says what is known of an `unproven` program. */
 export function runsAgain(

@@ -29,6 +29,8 @@ export interface UnitRun extends EndingRun {
   readonly lastedMs?: number;
   /** The probe (ms) that found the last of these crashes or quick exits. */
   readonly failedAt?: number;
+  /** For reports: its node has been a standby since that exit, so the program may have been mended. */
+  readonly isFailureOld?: boolean;
   /** It is known to exit by design: it has had a clean exit, and no crash since. */
   readonly recycles?: boolean;
   /** Since when (ms) it has been resting. Absent: it is not. */
@@ -136,6 +138,7 @@ const carryOver = (before: UnitRun, ends: number): UnitRun => ({
   crashes: before.crashes,
   quickExits: before.quickExits ?? 0,
   ...(before.failedAt === undefined ? {} : { failedAt: before.failedAt }),
+  ...(before.isFailureOld === true ? { isFailureOld: true } : {}),
   ...(before.recycles === true ? { recycles: true } : {}),
 });
 
@@ -164,7 +167,8 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   const exitedWith = resultOfExit(unit);
   if (exit === 'quick') {
     const quickExits = (before.quickExits ?? 0) + count;
-    const tally = { ...carryOver(before, ends), quickExits, upSince: now, failedAt: now };
+    const { isFailureOld: _failedAgain, ...carried } = carryOver(before, ends);
+    const tally = { ...carried, quickExits, upSince: now, failedAt: now };
     return isCrashLoop(tally) ? { ...tally, exitedWith } : tally;
   }
   const lastedMs = now - processSince(before);

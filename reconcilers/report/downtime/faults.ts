@@ -146,6 +146,15 @@ export function lastAliveAt(pass: Pass, primary: NodeFacts): number {
 export const hasHeartbeat = ({ status }: Pass, unit: string): boolean =>
   status.heartbeats?.some(({ name }) => name === unit) === true;
 
+/** True if a program without a heartbeat has failed on the node since `time`. The others' say nothing of it. */
+export function hasFailedUnconfirmed(pass: Pass, { memory }: NodeFacts, time: string): boolean {
+  const failedAt = (unit: string): number =>
+    Math.max(memory.unitRuns?.[unit]?.failedAt ?? 0, memory.unitFailures?.[unit]?.at ?? 0);
+  return wantedPrograms(pass).some(
+    ({ name }) => !hasHeartbeat(pass, name) && failedAt(name) >= instantOf(pass.wall, time),
+  );
+}
+
 /** True if a warm program still loads on the node, and only a heartbeat could show when it has finished. */
 const loadsUnseen = (pass: Pass, node: string): boolean =>
   loadingPrograms(pass, nodeOf(pass, node)).some((unit) => !hasHeartbeat(pass, unit));

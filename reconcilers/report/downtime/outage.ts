@@ -18,7 +18,7 @@ import { freshWatchdogStops } from '../../transition/history.ts';
 import { stoppedSeconds } from '../change-lines.ts';
 import {
   type Fault,
-  hasHeartbeat,
+  hasFailedUnconfirmed,
   isHostBack,
   justResumed,
   lacksWrites,
@@ -257,13 +257,7 @@ function newOrReopened(pass: Pass, fault: Fault): Outage {
   return isSoon && hasFailed ? { ...continued, relapsed: true } : fresh;
 }
 
-/** Whether heartbeats confirmed the end of an outage. They say nothing of a program that has none and failed since. */
-function wasConfirmed(pass: Pass, { heartbeatTime, startTime }: Outage): boolean {
-  const { unitRuns = {} } = nodeOf(pass, pass.verdict.current ?? '').memory;
-  const hasFailed = (unit: string): boolean =>
-    (unitRuns[unit]?.failedAt ?? 0) >= instantOf(pass.wall, startTime);
-  return (
-    heartbeatTime !== undefined &&
-    wantedPrograms(pass).every(({ name }) => hasHeartbeat(pass, name) || !hasFailed(name))
-  );
-}
+/** Whether heartbeats confirmed the end of an outage. */
+const wasConfirmed = (pass: Pass, { heartbeatTime, startTime }: Outage): boolean =>
+  heartbeatTime !== undefined &&
+  !hasFailedUnconfirmed(pass, nodeOf(pass, pass.verdict.current ?? ''), startTime);

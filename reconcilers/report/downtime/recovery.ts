@@ -12,7 +12,7 @@ import { recoveryMs } from '../../facts/programs/unit-run.ts';
 import { instantOf, stamp } from '../../facts/time/wall-clock.ts';
 import { withFields } from '../../fields.ts';
 import { Reason } from '../../reasons.ts';
-import { hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
+import { hasFailedUnconfirmed, hasHeartbeat, isHostBack, type Pass, slackMs } from './faults.ts';
 
 /** A pass that finds no fault during an outage. The times (ms) are those that the outage has recorded so far. */
 interface Recovery extends Pass {
@@ -60,13 +60,14 @@ function withEnd(recovery: Recovery, outage: Outage, backAt: number, beats: read
   const wasWatched = wantedPrograms(recovery).some(
     ({ name }) => memory && standingOf({ memory }, name, memory.hostHeardAt ?? now) !== 'fine',
   );
-  const beatAt = beats.length === 0 || isEndUnseen || wasWatched ? undefined : Math.max(backAt, lastBeat);
+  const isConfirmed = beats.length > 0 && !hasFailedUnconfirmed(recovery, primary, outage.startTime);
+  const beatAt = !isConfirmed || isEndUnseen || wasWatched ? undefined : Math.max(backAt, lastBeat);
   // A program that an operator has just stopped on purpose (`hold`) is no longer a fault, but it was down until now.
   const end = held.length > (before.heldUnits?.length ?? 0) ? now : (beatAt ?? backAt);
   return withFields(outage, {
     atLeast: isEndUnseen || outage.atLeast,
     // A program that exited again soon after its start is proven to work by a heartbeat, or by staying up.
-    relapsed: beats.length > 0 || now - end >= recoveryMs ? undefined : outage.relapsed,
+    relapsed: isConfirmed || now - end >= recoveryMs ? undefined : outage.relapsed,
     heartbeatTime: beatAt === undefined ? outage.heartbeatTime : stamp(wall, beatAt),
     endTime: stamp(wall, end),
   });
