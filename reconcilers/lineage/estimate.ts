@@ -114,13 +114,15 @@ export function appendOnlySurplus(
 }
 
 /**
- * Walks back through the primary's restarts to the one that ended the replica's ID. undefined if a later one lost data.
+ * Walks back through the primary's restarts to the one that ended the replica's ID, or an ID that has all of its data.
+ * undefined if a later one lost data.
  */
 function restartFrom(ledger: Ledger, primary: History, replica: Server): LineageEntry['restart'] {
   let history = primary;
   for (const _ of ledger) {
     const [restart] = restartsBehind(ledger, history);
     if (restart === undefined || offsetUnder(replica, restart.replicationId) !== undefined) return restart;
+    if (compare(ledger, replica, restart).kind === 'behind') return restart;
     if (restart.lostBytes > 0) break;
     history = restart;
   }
@@ -138,10 +140,12 @@ function offsetUnder(
 
 /** Returns the growth of the primary's AOF since the probe `before`, minus the writes that the replica received. */
 function surplus(before: LastSeen, loadedBytes: number, replica: Server, ageMs: number): number | undefined {
-  const replicaOffset = offsetUnder(replica, before.replicationId);
-  if (before.aofBytes === undefined || replicaOffset === undefined) return undefined;
+  if (before.aofBytes === undefined) return undefined;
   const growthBytes = loadedBytes - before.aofBytes;
   if (growthBytes < 0) return growthBytes;
+  const replicaOffset = offsetUnder(replica, before.replicationId);
+  // The replica's data is from before a clean restart, so it has received nothing of this replication ID.
+  if (replicaOffset === undefined) return before.offset + growthBytes;
   const written = writtenSince(before, replica);
   if (written !== undefined) return growthBytes - written;
   const notInFile = replicaOffset - before.offset - growthBytes;

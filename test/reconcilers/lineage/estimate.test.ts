@@ -203,3 +203,19 @@ test('no PINGs are assumed for the time that the link was down', () => {
   assert.equal(whole(5_000, 1_042), true);
   assert.equal(whole(5_000, 1_042, 'old', { linkDownSeconds: 2 }), false);
 });
+
+test('after a clean restart and a crash, a whole AOF has more than a replica from before both (seed 513274942)', () => {
+  const of = { host: 'a', port: 6379 };
+  const replica: ReplicaView = { ...serverView, ...position, role: 'replica', of, link: 'down' };
+  const between = { replicationId: 'between', offset: 300 };
+  const last = { ...between, aofBytes: 5_300, time: new Date(0).toISOString() };
+  const surplus = (aofBytes: number, kept: number) => {
+    const ledger = [
+      { replicationId: 'new', node: 'a', restart: { ...between, lostBytes: 0, aofBytes } },
+      { replicationId: 'between', node: 'a', includes: [{ ...position, offset: kept, since: 0 }], last },
+    ];
+    return appendOnlySurplus({ ledger, now: 2_000 }, primary, replica);
+  };
+  assert.deepEqual([surplus(5_300, 1_000), surplus(5_400, 1_000)], [300, 400]);
+  assert.deepEqual([surplus(5_200, 1_000), surplus(5_300, 900)], [-100, undefined]);
+});
