@@ -23,7 +23,7 @@ import { loadedCodeAfter } from './facts/programs/loaded-code.ts';
 import { rehearsalAfter } from './facts/programs/rehearsal.ts';
 import { rolloutAt } from './facts/programs/rolling-out.ts';
 import { failuresAfter, untriedAfter } from './facts/programs/unit-failures.ts';
-import { isCrashLoop, runAfter, runWhileKeptDown, type UnitRun } from './facts/programs/unit-run.ts';
+import { hasLooped, runAfter, runWhileKeptDown, type UnitRun } from './facts/programs/unit-run.ts';
 import { lastCopyNow } from './facts/replication/kept-copies.ts';
 import { failingPinNow } from './facts/replication/node-addresses.ts';
 import { closedNow, preservingAfterProbe } from './facts/replication/preserving.ts';
@@ -302,7 +302,7 @@ function unitRunsNow(
   const note = (unit: UnitView) => (areStopped || isHeld(group, unit.name) ? runWhileKeptDown : runAfter);
   const runOf = (unit: UnitView): UnitRun => {
     const run = note(unit)(unitRuns?.[unit.name], unit, group.now);
-    return replica !== undefined && isCrashLoop(run) ? { ...run, isFailureOld: true } : run;
+    return replica !== undefined && hasLooped(run) ? { ...run, isFailureOld: true } : run;
   };
   return Object.fromEntries(host.units.map((unit) => [unit.name, runOf(unit)]));
 }

@@ -8,7 +8,7 @@ import { howToUndrain } from '../facts/drained-nodes.ts';
 import type { GroupFacts, NodeFacts } from '../facts/group-facts.ts';
 import type { InForce } from '../facts/in-force.ts';
 import { isRemoved } from '../facts/members.ts';
-import { unitsOn } from '../facts/observation.ts';
+import { isBehindGate, unitsOn } from '../facts/observation.ts';
 import { understudy } from '../facts/operator-command.ts';
 import { runsAgain, standingOf, unitLog } from '../facts/programs/unit-failures.ts';
 import { activeRestore, isSidelined } from '../facts/replication/restoring.ts';
@@ -33,12 +33,13 @@ const idleText = ({ whyIdle }: GroupFacts): string => (whyIdle === undefined ? '
 
 /** Says where a unit still runs although `understudy hold` should stop it. An unreachable host may still run it. */
 function heldStateText(group: GroupFacts, unit: string): string {
-  const running = group.nodes.filter(({ host }) =>
-    unitsOn(host).some((one) => one.name === unit && mayRun(one)),
-  );
+  const copiesOn = ({ host }: NodeFacts) => unitsOn(host).filter((one) => one.name === unit && mayRun(one));
+  // A warm copy behind its gate does no work.
+  const running = group.nodes.filter((node) => !copiesOn(node).every(isBehindGate));
   if (running.length > 0)
     return `, but still runs on ${running.map(({ name }) => name).join(', ')}${idleText(group)}`;
-  return group.nodes.every(({ host }) => host.state === 'answers') ? ' and runs nowhere' : '';
+  const isDown = group.nodes.every((node) => node.host.state === 'answers' && copiesOn(node).length === 0);
+  return isDown ? ' and runs nowhere' : '';
 }
 
 function drainedStateText(group: GroupFacts, drain: InForce): string {

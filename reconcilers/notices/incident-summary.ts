@@ -99,13 +99,13 @@ interface IncidentEvent {
 
 function eventsOf(
   { outages }: Incident,
-  { wall }: Context,
+  { wall, status }: Context,
   changes: readonly TransitionRecord[],
 ): IncidentEvent[] {
   const changesIn = (startTime: string | undefined): TransitionRecord[] =>
     changes.filter(({ outage }) => outage !== undefined && outage.startTime === startTime);
   const changeEvents = changes.map((change) => {
-    const { title, downtime } = describeChange(change);
+    const { title, downtime } = describeChange(change, status);
     const endedOutage = outages.find(({ startTime }) => startTime === change.outage?.startTime);
     const ownDowntime = endedOutage?.downtime ?? sentences(downtime);
     // Several changes within one outage share its downtime, so only the last of them shows it.

@@ -8,6 +8,7 @@ import type { Severity } from '../../crd/status/finding-status.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
 import type { Outage } from '../../crd/status/outage-status.ts';
 import type { Status, Transition, TransitionRecord } from '../../crd/status.ts';
+import { programsOf } from '../facts/programs/rolling-out.ts';
 import { isSameSnapshot, keptId, placeOf } from '../facts/replication/kept-copies.ts';
 import { asClause } from '../facts/wording.ts';
 import { Reason, traitsOf } from '../reasons.ts';
@@ -71,13 +72,13 @@ interface ChangeText {
 }
 
 /** Describes a finished change of primary for status, commands, notifications, events and the web UI. */
-export function describeChange(record: TransitionRecord): ChangeText {
+export function describeChange(record: TransitionRecord, status?: Status): ChangeText {
   const title = titleOf(record);
   return {
     summary: isOwnRestart(record) ? title : summaryOf(record),
     title,
     severity: severityOf(record),
-    downtime: downtimeTexts(record.outage, writeGap(record), record.unitsSeconds),
+    downtime: downtimeTexts(record, writeGap(record), status),
     losses: [...lossTexts(record), ...lockedOutTexts(record)],
     timeline: timelineOf(record),
   };
@@ -144,7 +145,7 @@ export function outageDowntime(status: Status): string[] {
     .filter((one) => !resumesWrites(one))
     .map(writeGap);
   const gaps = [stoppedSeconds(outage), ...handovers].filter((gap) => gap !== undefined);
-  return downtimeTexts(outage, gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap));
+  return downtimeTexts(status, gaps.length === 0 ? undefined : gaps.reduce((sum, gap) => sum + gap), status);
 }
 
 /** The last outage as text; undefined while it lasts, or if it was brief. */
@@ -206,34 +207,46 @@ export function drillDowntime(
   };
 }
 
-const downUntilHeartbeat = (gaps: readonly number[], outage?: Outage): string =>
-  `the programs were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat was seen`;
+/** Heartbeats say nothing of a program that has none. */
+function measuredPrograms({ nodes = [], heartbeats = [], heldUnits = [] }: Partial<Status> = {}): string {
+  const covered = [...heartbeats, ...heldUnits].map(({ name }) => name);
+  const programs = programsOf({ units: nodes.flatMap(({ units = [] }) => units) });
+  return programs.every(({ name }) => covered.includes(name))
+    ? 'the programs'
+    : 'the programs with a heartbeat';
+}
 
-export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime): string[] => [
-  ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds)])]),
+const downUntilHeartbeat = (gaps: readonly number[], status?: Status, outage?: Outage): string =>
+  `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat was seen`;
+
+export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status?: Status): string[] => [
+  ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds, status)])]),
   ...(isOpen ? ['The programs have written no heartbeat since their last start.'] : []),
 ];
+
+type Downtime = Pick<TransitionRecord, 'outage' | 'unitsSeconds'>;
 
 /**
  * Describes how long programs and writes were down. Records of older releases have `unitsSeconds` instead of an outage.
  */
-function downtimeTexts(
-  outage: Outage | undefined,
-  writes: number | undefined,
-  unitsSeconds?: number,
-): string[] {
+function downtimeTexts(record: Downtime, writes: number | undefined, status: Status | undefined): string[] {
+  const { outage } = record;
   // The pause of a switchover is measured, whatever is unknown about the programs.
   const stop = outage?.writesStopTime === undefined ? undefined : outage;
   return [
-    ...programDowntime(outage, writes ?? 0, unitsSeconds),
+    ...programDowntime(record, writes ?? 0, status),
     ...(writes === undefined ? [] : [`no writes for ${downtimeFigure(stop, writes)}`]),
   ];
 }
 
-function programDowntime(outage: Outage | undefined, writeSeconds: number, unitsSeconds?: number): string[] {
+function programDowntime(
+  { outage, unitsSeconds }: Downtime,
+  writeSeconds: number,
+  status?: Status,
+): string[] {
   const heartbeatSeconds = secondsInto(outage, outage?.heartbeatTime);
   const started = outage === undefined ? unitsSeconds : secondsInto(outage, outage.unitsStartTime);
-  if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], outage)];
+  if (heartbeatSeconds !== undefined) return [downUntilHeartbeat([heartbeatSeconds], status, outage)];
   const hasEnded = outage === undefined || outage.endTime !== undefined;
   if (started === undefined) return hasEnded ? [] : ['the programs are not working yet'];
   const start = `the last program was started after ${downtimeFigure(outage, started)}`;

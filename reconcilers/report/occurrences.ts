@@ -100,12 +100,12 @@ const isIncident = (record: TransitionRecord): boolean =>
   record.kind === 'Failover' || isOwnRestart(record) || switchoverCause(record.cause).isIncident === true;
 
 function completedChange(record: TransitionRecord, after: Status, wall: Wall): Occurrence {
-  const event = completionEvent(record);
+  const event = completionEvent(record, after);
   // A drill or rollout has one notification for all its changes. A switchover that outlasts its rollout has its own.
   const isOfRollout = record.cause === Reason.Rollout && after.rollouts?.open !== undefined;
   if (isOfRollout || isOfDrill(after, record, wall)) return { event };
   const { kind, from, epoch } = record;
-  const { title, severity, downtime, losses } = describeChange(withoutPendingSnapshot(record, after));
+  const { title, severity, downtime, losses } = describeChange(withoutPendingSnapshot(record, after), after);
   const previous = kind === 'Adoption' && from !== undefined ? [`the previous primary was ${from}`] : [];
   const text = sentences([...downtime, ...losses, ...previous]) || `${title}.`;
   const part = isIncident(record) ? 'change' : undefined;
@@ -126,8 +126,8 @@ const completedReasons: Readonly<Record<TransitionKind, Reason>> = {
   Adoption: Reason.AdoptionCompleted,
 };
 
-function completionEvent(last: TransitionRecord): GroupEvent {
-  const { summary, downtime, losses } = describeChange(last);
+function completionEvent(last: TransitionRecord, after: Status): GroupEvent {
+  const { summary, downtime, losses } = describeChange(last, after);
   if (isOwnRestart(last))
     return observed('warning', Reason.PrimaryRestartedStale, `${summary}. ${sentences(losses)}`);
   const figures = sentences([`completed in epoch ${last.epoch}`, ...downtime, ...losses]);
@@ -153,7 +153,7 @@ function endedDrill({ drills: known }: Status, after: Status): Occurrence[] {
   const last = after.drills?.last;
   if (last === undefined || last.startTime === known?.last?.startTime) return [];
   const { kind, outcome, message } = last;
-  const text = [message, ...drillDowntimeLines(drillDowntime(after, last))].join(' ');
+  const text = [message, ...drillDowntimeLines(drillDowntime(after, last), after)].join(' ');
   const title = `${drillNames[kind]} ${drillOutcomeTexts[outcome]}`;
   const event = requestEnded(outcome, `${title}. ${text}`);
   const notice = { kind: 'PrimaryChanged', subject: 'drill', severity: 'info', title, text } as const;

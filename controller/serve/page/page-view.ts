@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../../crd/status/event-status.ts';
 import type { ReportedFinding } from '../../../crd/status/finding-status.ts';
-import type { TransitionRecord } from '../../../crd/status.ts';
+import type { Status, TransitionRecord } from '../../../crd/status.ts';
 import { conditionOf } from '../../../reconcilers/facts/condition-of.ts';
 import { isBehindGate, type NodeObservation } from '../../../reconcilers/facts/observation.ts';
 import { lastBeatAt } from '../../../reconcilers/facts/programs/heartbeat.ts';
@@ -104,7 +104,7 @@ export function pageView(groupView: GroupView, key: string, history: LagHistory)
     problems: underCauses(findingsBelow(health.findings, banner.details))
       .filter((one) => !banner.details.includes(one))
       .map(problemRow),
-    ...(last === undefined ? {} : { change: lastChange(last) }),
+    ...(last === undefined ? {} : { change: lastChange(last, recorded) }),
     events: mainEvents(events).slice(-shownEvents).toReversed().map(eventRow),
     sections: sections.filter(({ title }) => title !== 'Last change').map(sectionParts),
     others: situation.spec.nodes.map(({ name }) => name).filter((name) => name !== primaryName),
@@ -217,7 +217,7 @@ function heartbeatAge({ decision, situation }: GroupView, unit: string): string 
 const plannedChangeNote =
   'The bars count from the start of the change. Redis took writes until just before the promotion.';
 
-function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
+function lastChange(record: TransitionRecord, status: Status): NonNullable<PageView['change']> {
   const { timeline } = describeChange(record);
   const totalSeconds = timeline.at(-1)?.seconds || 1;
   return {
@@ -227,7 +227,7 @@ function lastChange(record: TransitionRecord): NonNullable<PageView['change']> {
       text: downtimeFigure({ atLeast: record.outage?.atLeast }, seconds),
     })),
     lines: [
-      ...lastChangeLines(record),
+      ...lastChangeLines(record, status),
       ...(isPlanned(record) && timeline.length > 0 ? [plannedChangeNote] : []),
     ].map(partsOf),
   };

@@ -116,9 +116,10 @@ function snapshotLines(
  */
 export function lastChangeLines(
   { preserved: _snapshot, ...record }: TransitionRecord,
+  status: Status,
   now?: number,
 ): string[] {
-  const { summary, downtime, losses } = describeChange(record);
+  const { summary, downtime, losses } = describeChange(record, status);
   const { epoch, completionTime: time } = record;
   const when = now === undefined ? formatTime(time) : `${formatAgo(time, now)} (${formatTime(time)})`;
   return [`${summary}; epoch ${epoch}, ${when}`, ...downtime, ...losses];
@@ -131,8 +132,8 @@ function timelineLines(record: TransitionRecord): string[] {
   return steps.length === 0 ? [] : [`${record.outage?.atLeast ? 'at least: ' : ''}${steps.join(', ')}`];
 }
 
-function historyLine({ preserved: _snapshot, ...record }: TransitionRecord): string {
-  const { summary, downtime, losses } = describeChange(record);
+function historyLine({ preserved: _snapshot, ...record }: TransitionRecord, status: Status): string {
+  const { summary, downtime, losses } = describeChange(record, status);
   const hasOutageEnded = record.outage === undefined || record.outage.endTime !== undefined;
   const costs = [...(hasOutageEnded ? downtime : []), ...(record.lostBytes ? losses : [])];
   return [`${formatTime(record.completionTime)}  ${summary}`, ...costs].join('; ');
@@ -234,10 +235,13 @@ export function changeSections(
       'Last change',
       lastTransition === undefined
         ? []
-        : [...lastChangeLines(lastTransition, now), ...timelineLines(lastTransition)],
+        : [...lastChangeLines(lastTransition, recorded, now), ...timelineLines(lastTransition)],
     ),
     titled('Last outage', outageLines(recorded, now)),
-    titled('Earlier changes', changes.slice(1, 1 + shownHistory).map(historyLine)),
+    titled(
+      'Earlier changes',
+      changes.slice(1, 1 + shownHistory).map((one) => historyLine(one, recorded)),
+    ),
     titled(
       'Programs stopped by the watchdog (lease expired)',
       [...newStops, ...history.filter(isWatchdogStop)].slice(0, shownHistory).map(watchdogStopText),

@@ -20,8 +20,11 @@ export function rolloutAt(
 }
 
 /** The group's units without the virtual IP, and without timers, whose jobs load the current code for each run. */
-export const programsOf = ({ units }: Pick<FailoverGroupSpec, 'units'>): UnitSpec[] =>
-  units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
+export const programsOf = <Unit extends Pick<UnitSpec, 'name'>>({
+  units,
+}: {
+  readonly units: readonly Unit[];
+}): Unit[] => units.filter(({ name }) => !isAddressUnit(name) && !isTimer(name));
 
 export const warmUnitsOf = ({ units }: FailoverGroupSpec): UnitSpec[] =>
   units.filter(({ standby }) => standby === 'Warm');

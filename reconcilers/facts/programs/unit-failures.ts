@@ -9,7 +9,7 @@ import { isHeld } from './held-units.ts';
 import { programsOf } from './rolling-out.ts';
 import { isBetweenRuns } from './unit-exit.ts';
 import { logFile } from './unit-folders.ts';
-import { hasQuickExit, isCrashLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
+import { hasLooped, hasQuickExit, isCrashLoop, type UnitFailure, type UnitRun } from './unit-run.ts';
 
 type Failures = Readonly<Record<string, UnitFailure>>;
 type Remembered = { readonly memory: Pick<NodeMemory, 'unitRuns' | 'unitFailures'> };
@@ -116,10 +116,11 @@ export function isCrashLooping({ memory }: Remembered, unit: string): boolean {
  * recovered. After an exit, that takes twice the failed run's time, so that a crash loop is `failing` at every probe.
  */
 export function standingOf(node: Remembered, unit: string, now: number): 'failing' | 'unproven' | 'fine' {
-  if (!isCrashLooping(node, unit) && !failingPrograms(node, now).some(({ name }) => name === unit))
-    return 'fine';
   const run = node.memory.unitRuns?.[unit];
-  if (run?.seen !== 'running' || run.isGated === true) return 'failing';
+  if (!hasLooped(run) && !failingPrograms(node, now).some(({ name }) => name === unit)) return 'fine';
+  // After a start that reset the count, a program that still loads may have been mended.
+  const isLoading = run?.wasLooping === true && run.seen === undefined;
+  if (run === undefined || (run.seen !== 'running' && !isLoading) || run.isGated === true) return 'failing';
   if (run.isFailureOld === true) return 'fine';
   const hasExited = run.crashes > 0 || hasQuickExit(run);
   return hasExited && now - run.upSince <= Math.max(minSteadyMs, 2 * (run.lastedMs ?? 0))

@@ -31,6 +31,8 @@ export interface UnitRun extends EndingRun {
   readonly failedAt?: number;
   /** For reports: its node has been a standby since that exit, so the program may have been mended. */
   readonly isFailureOld?: boolean;
+  /** For reports: a start has reset the count of a crash loop, and the program has not stayed up since. */
+  readonly wasLooping?: boolean;
   /** It is known to exit by design: it has had a clean exit, and no crash since. */
   readonly recycles?: boolean;
   /** Since when (ms) it has been resting. Absent: it is not. */
@@ -139,6 +141,7 @@ const carryOver = (before: UnitRun, ends: number): UnitRun => ({
   quickExits: before.quickExits ?? 0,
   ...(before.failedAt === undefined ? {} : { failedAt: before.failedAt }),
   ...(before.isFailureOld === true ? { isFailureOld: true } : {}),
+  ...(before.wasLooping === true ? { wasLooping: true } : {}),
   ...(before.recycles === true ? { recycles: true } : {}),
 });
 
@@ -154,9 +157,10 @@ function countExits(before: UnitRun, unit: UnitView, now: number): UnitRun {
   // counts start over.
   if (!isSameProcess(before, unit)) return newRun(before, ends, now);
   const tally = carryOver(before, ends);
-  if (!isUp(unit)) return unit.state === 'stopped' ? { ...tally, crashes: 0 } : tally;
+  const { wasLooping: _over, ...settled } = tally;
+  if (!isUp(unit)) return unit.state === 'stopped' ? { ...settled, crashes: 0 } : tally;
   const hasRecovered = now - before.upSince > Math.max(recoveryMs, recoveryFactor * (before.lastedMs ?? 0));
-  const { lastedMs: _outlived, ...recovered } = tally;
+  const { lastedMs: _outlived, ...recovered } = settled;
   return hasRecovered ? { ...recovered, crashes: 0, quickExits: 0 } : tally;
 }
 
@@ -173,7 +177,15 @@ function afterExit(before: UnitRun, unit: UnitView, count: number, now: number):
   }
   const lastedMs = now - processSince(before);
   const earlierCrashes = lastedMs > maxLoopRunMs ? 0 : before.crashes;
-  return { ends, crashes: earlierCrashes + count, upSince: now, failedAt: now, lastedMs, exitedWith };
+  const crashed = {
+    ends,
+    crashes: earlierCrashes + count,
+    upSince: now,
+    failedAt: now,
+    lastedMs,
+    exitedWith,
+  };
+  return before.wasLooping === true ? { ...crashed, wasLooping: true } : crashed;
 }
 
 /** Whether the program is only between two runs: it exited by itself without an error, and has no unrecovered crash. */
@@ -212,7 +224,11 @@ export function runAfterStart(before: UnitRun | undefined, now: number): UnitRun
       ...(before.seen === 'running' ? { seen: 'running' } : {}),
     };
   if (before?.restingSince !== undefined) return { ...carryOver(before, 0), startedAt: now };
-  return { ...newRun(before, 0, now), ...(before?.recycles === true ? { recycles: true } : {}) };
+  return {
+    ...newRun(before, 0, now),
+    ...(before?.recycles === true ? { recycles: true } : {}),
+    ...(hasLooped(before) && before?.isFailureOld !== true ? { wasLooping: true } : {}),
+  };
 }
 
 /** Like `runAfterStart`, for a retry after a start that did not last. The crash count is kept. */
@@ -236,6 +252,7 @@ export function runWhileKeptDown(before: UnitRun | undefined, unit: UnitView, no
     exitedWith: _expected,
     restingSince: _never,
     lastedMs: _noCrash,
+    wasLooping: _noLoop,
     ...run
   } = runAfter(before, unit, now);
   return { ...run, ...newRun(before, run.ends, now), quickExits: 0 };
@@ -254,6 +271,9 @@ export const hasQuickExit = (run: UnitRun | undefined): boolean => (run?.quickEx
 export function isCrashLoop(run: UnitRun | undefined): boolean {
   return run !== undefined && run.crashes + (run.quickExits ?? 0) >= crashLoopThreshold;
 }
+
+/** For reports: a crash loop, even if a start has reset its count. */
+export const hasLooped = (run: UnitRun | undefined): boolean => isCrashLoop(run) || run?.wasLooping === true;
 
 /**
  * When (ms) a unit passes its trial after a switchover. 0 if it notifies systemd of readiness, which is proof enough.

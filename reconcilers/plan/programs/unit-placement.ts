@@ -18,8 +18,8 @@ import {
 } from '../../facts/observation.ts';
 import { confirmOff } from '../../facts/operator-command.ts';
 import { isHeld, unitsToRun } from '../../facts/programs/held-units.ts';
-import { keepsCrashing, runsAgain, standingOf, unitLog } from '../../facts/programs/unit-failures.ts';
-import { isResting } from '../../facts/programs/unit-run.ts';
+import { runsAgain, standingOf, unitLog } from '../../facts/programs/unit-failures.ts';
+import { hasLooped, isResting } from '../../facts/programs/unit-run.ts';
 import { stampSecond } from '../../facts/time/wall-clock.ts';
 import { hostProblem } from '../../facts/why-unusable.ts';
 import { asSentence, paragraph, worded } from '../../facts/wording.ts';
@@ -165,7 +165,9 @@ function oneshotFinding(node: string, unit: string): Finding {
 }
 
 function crashLoop(group: GroupFacts, units: readonly string[], node: NodeFacts): Finding | undefined {
-  const looping = units.filter((name) => keepsCrashing(node, name, group.now));
+  const looping = units.filter(
+    (name) => hasLooped(node.memory.unitRuns?.[name]) && standingOf(node, name, group.now) !== 'fine',
+  );
   const [first] = looping;
   if (first === undefined) return undefined;
   const names = looping.filter((name) => standingOf(node, name, group.now) === 'failing');

@@ -90,3 +90,18 @@ test('a hold and a drain claim only what was observed', () => {
   assert.match(said({ host: machine('stopped') })[0] ?? '', /is held and runs nowhere\./);
   assert.match(said({ host: { state: 'silent' } })[0] ?? '', /is held\. /);
 });
+
+test('a held program is not said to run where a warm copy only waits at its gate', () => {
+  const gated = (gate: 'open' | 'waiting'): NodeOptions => {
+    const host = machine('running');
+    assert.ok(host.state === 'answers');
+    return { host: { ...host, units: host.units.map((unit) => ({ ...unit, gate })) } };
+  };
+  const said = (ct100: NodeOptions): string =>
+    operatorRequests({
+      ...groupOf({ nodes: { ct100, ct101: gated('waiting') } }),
+      held: [{ name: 'bot-a.service', bySpec: true }],
+    })[0]?.message ?? '';
+  assert.match(said(gated('open')), /is held, but still runs on ct100\./);
+  assert.match(said(gated('waiting')), /is held\. /);
+});

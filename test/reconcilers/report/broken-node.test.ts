@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isTrue } from '../../../reconcilers/facts/condition-of.ts';
 import { endProcess } from '../../support/node/server.ts';
-import { crash } from '../../support/node/unit.ts';
+import { crash, enter, isDown } from '../../support/node/unit.ts';
 import { SimBots } from '../../support/world/sim-bots.ts';
 import { SimGroup, units } from '../../support/world/sim-group.ts';
 import { runLoop } from '../../support/world/sim-steps.ts';
@@ -61,7 +62,8 @@ test('a program that still fails at its next stay on a node is reported again', 
   assert.match(findingsOf(group), /on b keeps ending/);
 });
 
-test("another program's heartbeat does not end the downtime of one that keeps crashing", async () => {
+/** Programs with heartbeats, except for `bot`. */
+function botsWithOneUnwatched(): SimBots {
   const bots = new SimBots(['a', 'b'], { postgres: { connectionFrom: { env: 'DB' }, query: 'SELECT 1' } });
   const { group } = bots;
   group.edit({
@@ -72,6 +74,12 @@ test("another program's heartbeat does not end the downtime of one that keeps cr
     ),
   });
   bots.readEveryMs = 500;
+  return bots;
+}
+
+test("another program's heartbeat does not end the downtime of one that keeps crashing", async () => {
+  const bots = botsWithOneUnwatched();
+  const { group } = bots;
   await bots.minutes(1);
   for (const one of Object.values(bots.bots)) one.loadMs = 3_000;
   endProcess(group.world.get('a'), 'crashed', group.world.now);
@@ -87,5 +95,57 @@ test("another program's heartbeat does not end the downtime of one that keeps cr
     );
   }
   assert.ok(unit.runs > 3);
-  assert.doesNotMatch([...said].join('\n'), /programs were down for/);
+  assert.doesNotMatch([...said].join('\n'), /were down for/);
+});
+
+/** Lets `bot` crash on the primary until its host refuses a start, and runs until a later start has gone through. */
+async function startAfterRefusal(): Promise<SimGroup> {
+  const group = new SimGroup(['a', 'b']);
+  group.edit({ repair: { failedPrograms: false } });
+  assert.ok(await group.settle());
+  const unit = botOn(group, 'a');
+  unit.restartsItself = true;
+  unit.lastExit = { result: 'exit-code' };
+  for (let crashes = 0; crashes < 4; crashes += 1) {
+    crash(unit, group.world.now);
+    await runLoop(group, 1);
+  }
+  enter(unit, 'failed', group.world.now);
+  group.world.refuseStarts.add('a');
+  await runLoop(group, 2);
+  assert.match(findingsOf(group), /could not be started on a/);
+  group.world.refuseStarts.delete('a');
+  for (let second = 0; second < 30 && isDown(unit); second += 1) await runLoop(group, 1);
+  assert.equal(unit.state, 'running');
+  await runLoop(group, 1);
+  return group;
+}
+
+test('a refused start does not make a program that keeps crashing look fine', async () => {
+  const group = await startAfterRefusal();
+  assert.equal(isTrue(group.status, 'Ready'), false);
+  enter(botOn(group, 'a'), 'starting', group.world.now);
+  await runLoop(group, 1);
+  assert.match(findingsOf(group), /on a keeps ending/);
+});
+
+test('a program that was mended while its start was refused is watched, and not called failing', async () => {
+  const group = await startAfterRefusal();
+  assert.match(findingsOf(group), /failed on a, but has run since/);
+  for (let second = 0; second < 25; second += 1) {
+    assert.doesNotMatch(findingsOf(group), /keeps ending|cannot run/);
+    await runLoop(group, 1);
+  }
+  assert.ok(isTrue(group.status, 'Ready'));
+});
+
+test('a downtime that heartbeats have measured is not claimed for a program that has none', async () => {
+  const bots = botsWithOneUnwatched();
+  const { group } = bots;
+  await bots.minutes(1);
+  endProcess(group.world.get('a'), 'crashed', group.world.now);
+  await bots.minutes(2);
+  const said = (group.status.notices?.outbox ?? []).map(({ text }) => text).join('\n');
+  assert.match(said, /The programs with a heartbeat were down for/);
+  assert.doesNotMatch(said, /programs were down for/);
 });

@@ -107,7 +107,7 @@ async function submitAndFollow(
   const { seconds } = progress;
   if (verdict === 'timeout' || verdict === 'interrupted')
     return unfinishedOutcome(access, from, verdict, { to, seconds, message });
-  return finalOutcome(access, { from, to }, seconds, verdict);
+  return finalOutcome(access, { from, to, recorded }, seconds, verdict);
 }
 
 /** Adds a full stop, unless the step has one or ends with a command: the stop would be pasted with it. */
@@ -139,26 +139,26 @@ async function unfinishedOutcome(
 
 function finalOutcome(
   document: GroupDocument,
-  { from, to }: Ends,
+  { from, to, recorded }: Ends,
   seconds: number,
   verdict: MoveVerdict,
 ): CommandOutcome {
   if (verdict.kind === 'done') {
     const { record } = verdict;
-    const change = record && describeChange(record);
+    const change = record && describeChange(record, recorded);
     const details = change === undefined ? [] : [...change.downtime, ...change.losses];
     const text = [`${to} is primary now (${seconds.toFixed(2)} s).`, ...details].join('\n');
     return done(text, { from, to, seconds, change: withFormerNames(record) });
   }
   const { kind, reason, message } = verdict;
-  const text = failureLines(document, verdict, { from, to }).join('\n');
+  const text = failureLines(document, verdict, { from, to, recorded }).join('\n');
   return (kind === 'refused' ? refused : failed)(text, { outcome: kind, from, to, seconds, reason, message });
 }
 
-type Ends = { readonly from: string | undefined; readonly to: string };
+type Ends = { readonly from: string | undefined; readonly to: string; readonly recorded: Status };
 type Failure = Exclude<MoveVerdict, { kind: 'done' }>;
 
-function failureLines(document: GroupDocument, verdict: Failure, { from, to }: Ends): string[] {
+function failureLines(document: GroupDocument, verdict: Failure, { from, to, recorded }: Ends): string[] {
   const { reason, message } = verdict;
   // For a request that the controller would still carry out by itself.
   const cancel = cancelAdvice(document, from);
@@ -166,7 +166,7 @@ function failureLines(document: GroupDocument, verdict: Failure, { from, to }: E
     case 'rolledBack': {
       const fact = `Rolled back${from === undefined ? '' : `, ${from} is primary again`} (${reason}): ${message}`;
       const byHand = `The controller does not try again by itself. Fix the cause, then run: ${operatorCommand(document, 'switchover', to)}`;
-      const downtime = verdict.record === undefined ? [] : describeChange(verdict.record).downtime;
+      const downtime = verdict.record === undefined ? [] : describeChange(verdict.record, recorded).downtime;
       if (verdict.retryTime === undefined) return [fact, ...downtime, byHand];
       const retry = `spec.primary still names ${to}, so the controller tries again at ${formatTime(verdict.retryTime)}.`;
       return [fact, retry, ...cancel];
