@@ -219,7 +219,7 @@ function measuredPrograms({ nodes = [], heartbeats = [], heldUnits = [] }: Parti
 const downUntilHeartbeat = (gaps: readonly number[], status?: Status, outage?: Outage): string =>
   `${measuredPrograms(status)} were down for ${gaps.map((gap) => downtimeFigure(outage, gap)).join(' and ')}, until their first heartbeat was seen`;
 
-export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status?: Status): string[] => [
+export const drillDowntimeLines = ({ gapSeconds, isOpen }: DrillDowntime, status: Status): string[] => [
   ...(gapSeconds.length === 0 ? [] : [sentences([downUntilHeartbeat(gapSeconds, status)])]),
   ...(isOpen ? ['The programs have written no heartbeat since their last start.'] : []),
 ];

@@ -64,7 +64,7 @@ export async function drillCommand(
     await untilLoaded(terminal, access, loadSeconds(access.group.spec));
   const request = formatDrillRequest({ kind, at: Date.now() });
   let endedAt: number | undefined;
-  let report: DrillReport | undefined;
+  let markdown: string | undefined;
   const outcome = await submitAndFollow(terminal, access, {
     kind: 'drill',
     annotation: drillAnnotation,
@@ -84,13 +84,13 @@ export async function drillCommand(
         step("waiting for the programs' first heartbeat");
         return undefined;
       }
-      report = reportOf(last, options.targetSeconds, programs);
+      const report = reportOf(last, options.targetSeconds, programs);
+      markdown = markdownOf(report, status);
       const code = report.ok ? ExitCode.done : ExitCode.failed;
-      return { code, text: reportText(report), document: { ...report } };
+      return { code, text: reportText(report, status), document: { ...report } };
     },
   });
-  if (report !== undefined && options.output !== undefined)
-    await writeFile(options.output, markdownOf(report));
+  if (markdown !== undefined && options.output !== undefined) await writeFile(options.output, markdown);
   return outcome;
 }
 
@@ -175,19 +175,19 @@ const verdicts: Readonly<Record<string, string>> = {
 const headline = ({ drill, outcome }: DrillReport): string =>
   `${drillNames[drill.kind]} ${verdicts[outcome] ?? outcome}. ${drill.message}`;
 
-const bodyLines = (report: DrillReport): string[] => [
+const bodyLines = (report: DrillReport, status: Status): string[] => [
   ...report.drill.steps.map(
     ({ step, seconds }) => `${formatSeconds(seconds)}: ${stepNames[step](report.drill)}`,
   ),
   ...clientLines(report),
-  ...drillDowntimeLines(report.programs),
+  ...drillDowntimeLines(report.programs, status),
 ];
 
-const reportText = (report: DrillReport): string =>
-  [headline(report), ...bodyLines(report).map((line) => `  ${line}`)].join('\n');
+const reportText = (report: DrillReport, status: Status): string =>
+  [headline(report), ...bodyLines(report, status).map((line) => `  ${line}`)].join('\n');
 
-function markdownOf(report: DrillReport): string {
+function markdownOf(report: DrillReport, status: Status): string {
   const { startTime, kind } = report.drill;
-  const items = bodyLines(report).map((line) => `- ${line}\n`);
+  const items = bodyLines(report, status).map((line) => `- ${line}\n`);
   return `# Drill of ${formatTime(startTime)}: ${kind}\n\n${headline(report)}\n\n${items.join('')}`;
 }
