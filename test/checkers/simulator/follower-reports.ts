@@ -8,6 +8,8 @@ const probeMs = 1_000;
 const redisTimeoutMs = 500;
 const hostTimeoutMs = 1_400;
 
+const noReach: Reach = { redis: [], hosts: [] };
+
 const isSame = (one: Reach, other: Reach | undefined): boolean =>
   one.redis.join() === other?.redis.join() && one.hosts.join() === other.hosts.join();
 
@@ -18,8 +20,8 @@ export class FollowerReports {
   readonly #canReport: () => boolean;
   #report: Peer | undefined;
   #probe: { readonly reach: Reach; readonly endsAt: number } | undefined;
-  /** The nodes to whose Redis it has a connection. A leader closes those that it had as a follower. */
-  #connected: readonly string[] = [];
+  /** The Redis servers and hosts to which it has a connection. A leader closes those that it had as a follower. */
+  #connected = noReach;
   #probesAt = 0;
   /** Each probe would repeat the last report, so none is played. */
   #isSteady = false;
@@ -49,11 +51,11 @@ export class FollowerReports {
     if (!this.#canReport()) {
       this.#isSteady = false;
       this.#probe = undefined;
-      this.#connected = [];
+      this.#connected = noReach;
       return;
     }
     const reach = this.#reach();
-    this.#connected = reach.redis;
+    this.#connected = reach;
     this.#isSteady &&= isSame(reach, this.#report?.reach);
     if (this.#isSteady || now < this.#probesAt) return;
     this.#probe ??= { reach, endsAt: now + this.#durationMs(reach) };
@@ -70,10 +72,15 @@ export class FollowerReports {
     const { stage, time } = network;
     const { name } = this.seat;
     const { names } = stage.options;
-    const served = names.filter((node) => !stage.server(node).isFull || this.#connected.includes(node));
+    const { redis, hosts } = this.#connected;
+    const served = names.filter((node) => !stage.server(node).isFull || redis.includes(node));
+    // Once a shutdown has stopped sshd, only an open session answers.
+    const loggedIn = names.filter(
+      (node) => stage.machine(node).shutdown !== 'services' || hosts.includes(node),
+    );
     return {
       redis: served.filter((node) => network.reaches(name, node) && hears(stage.server(node), time.now)),
-      hosts: names.filter((node) => network.reaches(`${name}/host`, node)),
+      hosts: loggedIn.filter((node) => network.reaches(`${name}/host`, node)),
     };
   }
 
