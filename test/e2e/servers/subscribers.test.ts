@@ -115,8 +115,8 @@ test('a new controller disconnects a subscriber that was left on the old primary
   const ended = (await group.status()).lastTransition?.completionTime ?? assert.fail();
   const record = await readFile(join(group.folder, 'group.status.json'), 'utf8');
   group.writeFile('group.status.json', record.replaceAll(ended, new Date().toISOString()));
-  // Redis counts a connection's age in whole seconds.
-  await delay(2_100);
+  // Both ages are rounded to seconds, and Redis reports its own a whole pass after the controller has taken the other.
+  await delay(7_000);
   const chosen = await RawClient.start(t, group.a, 'SUBSCRIBE news');
   group.startController();
   await left.untilClosed();
