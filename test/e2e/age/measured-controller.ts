@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { Controller } from '../../../controller/loop/pass/controller.ts';
 import { attempt } from '../../../controller/ports/error-code.ts';
 import { resourcesOf } from '../../bench/lab/controller-resources.ts';
 import {
@@ -99,11 +100,19 @@ export class MeasuredController {
     return censusOf(await this.#snapshot());
   }
 
-  /** Only the objects that outlive a few passes. It takes two snapshots, and can show a leak of one object in a round. */
+  /**
+   * Only the objects that outlive a few passes. It takes two snapshots, and can show a leak of one object in a round.
+   * On a busy machine, a snapshot can stall an elected controller until its term ends. The next term's objects are
+   * then too young to count, so such a census is taken again.
+   */
   async lastingCensus(): Promise<Counts> {
-    const lastId = lastIdIn(await this.#snapshot());
-    await this.passes(10);
-    return censusOf(await this.#snapshot(), lastId);
+    const withinOneTerm = async (): Promise<Counts | false> => {
+      const lastId = lastIdIn(await this.#snapshot());
+      await this.passes(10);
+      const counts = censusOf(await this.#snapshot(), lastId);
+      return counts.has(Controller.name) && counts;
+    };
+    return until('a term outlasts two snapshots', withinOneTerm, patience);
   }
 
   /** The least of several samples, since only what is always there has leaked. */
