@@ -312,6 +312,11 @@ const gates: readonly Case[] = [
     'python bot.py\ndocker compose logs db >db.log',
     'case $1 in\n  db) docker start db ;;\n  *) bot ;;\nesac',
     "bot &\ntrap 'docker stop db; docker run unlock' EXIT\nwait",
+    'bot & tail -f log',
+    'bot >log 2>&1 &\necho $! >pid\nexec tail -F log',
+    'python bot.py &\nsleep infinity',
+    'eval "$CMD"',
+    'eval exec bot',
   ].map(
     (line): Case => [
       `a helper before ${JSON.stringify(line)}`,
@@ -337,6 +342,10 @@ const gates: readonly Case[] = [
     './register\necho "It ended with $(docker wait bot)"',
     './register\necho go | docker attach bot',
     'bash -c "sleep 1d"',
+    './register >log 2>&1\ntail -f /dev/null',
+    './register && sleep infinity',
+    './monitor &\ntail -f log',
+    'eval "$(ssh-agent -k)"',
   ].map(
     (line): Case => [
       `a container before ${JSON.stringify(line)}`,
@@ -356,6 +365,10 @@ const gates: readonly Case[] = [
     `if [ -f .env ]; then\n  exec ${run} bot\nelse\n  die "no .env"\nfi`,
     `${run} bot\naws s3 sync logs s3://logs`,
     `CMD="${run} bot"\n$CMD`,
+    `CMD="${run} bot"\n./migrate\neval "$CMD"`,
+    `CMD="${run}"\nALL="$CMD bot"\neval "$ALL"`,
+    `${run} bot\ntail -f /dev/null`,
+    `./proxy &\n${run} bot &\nsleep infinity`,
     `cmd=(${run} bot)\nexec "\${cmd[@]}"`,
     'git pull\ndocker exec app python bot.py',
     `${run} -d bot\ncat "$UNDERSTUDY_GATE"\nwhile pgrep bot; do sleep 5; done`,
