@@ -1,5 +1,6 @@
 import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
+import { warmUnitsOf } from '../../../reconcilers/facts/programs/rolling-out.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
 import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
@@ -120,11 +121,18 @@ async function connectNode(
   const { membership } = common;
   const { host, port } = node.redis;
   const units = spec.units.map((unit) => unit.name);
+  const warmUnits = warmUnitsOf(spec).map((unit) => unit.name);
   const address = { ...common, host, port };
   const hostAdapter =
     local === undefined
       ? bySsh?.host(node)
-      : new LocalHost({ directory: local.directory, units, redisUnit: spec.redis.unit, redis: address });
+      : new LocalHost({
+          directory: local.directory,
+          units,
+          warmUnits,
+          redisUnit: spec.redis.unit,
+          redis: address,
+        });
   const fence = agentFenceOf(group, node, options.secrets) ?? bySsh?.fence(node);
   const hostLogin = local === undefined ? bySsh?.newLogin(node) : undefined;
   const hasController = await isOwnNode(node);

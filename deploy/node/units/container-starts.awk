@@ -2,9 +2,10 @@
 # files. A line "#Pre", "#Main" or "#Post" precedes the commands, and "#shell NAME", "#other NAME" or "#yaml NAME"
 # a file.
 #
-# Reads from the environment: TIE, the pattern of an option that ties a container to the unit, and GATES, the
-#   folder of the gates.
-# Prints a line "FAULT [SERVICE]" for each fault (reconcilers/facts/programs/container-faults.ts).
+# Reads from the environment: TIE, the pattern of an option that ties a container to the unit, GATES, the folder of
+#   the gates, and ONLY_HELP, which is set if the program is known to be a plain one.
+# Prints a line "FAULT [SERVICE]" for each fault (reconcilers/facts/programs/container-faults.ts), and two that are
+#   none: "tied" if Docker gets a slice, and "detached" if a container may outlast its command.
 
 BEGIN {
   gap = "[\"'}, \t]+"
@@ -22,7 +23,7 @@ phase == "Main" && kind != "other" { read_script(file, $0) }
 { read_commands($0) }
 
 END {
-  program = last_program("")
+  program = ENVIRON["ONLY_HELP"] ? "plain" : last_program("")
   for (n = 1; n <= starts; n++) {
     is_program = program != "plain" && !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
     needs_gate = is_program && program != "either" && !is_gated[n]
@@ -31,6 +32,7 @@ END {
     else if (commands[n] ~ /(run|create)[^a-z]*$/) judge_new(options[n])
     else if (!is_own(options[n])) judge_foreign()
   }
+  if (may_run_behind()) report("detached")
 }
 
 # Notes each start in the line. Its options reach to the next start, and a variable may hold more of them.

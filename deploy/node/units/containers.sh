@@ -4,8 +4,8 @@
 # (docs/docker.md#programs-in-containers). Nor does it get the unit's gate, unless options pass that on.
 #
 # It only searches the text of the unit's commands, and of the scripts and Compose files that they name.
-# `setup` and the local host run this file without the rest of the node script, so it borrows nothing. The
-# caller must have turned off globbing with `set -f`.
+# `setup` and the local host run this file with only cgroups.sh and helper-containers.sh, so it borrows from no
+# other. The caller must have turned off globbing with `set -f`.
 #
 # Reads: $root, a prefix of all paths that is empty except in tests.
 # Sets: no globals.
@@ -66,25 +66,32 @@ container_judge() {
   cat "$parts/units/container-starts.awk"
 }
 
-# Prints a line "FAULT [SERVICE]" for each fault of the containers that these commands start. TIE and GATES are
-# those of container-starts.awk.
-container_faults() { # TIE GATES FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
-  local text
-  text=$(echo '#Pre' && with_scripts "${5-}" "$3" && echo '#Main' && with_scripts "$4" "$3" &&
-    echo '#Post' && with_scripts "${6-}" "$3")
-  printf '%s\n' "$text" | grep -Eiq 'docker|podman|nerdctl|compose' || return 0
-  printf '%s\n' "$text" | TIE=$1 GATES=$2 awk "$(container_judge)"
+# Prints the input of container-starts.awk.
+start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
+  echo '#Pre' && with_scripts "${3-}" "$1" && echo '#Main' && with_scripts "$2" "$1" &&
+    echo '#Post' && with_scripts "${4-}" "$1"
+}
+container_lines() { printf '%s\n' "$1" | grep -Ei 'docker|podman|nerdctl|compose'; } # TEXT
+
+# Prints a line "FAULT [SERVICE]" for each fault of the containers in the text. TIE and GATES are those of
+# container-starts.awk. HELPERS is the hash of containers that need no gate (helper-containers.sh).
+container_faults() { # TIE GATES TEXT HELPERS
+  local only_help=''
+  container_lines "$3" >/dev/null || return 0
+  [ -z "$4" ] || [ "$4" != "$(hash_containers "$3")" ] || only_help=yes
+  printf '%s\n' "$3" | TIE=$1 GATES=$2 ONLY_HELP=$only_help awk "$(container_judge)"
 }
 
-# The same for one of systemd's services. The tie is a slice named after it, or Podman's option to keep a
-# container in the service's own control group.
-service_faults() { # UNIT
+# The tie of one of systemd's services is a slice named after it, or Podman's option to keep a container in the
+# service's own control group.
+read_service() { # UNIT: its own name in $real, $tie and $text
   local shown line line_end='
-' unit='' folder='' main='' pre='' post=''
+' folder='' main='' pre='' post=''
+  real=''
   shown=$(timeout 5 systemctl show --property=Id,WorkingDirectory,ExecStartPre,ExecStart,ExecStartPost -- "$1") || return 1
   while IFS= read -r line; do
     case $line in
-      Id=*) unit=${line#*=} ;;
+      Id=*) real=${line#*=} ;;
       WorkingDirectory=*) folder=${line#*=} ;;
       ExecStartPre=?*) pre="$pre${line#*=}$line_end" ;;
       ExecStart=?*) main="$main${line#*=}$line_end" ;;
@@ -93,8 +100,14 @@ service_faults() { # UNIT
   done <<END
 $shown
 END
-  container_faults "cgroup.parent[=:\"' /]+${unit}[.]slice|--cgroups[= ](split|disabled)" /run/understudy-gates \
-    "${folder#!}" "$main" "$pre" "$post"
+  tie="cgroup.parent[=:\"' /]+${real}[.]slice|--cgroups[= ](split|disabled)"
+  text=$(start_text "${folder#!}" "$main" "$pre" "$post")
+}
+
+service_faults() { # UNIT
+  local real tie text
+  read_service "$1" || return 1
+  container_faults "$tie" /run/understudy-gates "$text" "$(service_helpers "$1")"
 }
 
 # On cgroup v1, Docker's default driver makes the slice a folder below the engine, where no stop looks for it.
@@ -109,6 +122,7 @@ tell_containers() { # UNIT...
   for unit; do
     case $unit in *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;; esac
     service_faults "$unit" | while read -r fault; do
+      [ "$fault" != detached ] || continue
       [ "$fault" != tied ] || { misplaces_slices && fault=cgroup; } || continue
       printf 'container %s %s\n' "$unit" "$fault"
     done

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { it } from 'node:test';
+import { describe, it } from 'node:test';
 import { NodeScript } from '../../../controller/adapters/hosts/ssh/node-script.ts';
-import { group } from './node-stage.ts';
+import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
 const equity = 'quantshift-equity.service';
@@ -78,6 +78,77 @@ onShells('the installer', (stage) => {
       .filter((entry) => entry.isFile() && entry.name !== 'lock')
       .map((entry) => join(entry.parentPath, entry.name));
   };
+
+  describe('with a warm unit whose script runs a container after another program', () => {
+    const warm = [...args, `warm=${equity}`];
+    const start = 'root/opt/bot/start';
+    const procs = `root/sys/fs/cgroup/system.slice/${equity}/cgroup.procs`;
+    const isGateless = async () => /gateless/.test((await stage().run(['containers', group, equity])).stdout);
+    const runAs = (pid: number) =>
+      stage().unit(equity, 'active', {
+        ExecStart: `{ path=/opt/bot/start ; argv[]=/opt/bot/start ; ignore_errors=no ; pid=${pid} }`,
+      });
+    const prepare = async (isOld = true) => {
+      await set();
+      await stage().put(start, '#!/bin/sh\n./bot\ndocker run cleanup\n');
+      await runAs(77);
+      await stage().put(procs, '77\n78\n');
+      await stage().put('root/proc/78/comm', 'bot\n');
+      await install(warm);
+      if (isOld) await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
+    };
+
+    it('an upgrade keeps it warm while it runs no container, until a line about containers changes', async () => {
+      await prepare();
+      assert.equal(await isGateless(), false);
+      assert.equal((await install(warm)).code, 0);
+      await stage().put(procs, '');
+      await runAs(99);
+      await stage().put(start, '#!/bin/sh\n./bot --live\ndocker run cleanup\n');
+      await install(warm);
+      assert.equal(verdict(await stage().run(['warm', group, '1', equity])), 'done');
+      await stage().put(start, '#!/bin/sh\n./migrate\ndocker run bot\n');
+      assert.match(verdict(await stage().run(['warm', group, '1', equity])), /cannot wait/);
+    });
+
+    it('the upgrade of another group keeps it warm too', async () => {
+      await prepare();
+      assert.equal((await install(['other', ...onOtherRedis, 'other.service'])).code, 0);
+      assert.equal(await isGateless(), false);
+    });
+
+    const inContainer = `0::/${equity}.slice/docker-${'a1'.repeat(32)}.scope\n`;
+    for (const [when, change] of Object.entries({
+      "it runs an engine's client": () => stage().put('root/proc/78/comm', 'docker\n'),
+      'it has a container in its slice': () => stage().put('root/proc/78/cgroup', inContainer),
+      'it does not run': () => stage().put(procs, ''),
+      'it was cold': () => stage().put(conf, `unit ${equity}\n`),
+    }))
+      it(`an upgrade does not keep it warm if ${when}`, async () => {
+        await prepare();
+        await change();
+        await install(warm);
+        assert.equal(await isGateless(), true);
+      });
+
+    for (const [program, isKept] of [
+      ['/usr/bin/python3.11', true],
+      ['/usr/bin/sleep', false],
+    ] as const)
+      it(`beside a detached container, an upgrade ${isKept ? 'takes' : 'does not take'} ${program} for its program`, async () => {
+        await prepare();
+        await stage().put(start, '#!/bin/sh\ndocker run -d db\n./bot &\nsleep infinity\n');
+        await symlink(program, join(stage().root, 'proc/78/exe'));
+        await install(warm);
+        assert.equal(await isGateless(), !isKept);
+      });
+
+    it('a later installation does not trust the running copy, which may be older than its script', async () => {
+      await prepare(false);
+      await install(warm);
+      assert.equal(await isGateless(), true);
+    });
+  });
 
   it("guards the job of a timer by the timer's permit, until the timer leaves the group", async () => {
     await set();

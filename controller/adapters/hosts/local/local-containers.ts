@@ -1,37 +1,67 @@
 import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
+import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
+import { writeDurably } from '../../files/durable-write.ts';
+import { readOrAbsent } from '../../files/stamp.ts';
 import { containerFaultsIn, containerScript } from '../ssh/container-report.ts';
 import { HostFault } from './host-fault.ts';
 import type { UnitDefinition } from './unit-file.ts';
-import type { UnitPaths } from './unit-folder.ts';
+import type { UnitFolder, UnitPaths } from './unit-folder.ts';
+import { processesOf } from './unit-processes.ts';
 
 /** How long (ms) a container that cannot wait at its gate is taken to stay that way. */
 const recheckMs = 15_000;
 
 /**
- * Returns the faults of the unit's containers. Their tie is the variable by which unit-processes.ts finds
- * their processes. Rejects if the search fails.
+ * Calls a function of deploy/node/units with the unit's tie, gates and text, and then `more`. Its tie is the variable
+ * by which unit-processes.ts finds its processes.
  */
-export async function containerFaultsOf(
-  { name, gate }: UnitPaths,
-  definition: UnitDefinition | undefined,
-): Promise<ContainerFault[]> {
-  if (definition === undefined) return [];
-  const { command, workingDirectory } = definition;
-  const call = [
-    'container_faults',
-    'UNDERSTUDY_UNIT',
-    dirname(gate),
-    workingDirectory,
-    `${command.join(' ')} `,
-  ];
+async function judge(
+  name: 'container_faults' | 'prove_helpers',
+  { gate }: UnitPaths,
+  { command, workingDirectory }: UnitDefinition,
+  more: readonly string[],
+): Promise<string> {
+  const text = commandLine(['start_text', workingDirectory, `${command.join(' ')} `]);
+  const call = `${commandLine([name, 'UNDERSTUDY_UNIT', dirname(gate)])} "$(${text})" ${commandLine(more)}`;
   const script = await containerScript(call);
   // The command may hold a secret, so it stays out of the argument list.
   const running = promisify(execFile)('/bin/sh', { timeout: 20_000 });
   running.child.stdin?.on('error', () => {}).end(script);
-  return containerFaultsIn((await running).stdout.split('\n').map((fault) => `container ${name} ${fault}`));
+  return (await running).stdout.trimEnd();
+}
+
+/** Returns the faults of the unit's containers. Rejects if the search fails. */
+export async function containerFaultsOf(
+  place: UnitPaths,
+  definition: UnitDefinition | undefined,
+): Promise<ContainerFault[]> {
+  if (definition === undefined) return [];
+  const faults = await judge('container_faults', place, definition, [readOrAbsent(place.helpers) ?? '']);
+  return containerFaultsIn(faults.split('\n').map((fault) => `container ${place.name} ${fault}`));
+}
+
+/**
+ * Upgrades a folder of 0.7.0 or earlier, as deploy/node/units/helper-containers.sh does a node. `folder.helpers` shows
+ * that this is done.
+ */
+export async function recordHelpers(
+  folder: UnitFolder,
+  warmUnits: readonly string[],
+  definitionOf: (unit: string) => UnitDefinition | undefined,
+): Promise<void> {
+  if (existsSync(folder.helpers)) return;
+  mkdirSync(folder.helpers);
+  for (const unit of warmUnits) {
+    const [place, definition] = [folder.place(unit), definitionOf(unit)];
+    const pids = processesOf(place, undefined).map(({ pid }) => String(pid));
+    if (definition === undefined || pids.length === 0) continue;
+    const hash = await judge('prove_helpers', place, definition, pids);
+    if (hash !== '') await writeDurably(place.helpers, hash);
+  }
 }
 
 /** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */

@@ -19,7 +19,7 @@ import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { ContainerGates, containerFaultsOf } from './local-containers.ts';
+import { ContainerGates, containerFaultsOf, recordHelpers } from './local-containers.ts';
 import { LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -45,6 +45,8 @@ export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
   readonly directory: string;
   readonly units: readonly string[];
+  /** Those of `units` that have `standby: Warm`. */
+  readonly warmUnits?: readonly string[];
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
   /**
@@ -81,6 +83,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #gateIgnorers = new Set<string>();
   readonly #containerGates = new ContainerGates();
   #folder: UnitFolder | undefined;
+  #upgrade: Promise<void> | undefined;
   #isClosed = false;
 
   constructor(options: LocalHostOptions) {
@@ -91,7 +94,10 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async observe(): Promise<HostView> {
     try {
       const folder = this.#openFolder();
-      const { units, redisUnit } = this.#options;
+      const { units, redisUnit, warmUnits = [] } = this.#options;
+      // Without a record a unit only stays cold, so a failure must not make the host unusable.
+      this.#upgrade ??= recordHelpers(folder, warmUnits, (unit) => this.#definitionOf(unit)).catch(() => {});
+      await this.#upgrade;
       const [redis, ...views] = await Promise.all(
         [redisUnit, ...units].map((name) => this.#unitView(folder, name)),
       );

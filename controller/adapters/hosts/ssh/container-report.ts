@@ -2,15 +2,12 @@ import {
   type ContainerFault,
   containerFaultKinds,
 } from '../../../../reconcilers/facts/programs/container-faults.ts';
-import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
 import { assemblePart } from './assemble-script.ts';
 
-/**
- * Returns a shell script that makes one call to deploy/node/units/containers.sh, for a host without the node script.
- */
-export async function containerScript(call: readonly string[]): Promise<string> {
-  const functions = await assemblePart('units/containers.sh');
-  return `set -f +e; root=''; export LC_ALL=C\n${functions}\n${commandLine(call)}`;
+/** Returns a shell script that makes a call to deploy/node/units/containers.sh, for a host without the node script. */
+export async function containerScript(call: string): Promise<string> {
+  const parts = ['units/cgroups.sh', 'units/containers.sh', 'units/helper-containers.sh'].map(assemblePart);
+  return [`set -f +e; root=''; export LC_ALL=C`, ...(await Promise.all(parts)), call].join('\n');
 }
 
 /** Parses the lines `container UNIT FAULT [SERVICE]`. The script of 0.7.0 names no fault. */

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
 import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
+import { until } from '../../../../support/redis/until.ts';
 
 test("a local host reports a container unless it inherits the unit's marker, since a slice ties nothing there", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'understudy-local-'));
@@ -58,4 +59,38 @@ test('a local host starts a container on a standby only if it can wait at its ga
       ['running', 'closed', undefined],
     ],
   );
+});
+
+test('after an upgrade, a local host keeps a unit warm if it ran as a warm one and without a container', async (t) => {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
+  const programs = { plain: 'sleep 1000', cold: 'sleep 1000', inside: 'sleep 0' };
+  writeFileSync(join(directory, 'docker'), '#!/bin/sh\ntouch "$0.ran"\nsleep 1000\n', { mode: 0o755 });
+  for (const [name, program] of Object.entries(programs)) {
+    writeFileSync(join(directory, `${name}.sh`), `${program}\n${directory}/docker run bot\n`);
+    writeFileSync(
+      join(directory, `${name}.service`),
+      `[Service]\nExecStart=/bin/sh ${directory}/${name}.sh\n`,
+    );
+  }
+  const units = Object.keys(programs).map((name) => `${name}.service`);
+  const warmUnits = ['plain.service', 'inside.service'];
+  const connect = () => new LocalHost({ directory, units, warmUnits, redisUnit: 'redis.service' });
+  const [first, restarted, upgraded] = [connect(), connect(), connect()];
+  t.after(async () => {
+    await first.stopUnits(units, 1);
+    for (const host of [first, restarted, upgraded]) host.close();
+    rmSync(directory, { recursive: true });
+  });
+  const gateless = async (host: LocalHost) => {
+    await host.observe();
+    return (await host.containerUnits(units))
+      .filter(({ kind }) => kind === 'gateless')
+      .map(({ unit }) => unit);
+  };
+  await first.observe();
+  await first.startUnits(units, 1);
+  await until('the container runs', async () => existsSync(join(directory, 'docker.ran')));
+  assert.deepEqual(await gateless(restarted), units);
+  rmSync(join(directory, '.understudy/helpers'), { recursive: true });
+  assert.deepEqual(await gateless(upgraded), ['cold.service', 'inside.service']);
 });
