@@ -74,14 +74,8 @@ function program_in(command,    is_exec, words, count, i, name) {
   if (command ~ /^trap /) return ""
   # A variable may hold the command that starts the container.
   if (match(command, /^[A-Za-z0-9_]+=["'(]/) && tolower(command) ~ start)
-    has_held_start = holds_start[substr(command, 1, RLENGTH - 2)] = 1
-  if (tolower(command) ~ start "|" engine " logs.* (-[a-z]*f|--follow)") return "container"
-  if (sub(/^eval +/, "", command) && has_held_start) return "container"
-  # A script that only stays alive does so for a container, if one can still run.
-  if (tolower(command) ~ /sleep +inf|tail +-f|^exec ([^ ]*\/)?(sleep|tail) /) {
-    if (may_run_behind()) return "container"
-    sub(/^exec /, "", command)
-  }
+    holds_start[substr(command, 1, RLENGTH - 2)] = 1
+  if (tolower(command) ~ start "|" engine " logs.* (-[a-z]*f|--follow)|sleep +inf|tail +-f") return "container"
   # Without a program, exec only redirects.
   is_exec = sub(/^exec( +[0-9]*[<>][<>&]* *[^ ]+)*( +|$)/, "", command) && command != ""
   # It only reports how the program has ended. After "||", that is its own exit code.
@@ -89,7 +83,7 @@ function program_in(command,    is_exec, words, count, i, name) {
   sub(/^((env|nice|nohup|sudo|timeout)( +(-[^ ]+|[0-9]+[smhd]?|[A-Za-z_]+=[^ ]*))* +)*"?/, "", command)
   count = split(command, words, /[ \t"']+/)
   if (is_interpreted(command)) return "plain"
-  name = words[1]
+  name = words[words[1] == "eval" ? 2 : 1]
   if (gsub(/^[$][{]?|(\[@\])?[}]$/, "", name) && name in holds_start) return "container"
   for (i = 1; i <= count; i++) {
     name = words[i]
@@ -117,7 +111,7 @@ function may_run_behind(    i) {
 function is_tool(word) {
   gsub(/^.*\/|[${}]/, "", word)
   if (word ~ /^(if|then|elif|else|fi|case|esac|for|do|done|break|continue|return|exit|true|false|test|[.])$/) return 1
-  if (word ~ /^(source|set|unset|export|local|readonly|declare|shift|read|cd|popd|wait|kill|pkill)$/) return 1
+  if (word ~ /^(source|eval|set|unset|export|local|readonly|declare|shift|read|cd|popd|wait|kill|pkill)$/) return 1
   if (word ~ /^(echo|printf|logger|date|sleep|cat|tee|head|tail|grep|sed|awk|jq|find|sync|sh|bash)$/) return 1
   if (word ~ /^(rm|rmdir|mkdir|mv|cp|ln|ls|touch|chmod|chown|tar|gzip|rsync|scp|umount|ip|iptables|nft)$/) return 1
   if (word ~ /^(git|aws|rclone|pgrep|disown|umask|ulimit|usage|die|fail|fatal|warn|log|log_[a-z]+)$/) return 1

@@ -312,11 +312,7 @@ const gates: readonly Case[] = [
     'python bot.py\ndocker compose logs db >db.log',
     'case $1 in\n  db) docker start db ;;\n  *) bot ;;\nesac',
     "bot &\ntrap 'docker stop db; docker run unlock' EXIT\nwait",
-    'bot & tail -f log',
-    'bot >log 2>&1 &\necho $! >pid\nexec tail -F log',
-    'python bot.py &\nsleep infinity',
-    'eval "$CMD"',
-    'eval exec bot',
+    'CLI="docker exec db cli"\npython bot.py\neval "$(ssh-agent -k)"',
   ].map(
     (line): Case => [
       `a helper before ${JSON.stringify(line)}`,
@@ -368,6 +364,10 @@ const gates: readonly Case[] = [
     `CMD="${run} bot"\n./migrate\neval "$CMD"`,
     `CMD="${run}"\nALL="$CMD bot"\neval "$ALL"`,
     `${run} bot\ntail -f /dev/null`,
+    `export CMD="${run} bot"\neval "$CMD"`,
+    `${run} bot\neval "$POST_HOOK"`,
+    `OPTIONS=-d\n${run} $OPTIONS bot\n./register\ntail -f log`,
+    `bot() { ${run} bot; }\nbot &\n./register\nsleep infinity`,
     `./proxy &\n${run} bot &\nsleep infinity`,
     `cmd=(${run} bot)\nexec "\${cmd[@]}"`,
     'git pull\ndocker exec app python bot.py',
