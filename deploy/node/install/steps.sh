@@ -38,8 +38,10 @@ install_all() { # REDISUNIT DATADIR UNIT...
     die 'the text of understudy-node is missing on stdin, after the key'
   fi
   find_data
-  sh "$root$script.given" record-helpers ||
+  if ! sh "$root$script.given" record-helpers; then
+    rm -f "$root$script.given"
     die "cannot record the warm programs' containers. Check that systemd answers and that /var/lib has space, then run this again"
+  fi
   # What --undo takes away.
   [ -e "$root$conf" ] || { make_folder "${conf%/*}" && : >"$root$conf.begun"; }
   put_script

@@ -4,8 +4,7 @@
 #
 # Reads from the environment: TIE, the pattern of an option that ties a container to the unit, GATES, the folder of
 #   the gates, and ONLY_HELP, which is set if the program is known to be a plain one.
-# Prints a line "FAULT [SERVICE]" for each fault (reconcilers/facts/programs/container-faults.ts), and two that are
-#   none: "tied" if Docker gets a slice, and "detached" if a container may outlast its command.
+# Prints a line "FAULT [SERVICE]" for each fault (reconcilers/facts/programs/container-faults.ts).
 
 BEGIN {
   gap = "[\"'}, \t]+"
@@ -32,7 +31,6 @@ END {
     else if (commands[n] ~ /(run|create)[^a-z]*$/) judge_new(options[n])
     else if (!is_own(options[n])) judge_foreign()
   }
-  if (may_run_behind()) report("detached")
 }
 
 # Notes each start in the line. Its options reach to the next start, and a variable may hold more of them.

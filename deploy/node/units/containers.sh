@@ -71,14 +71,13 @@ start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
   echo '#Pre' && with_scripts "${3-}" "$1" && echo '#Main' && with_scripts "$2" "$1" &&
     echo '#Post' && with_scripts "${4-}" "$1"
 }
-container_lines() { printf '%s\n' "$1" | grep -Ei 'docker|podman|nerdctl|compose'; } # TEXT
 
 # Prints a line "FAULT [SERVICE]" for each fault of the containers in the text. TIE and GATES are those of
-# container-starts.awk. HELPERS is the hash of containers that need no gate (helper-containers.sh).
+# container-starts.awk. HELPERS is the hash of a text whose containers need no gate (helper-containers.sh).
 container_faults() { # TIE GATES TEXT HELPERS
   local only_help=''
-  container_lines "$3" >/dev/null || return 0
-  [ -z "$4" ] || [ "$4" != "$(hash_containers "$3")" ] || only_help=yes
+  printf '%s\n' "$3" | grep -Eiq 'docker|podman|nerdctl|compose' || return 0
+  [ -z "$4" ] || [ "$4" != "$(hash_start "$3")" ] || only_help=yes
   printf '%s\n' "$3" | TIE=$1 GATES=$2 ONLY_HELP=$only_help awk "$(container_judge)"
 }
 
@@ -122,7 +121,6 @@ tell_containers() { # UNIT...
   for unit; do
     case $unit in *.timer) unit=$(systemctl show --property=Unit -- "$unit") unit=${unit#Unit=} ;; esac
     service_faults "$unit" | while read -r fault; do
-      [ "$fault" != detached ] || continue
       [ "$fault" != tied ] || { misplaces_slices && fault=cgroup; } || continue
       printf 'container %s %s\n' "$unit" "$fault"
     done

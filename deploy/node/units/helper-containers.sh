@@ -1,25 +1,26 @@
 # Keeps a plain program warm across an upgrade, if its containers only help it.
 #
 # A script's text cannot tell a helper that follows the program from a container that is the program. Both count as
-# gateless, which node scripts up to 0.7.0 do not check. But a warm unit that runs without any container has a plain
-# program. So the upgrade from such a script records a hash of the unit's lines about containers, in
-# $lib/helpers/UNIT. While that matches, they need no gate.
+# gateless, which node scripts up to 0.7.0 do not check. But a warm unit's processes can show a plain program. So the
+# upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT. While that matches, its
+# containers need no gate.
 #
 # Later installations record nothing: the running copy may be older than an edit that put the program in a container.
 
-# Without what systemd appends about the last run.
-hash_containers() { container_lines "$1" | sed 's/ ; ignore_errors=.*//' | sha256sum; } # TEXT
+# Leaves out the program's own code, and what systemd appends about the last run.
+hash_start() { # TEXT
+  printf '%s\n' "$1" | sed -E -e '/^#other /,/^#(shell |yaml |Main|Post)/d' -e 's/ ; ignore_errors=.*//' | sha256sum
+}
 
-# Prints that hash if the text is in doubt, and the unit's processes show a plain program.
+# Prints that hash if the text is in doubt, and the unit runs a plain program and no container.
 prove_helpers() { # TIE GATES TEXT PID...
-  local text="$3" faults
-  [ $# -gt 3 ] || return 0
-  faults=$(container_faults "$1" "$2" "$3" '')
+  local text="$3"
+  [ $# -gt 3 ] && container_faults "$1" "$2" "$3" '' | grep -q ^gateless || return 0
   shift 3
-  printf '%s\n' "$faults" | grep -q ^gateless && ! has_container "$@" || return 0
-  # A detached container need not be among them.
-  ! printf '%s\n' "$faults" | grep -qx detached || ! only_idle "$@" || return 0
-  hash_containers "$text"
+  ! has_container "$@" || return 0
+  # A program in shell may run only tools. It is known by its wait at the gate.
+  has_program "$@" || printf '%s\n' "$text" | grep -Eq '(cat|<) *"?[$][{]?UNDERSTUDY_GATE' || return 0
+  hash_start "$text"
 }
 # True also for the client of an engine. A container's control group has its ID.
 has_container() { # PID...
@@ -27,9 +28,10 @@ has_container() { # PID...
   for pid; do ! grep -Eqs "$pattern" "$root/proc/$pid/comm" "$root/proc/$pid/cgroup" || return 0; done
   return 1
 }
-only_idle() { # PID...
+# False for a script that only waits: for a detached container, or before its next one.
+has_program() { # PID...
   local pid
-  ! for pid; do readlink "$root/proc/$pid/exe"; done | grep -Evq '/((ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat)( |$)'
+  for pid; do readlink "$root/proc/$pid/exe"; done | grep -Evq '/((ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat)( |$)'
 }
 
 find_record() { # UNIT: $record. Fails unless the unit is warm.

@@ -88,23 +88,29 @@ onShells('the installer', (stage) => {
       stage().unit(equity, 'active', {
         ExecStart: `{ path=/opt/bot/start ; argv[]=/opt/bot/start ; ignore_errors=no ; pid=${pid} }`,
       });
+    const runProgram = async (file: string) => {
+      await stage().put('root/proc/78/comm', 'bot\n');
+      await rm(join(stage().root, 'proc/78/exe'), { force: true });
+      await symlink(file, join(stage().root, 'proc/78/exe'));
+    };
     const prepare = async (isOld = true) => {
       await set();
       await stage().put(start, '#!/bin/sh\n./bot\ndocker run cleanup\n');
       await runAs(77);
       await stage().put(procs, '77\n78\n');
-      await stage().put('root/proc/78/comm', 'bot\n');
+      await stage().put('root/opt/bot/bot', '#!/usr/bin/python3\n');
+      await runProgram('/usr/bin/python3');
       await install(warm);
       if (isOld) await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
     };
 
-    it('an upgrade keeps it warm while it runs no container, until a line about containers changes', async () => {
+    it('an upgrade keeps it warm while it runs no container, until its script changes', async () => {
       await prepare();
       assert.equal(await isGateless(), false);
       assert.equal((await install(warm)).code, 0);
       await stage().put(procs, '');
       await runAs(99);
-      await stage().put(start, '#!/bin/sh\n./bot --live\ndocker run cleanup\n');
+      await stage().put('root/opt/bot/bot', '#!/usr/bin/python3\ncompose_order()\n');
       await install(warm);
       assert.equal(verdict(await stage().run(['warm', group, '1', equity])), 'done');
       await stage().put(start, '#!/bin/sh\n./migrate\ndocker run bot\n');
@@ -121,6 +127,7 @@ onShells('the installer', (stage) => {
     for (const [when, change] of Object.entries({
       "it runs an engine's client": () => stage().put('root/proc/78/comm', 'docker\n'),
       'it has a container in its slice': () => stage().put('root/proc/78/cgroup', inContainer),
+      'it only sleeps, as between two containers': () => runProgram('/usr/bin/sleep'),
       'it does not run': () => stage().put(procs, ''),
       'it was cold': () => stage().put(conf, `unit ${equity}\n`),
     }))
@@ -131,17 +138,23 @@ onShells('the installer', (stage) => {
         assert.equal(await isGateless(), true);
       });
 
-    for (const [program, isKept] of [
-      ['/usr/bin/python3.11', true],
-      ['/usr/bin/sleep', false],
-    ] as const)
-      it(`beside a detached container, an upgrade ${isKept ? 'takes' : 'does not take'} ${program} for its program`, async () => {
-        await prepare();
-        await stage().put(start, '#!/bin/sh\ndocker run -d db\n./bot &\nsleep infinity\n');
-        await symlink(program, join(stage().root, 'proc/78/exe'));
-        await install(warm);
-        assert.equal(await isGateless(), !isKept);
-      });
+    it('an upgrade keeps a program in shell warm, which is known by its wait at the gate', async () => {
+      await prepare();
+      await stage().put('root/opt/bot/bot', '#!/bin/sh\ncat "$UNDERSTUDY_GATE"\nwhile sleep 1; do :; done\n');
+      await runProgram('/usr/bin/dash');
+      await install(warm);
+      assert.equal(await isGateless(), false);
+    });
+
+    it('after an upgrade, a new service in its Compose file needs the gate', async () => {
+      await prepare();
+      await stage().put(start, '#!/bin/sh\ndocker compose up -d\n./bot &\nsleep infinity\n');
+      await stage().put('root/opt/bot/compose.yaml', 'services: {db: {}}\n');
+      await install(warm);
+      assert.equal(await isGateless(), false);
+      await stage().put('root/opt/bot/compose.yaml', 'services: {db: {}, bot: {}}\n');
+      assert.equal(await isGateless(), true);
+    });
 
     it('a later installation does not trust the running copy, which may be older than its script', async () => {
       await prepare(false);

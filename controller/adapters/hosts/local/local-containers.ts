@@ -1,15 +1,15 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
+import { attempt } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
-import { readOrAbsent } from '../../files/stamp.ts';
 import { containerFaultsIn, containerScript } from '../ssh/container-report.ts';
 import { HostFault } from './host-fault.ts';
 import type { UnitDefinition } from './unit-file.ts';
-import type { UnitFolder, UnitPaths } from './unit-folder.ts';
+import type { UnitPaths } from './unit-folder.ts';
 import { processesOf } from './unit-processes.ts';
 
 /** How long (ms) a container that cannot wait at its gate is taken to stay that way. */
@@ -40,28 +40,24 @@ export async function containerFaultsOf(
   definition: UnitDefinition | undefined,
 ): Promise<ContainerFault[]> {
   if (definition === undefined) return [];
-  const faults = await judge('container_faults', place, definition, [readOrAbsent(place.helpers) ?? '']);
+  const helpers = attempt(() => readFileSync(place.helpers, 'utf8')) ?? '';
+  const faults = await judge('container_faults', place, definition, [helpers]);
   return containerFaultsIn(faults.split('\n').map((fault) => `container ${place.name} ${fault}`));
 }
 
 /**
- * Upgrades a folder of 0.7.0 or earlier, as deploy/node/units/helper-containers.sh does a node. `folder.helpers` shows
- * that this is done.
+ * Upgrades a unit of 0.7.0 or earlier, as deploy/node/units/helper-containers.sh does. Every unit gets a record, most
+ * an empty one, so that this happens once.
  */
 export async function recordHelpers(
-  folder: UnitFolder,
-  warmUnits: readonly string[],
-  definitionOf: (unit: string) => UnitDefinition | undefined,
+  place: UnitPaths,
+  warmDefinition: UnitDefinition | undefined,
 ): Promise<void> {
-  if (existsSync(folder.helpers)) return;
-  mkdirSync(folder.helpers);
-  for (const unit of warmUnits) {
-    const [place, definition] = [folder.place(unit), definitionOf(unit)];
-    const pids = processesOf(place, undefined).map(({ pid }) => String(pid));
-    if (definition === undefined || pids.length === 0) continue;
-    const hash = await judge('prove_helpers', place, definition, pids);
-    if (hash !== '') await writeDurably(place.helpers, hash);
-  }
+  if (existsSync(place.helpers)) return;
+  mkdirSync(dirname(place.helpers), { recursive: true });
+  const pids = warmDefinition === undefined ? [] : processesOf(place, undefined).map(({ pid }) => `${pid}`);
+  if (warmDefinition === undefined || pids.length === 0) return writeFileSync(place.helpers, '');
+  await writeDurably(place.helpers, await judge('prove_helpers', place, warmDefinition, pids));
 }
 
 /** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */

@@ -83,7 +83,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   readonly #gateIgnorers = new Set<string>();
   readonly #containerGates = new ContainerGates();
   #folder: UnitFolder | undefined;
-  #upgrade: Promise<void> | undefined;
+  #upgrade: Promise<unknown> | undefined;
   #isClosed = false;
 
   constructor(options: LocalHostOptions) {
@@ -96,7 +96,11 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const folder = this.#openFolder();
       const { units, redisUnit, warmUnits = [] } = this.#options;
       // Without a record a unit only stays cold, so a failure must not make the host unusable.
-      this.#upgrade ??= recordHelpers(folder, warmUnits, (unit) => this.#definitionOf(unit)).catch(() => {});
+      this.#upgrade ??= Promise.allSettled(
+        units.map(async (name) =>
+          recordHelpers(folder.place(name), warmUnits.includes(name) ? this.#definitionOf(name) : undefined),
+        ),
+      );
       await this.#upgrade;
       const [redis, ...views] = await Promise.all(
         [redisUnit, ...units].map((name) => this.#unitView(folder, name)),

@@ -16,7 +16,7 @@ export interface UnitPaths {
   readonly log: string;
   /** While this is a FIFO, its program waits (local-gate.ts). */
   readonly gate: string;
-  /** If it exists, the hash of containers that only help its program (local-containers.ts). */
+  /** The hash of its text, if its containers are known to only help its program (local-containers.ts). */
   readonly helpers: string;
   /** For Redis's unit: the file with the role it must start in (redis/start-record.ts). */
   readonly startRecord: string;
@@ -30,7 +30,6 @@ export class UnitFolder {
   readonly records: string;
   readonly logs: string;
   readonly epochFile: string;
-  readonly helpers: string;
   readonly preserved: string;
 
   /** Creates missing subfolders. Throws HostUnusable when the folder itself does not exist. */
@@ -42,7 +41,6 @@ export class UnitFolder {
       this.records = records;
       this.logs = logs;
       this.epochFile = join(own, 'epoch');
-      this.helpers = join(own, 'helpers');
       this.preserved = join(this.directory, 'preserved');
       mkdirSync(this.records, { recursive: true });
       mkdirSync(this.logs, { recursive: true, mode: 0o700 });
@@ -63,7 +61,7 @@ export class UnitFolder {
       record: recordFile(this.directory, name),
       log: logFile(this.directory, name),
       gate: join(unitFolders(this.directory).own, 'gates', name),
-      helpers: join(this.helpers, name),
+      helpers: join(unitFolders(this.directory).own, 'helpers', name),
       startRecord: join(unitFolders(this.directory).own, 'start-records', name),
       marker: `UNDERSTUDY_UNIT=${file}`,
     };

@@ -63,7 +63,10 @@ test('a local host starts a container on a standby only if it can wait at its ga
 
 test('after an upgrade, a local host keeps a unit warm if it ran as a warm one and without a container', async (t) => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
-  const programs = { plain: 'sleep 1000', cold: 'sleep 1000', inside: 'sleep 0' };
+  const bot = `${process.execPath} ${directory}/bot.js`;
+  const programs = { plain: `${bot} plain`, cold: `${bot} cold`, inside: 'true', idle: 'sleep 1000' };
+  const text = `require('fs').writeFileSync('${directory}/' + process.argv[2] + '.ran', ''); setInterval(() => {}, 1e3)`;
+  writeFileSync(join(directory, 'bot.js'), text);
   writeFileSync(join(directory, 'docker'), '#!/bin/sh\ntouch "$0.ran"\nsleep 1000\n', { mode: 0o755 });
   for (const [name, program] of Object.entries(programs)) {
     writeFileSync(join(directory, `${name}.sh`), `${program}\n${directory}/docker run bot\n`);
@@ -73,7 +76,7 @@ test('after an upgrade, a local host keeps a unit warm if it ran as a warm one a
     );
   }
   const units = Object.keys(programs).map((name) => `${name}.service`);
-  const warmUnits = ['plain.service', 'inside.service'];
+  const warmUnits = units.filter((unit) => unit !== 'cold.service');
   const connect = () => new LocalHost({ directory, units, warmUnits, redisUnit: 'redis.service' });
   const [first, restarted, upgraded] = [connect(), connect(), connect()];
   t.after(async () => {
@@ -89,8 +92,10 @@ test('after an upgrade, a local host keeps a unit warm if it ran as a warm one a
   };
   await first.observe();
   await first.startUnits(units, 1);
-  await until('the container runs', async () => existsSync(join(directory, 'docker.ran')));
+  await until('they run', async () =>
+    ['docker', 'plain', 'cold'].every((name) => existsSync(join(directory, `${name}.ran`))),
+  );
   assert.deepEqual(await gateless(restarted), units);
   rmSync(join(directory, '.understudy/helpers'), { recursive: true });
-  assert.deepEqual(await gateless(upgraded), ['cold.service', 'inside.service']);
+  assert.deepEqual(await gateless(upgraded), ['cold.service', 'inside.service', 'idle.service']);
 });
