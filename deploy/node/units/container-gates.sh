@@ -23,3 +23,11 @@ is_gateless() { # UNIT
   time_until "${due:-0}"
   [ "$left" -gt 0 ] || ! check_container_gate "$1"
 }
+# systemd may restart a unit after an edit, without us. So each copy that does not wait yet is checked once, beside the
+# probes.
+check_copy() { # UNIT MAINPID
+  local checked=''
+  [ ! -r "$run/checked-copy-$1" ] || read -r checked <"$run/checked-copy-$1" || :
+  [ "$2" != 0 ] && [ "$2" != "$checked" ] && note "checked-copy-$1" "$2" || return 0
+  detach check_container_gate "$1" </dev/null >/dev/null 2>&1 9>&-
+}

@@ -85,7 +85,7 @@ look_at_gates() { # REDISUNIT UNIT...
     elif is_behind_gate "$unit"; then
       state=closed
       nth $((n + 1)) $mains
-      ! asks_to_pass "$word" || state=waiting
+      if asks_to_pass "$word"; then state=waiting; else check_copy "$unit" "${word:-0}"; fi
     fi
     gate_lines="${gate_lines}gate $n $state$newline"
   done

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { containerFaultsIn } from '../../../controller/adapters/hosts/ssh/container-report.ts';
+import { until } from '../../support/redis/until.ts';
 import { group, verdict } from './node-stage.ts';
 import { onShells } from './on-shells.ts';
 
@@ -450,6 +451,16 @@ onShells('containers', (stage) => {
     assert.equal(await gateState(), 'open');
     assert.equal(await warm(), 'done');
     assert.equal(await stage().stateOf(bot), 'active');
+  });
+
+  it('a copy that systemd restarts after its unit has lost the gate is stopped', async () => {
+    await makeWarm();
+    await define(`${run} ${gate} bot`);
+    await warm();
+    await define(`${run} bot`);
+    await stage().unit(bot, 'active', { MainPID: '77' });
+    await until('it is reported', async () => (await gateState()) === 'unreachable');
+    assert.equal(await stage().stateOf(bot), 'inactive');
   });
 
   it("a program is seen to wait in its unit's slice", async () => {

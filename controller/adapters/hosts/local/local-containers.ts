@@ -63,6 +63,8 @@ export async function recordHelpers(
 /** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */
 export class ContainerGates {
   readonly #failedAt = new Map<string, number>();
+  /** By unit: the main process that was last checked. */
+  readonly #checkedPids = new Map<string, number>();
 
   /** Returns false if the unit would work on a standby. Throws HostUnusable if that is unknown. */
   async check(place: UnitPaths, definition: UnitDefinition | undefined): Promise<boolean> {
@@ -73,6 +75,17 @@ export class ContainerGates {
     if (canWait) this.#failedAt.delete(place.name);
     else this.#failedAt.set(place.name, performance.now());
     return canWait;
+  }
+
+  /** Checks a copy once, in the background: its supervisor may have restarted it after an edit. */
+  checkCopy(place: UnitPaths, definition: UnitDefinition | undefined, pid: number): void {
+    if (this.#checkedPids.get(place.name) === pid) return;
+    this.#checkedPids.set(place.name, pid);
+    this.check(place, definition).catch(() => {});
+  }
+
+  hasFailed(unit: string): boolean {
+    return this.#failedAt.has(unit);
   }
 
   /** True if the unit has failed its last check, which is repeated from time to time. */

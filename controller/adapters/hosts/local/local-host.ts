@@ -168,7 +168,12 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     return this.#locked('programs', epoch, async (folder) => {
       const places = [...new Set(units)]
         .map((name) => folder.place(name))
-        .filter(({ name, gate }) => this.#gateIgnorers.has(name) || !new LocalGate(gate).isShut);
+        .filter(
+          ({ name, gate }) =>
+            this.#gateIgnorers.has(name) ||
+            this.#containerGates.hasFailed(name) ||
+            !new LocalGate(gate).isShut,
+        );
       const stops = places.map((place) =>
         this.#trackStop([place.name], stopProcesses(place, stopOptionsOf(place))),
       );
@@ -408,7 +413,10 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   ): Promise<Partial<UnitView>> {
     if (this.#gateIgnorers.has(place.name)) return { gate: 'ignored' };
     if (await this.#containerGates.isGateless(place, definition)) return { isGateUnreachable: true };
-    return { gate: await new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes)) };
+    const gate = await new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
+    if (gate === 'closed' && record?.main !== undefined)
+      this.#containerGates.checkCopy(place, definition, record.main.pid);
+    return { gate };
   }
 
   /** Parses the unit file, with a cache. Returns undefined if there is no file. */

@@ -99,3 +99,29 @@ test('after an upgrade, a local host keeps a unit warm if it ran as a warm one a
   rmSync(join(directory, '.understudy/helpers'), { recursive: true });
   assert.deepEqual(await gateless(upgraded), ['cold.service', 'inside.service', 'idle.service']);
 });
+
+test('a local host reports a copy that its supervisor restarts in a container that cannot wait', async (t) => {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
+  const units = ['bot.service'];
+  writeFileSync(join(directory, 'docker'), '#!/bin/sh\nexec sleep 1000\n', { mode: 0o755 });
+  writeFileSync(join(directory, 'bot.sh'), 'cat "$UNDERSTUDY_GATE"\n');
+  writeFileSync(
+    join(directory, 'bot.service'),
+    `[Service]\nExecStart=/bin/sh ${directory}/bot.sh\nRestart=always\n`,
+  );
+  const host = new LocalHost({ directory, units, redisUnit: 'redis.service' });
+  t.after(async () => {
+    await host.shutOut(units, 1);
+    await host.stopUnits(units, 1);
+    host.close();
+    rmSync(directory, { recursive: true });
+  });
+  const view = async () => unitsOn(await host.observe())[0];
+  await host.warmUp(units, 1);
+  await until('it waits', async () => (await view())?.gate === 'waiting');
+  writeFileSync(join(directory, 'bot.sh'), `${directory}/docker run bot\n`);
+  process.kill((await view())?.mainPid ?? Number.NaN, 'SIGKILL');
+  await until('it is reported', async () => (await view())?.isGateUnreachable === true);
+  await host.stopUnits(units, 1);
+  assert.equal((await view())?.state, 'stopped');
+});
