@@ -17,21 +17,21 @@ stop_whole() { # UNIT
 # A program that waits at its gate has done nothing yet. It is stopped before that gate goes: a restart by systemd or a
 # deployment would find none, and it would work beside the primary's. KEPT is a gate that it may go on waiting at.
 stop_waiting() { # UNIT [KEPT]
-  local unit_there kept of gate_there
+  local unit_there kept of gate_there state
   unit_there=$1 kept=${2-}
   set +f
   set -- "$root/run/understudy-gates"/*/"$1"
   set -f
   for gate_there; do
     { [ -p "$gate_there" ] && [ "$gate_there" != "$kept" ]; } || continue
-    of=${gate_there%/*}
+    of=${gate_there%/*} state=$(property ActiveState "$unit_there")
     rm -f "$root/run/understudy/${of##*/}/permits/$unit_there"
     # Where it waits it may not hear SIGTERM.
     systemd stop --no-block -- "$unit_there"
     systemd kill --signal=KILL -- "$unit_there" 2>/dev/null || :
     stop_whole "$unit_there"
     rm -f "$gate_there" "$of/.was/$unit_there"
-    say "stopped $unit_there, which waited at its gate"
+    case $state in inactive | failed) ;; *) say "stopped $unit_there, which waited at its gate" ;; esac
   done
 }
 

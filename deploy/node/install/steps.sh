@@ -132,7 +132,7 @@ remove_group() {
   take_other_guards
   take_reset
   reload_units
-  rm -f "$root$conf.begun"
+  rm -rf "$root$conf.begun" "$root/var/lib/understudy/$group/helpers"
   [ ! -d "$root/var/lib/understudy/$group" ] || say "kept: /var/lib/understudy/$group (epoch, copies)"
 }
 

@@ -156,6 +156,14 @@ onShells('the installer', (stage) => {
       assert.equal(await isGateless(), true);
     });
 
+    it('a removal deletes what the upgrade has recorded', async () => {
+      await prepare();
+      await install(warm);
+      assert.equal((await install(['--remove', ...args])).code, 0);
+      await install(warm);
+      assert.equal(await isGateless(), true);
+    });
+
     it('a later installation does not trust the running copy, which may be older than its script', async () => {
       await prepare(false);
       await install(warm);
@@ -349,6 +357,10 @@ onShells('the installer', (stage) => {
     const { stdout } = await install();
     assert.ok(stdout.includes(`stopped ${equity}, which waited at its gate`), stdout);
     await isStopped();
+    await install(warm);
+    await waiting();
+    await stage().unit(equity, 'inactive');
+    assert.doesNotMatch((await install()).stdout, /waited at its gate/, 'it was stopped already');
     await install(warm);
     await waiting();
     await install(['other', ...onOtherRedis, ...warm.slice(4)]);
