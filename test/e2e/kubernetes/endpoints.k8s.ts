@@ -352,7 +352,11 @@ test('a used-up quota is one steady warning, also for the next leader, until the
     assert.match(first.message, /quantshift-primary could not be written: .*exceeded quota/);
     const mark = stage.events.length;
     stage.publisher.lead({ leftMs: () => stage.leftMs });
-    await delay(mendMs);
+    // Without a recorded warning to repeat, the next leader has one only after its own refusal.
+    await stage.until('its refusal', async () => {
+      const stored = stage.store.get(stage.key);
+      return stored !== undefined && stage.publisher.findings({ ...stored, status: {} }).length > 0;
+    });
     await use('6');
     await delay(mendMs);
     for (const { event } of stage.events.slice(mark))
