@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
-import { commandLine } from '../../../../reconcilers/facts/shell-word.ts';
+import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { containerFaultsIn, containerScript } from '../ssh/container-report.ts';
@@ -25,8 +25,8 @@ async function judge(
   { command, workingDirectory }: UnitDefinition,
   more: readonly string[],
 ): Promise<string> {
-  const text = commandLine(['start_text', workingDirectory, `${command.join(' ')} `]);
-  const call = `${commandLine([name, 'UNDERSTUDY_UNIT', dirname(gate)])} "$(${text})" ${commandLine(more)}`;
+  const text = shellCommand(['start_text', workingDirectory, `${command.join(' ')} `]);
+  const call = `${shellCommand([name, 'UNDERSTUDY_UNIT', dirname(gate)])} "$(${text})" ${shellCommand(more)}`;
   const script = await containerScript(call);
   // The command may hold a secret, so it stays out of the argument list.
   const running = promisify(execFile)('/bin/sh', { timeout: 20_000 });

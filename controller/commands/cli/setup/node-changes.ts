@@ -3,7 +3,7 @@ import { isTimer } from '../../../../crd/spec/unit-spec.ts';
 import { containerFindingsOn } from '../../../../reconcilers/doctor/container-checks.ts';
 import { fenceOff } from '../../../../reconcilers/facts/closed-to-writes.ts';
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
-import { commandLine, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
+import { shellCommand, shellWord } from '../../../../reconcilers/facts/shell-word.ts';
 import { containerFaultsIn, containerScript } from '../../../adapters/hosts/ssh/container-report.ts';
 import {
   type Installation,
@@ -269,7 +269,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 /** Warns of each program whose container could outlive its unit, or cannot wait at its gate. */
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
-  const script = await containerScript(commandLine(['tell_containers', ...programsOf(group)]));
+  const script = await containerScript(shellCommand(['tell_containers', ...programsOf(group)]));
   const byNode = nodes.map(async ({ name, login }) =>
     containerFindingsOn(group.spec, { name }, containerFaultsIn((await asRoot(login, script)).split('\n'))),
   );
