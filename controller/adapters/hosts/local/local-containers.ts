@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
@@ -45,18 +45,23 @@ export async function containerFaultsOf(
   return containerFaultsIn(faults.split('\n').map((fault) => `container ${place.name} ${fault}`));
 }
 
-/**
- * Upgrades a unit of 0.7.0 or earlier, as deploy/node/units/helper-containers.sh does. Every unit gets a record, most
- * an empty one, so that this happens once.
- */
+/** Gives the unit an empty record unless it has one, so that no later probe takes it for one of an older release. */
+export function markUpgraded({ helpers }: UnitPaths): void {
+  attempt(() => {
+    mkdirSync(dirname(helpers), { recursive: true });
+    appendFileSync(helpers, '');
+  });
+}
+
+/** Upgrades a unit that 0.7.0 or earlier has started, as deploy/node/units/helper-containers.sh does. */
 export async function recordHelpers(
   place: UnitPaths,
   warmDefinition: UnitDefinition | undefined,
 ): Promise<void> {
-  if (existsSync(place.helpers)) return;
-  mkdirSync(dirname(place.helpers), { recursive: true });
-  const pids = warmDefinition === undefined ? [] : processesOf(place, undefined).map(({ pid }) => `${pid}`);
-  if (warmDefinition === undefined || pids.length === 0) return writeFileSync(place.helpers, '');
+  if (!existsSync(place.gate) || existsSync(place.helpers)) return;
+  markUpgraded(place);
+  if (warmDefinition === undefined) return;
+  const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
   await writeDurably(place.helpers, await judge('prove_helpers', place, warmDefinition, pids));
 }
 

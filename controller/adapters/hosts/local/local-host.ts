@@ -19,7 +19,7 @@ import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { ContainerGates, containerFaultsOf, recordHelpers } from './local-containers.ts';
+import { ContainerGates, containerFaultsOf, markUpgraded, recordHelpers } from './local-containers.ts';
 import { LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -134,6 +134,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const hooked = lock === 'redis' ? this.#hookedUnit() : undefined;
       if (hooked !== undefined) attempt(() => this.#startRecord.announceController(hooked));
       for (const unit of prepared) {
+        markUpgraded(unit.place);
         new LocalGate(unit.place.gate).open(epoch);
         await startPrepared(unit);
       }
@@ -146,6 +147,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       for (const unit of prepared) {
         // The next probe shows why.
         if (!(await this.#containerGates.check(unit.place, unit.definition))) continue;
+        markUpgraded(unit.place);
         const gate = new LocalGate(unit.place.gate);
         if (!gate.isShut) {
           await stopProcesses(unit.place, unit.definition);
