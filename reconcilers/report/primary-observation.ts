@@ -2,6 +2,7 @@ import type { Condition, LastSeen, Status } from '../../crd/status.ts';
 import type { GroupFacts } from '../facts/group-facts.ts';
 import type { Memory } from '../facts/memory.ts';
 import { instantOf, type Wall } from '../facts/time/wall-clock.ts';
+import { withFields } from '../fields.ts';
 import { isShortOf } from '../lineage/compare.ts';
 import { lastWriteOf } from '../lineage/history.ts';
 import { Reason } from '../reasons.ts';
@@ -19,7 +20,7 @@ export function primaryObservation(
   const isSettled = livePrimary !== undefined && livePrimary === currentPrimary;
   const stop = status.internal?.cleanStop;
   const hasStopped = stop !== undefined && stop.replicationId === status.primaryReplicationId;
-  const latest = memory.nodes[currentPrimary ?? '']?.lastSeen;
+  const latest = lastingPosition(memory, currentPrimary ?? '');
   const hasNewWrites = before !== undefined && latest !== undefined && isShortOf(before, lastWriteOf(latest));
   // Update the position while the recorded primary answers as a primary, and after its clean stop. After a failure,
   // record the last writes that were seen: the controller may be gone before the node is back without them.
@@ -27,6 +28,16 @@ export function primaryObservation(
   if (seen === undefined) return before === undefined ? {} : { primaryLastSeen: before };
   const isSynced = stop?.isComplete === true || nodes.some(({ inSyncWith }) => inSyncWith === currentPrimary);
   return { primaryLastSeen: withSyncedOffset(seen, before, isSynced) };
+}
+
+/**
+ * Returns the node's last position, without the size of an AOF that is being rewritten. Status may keep it for hours,
+ * and the new file's difference in size would count as writes.
+ */
+function lastingPosition(memory: Memory, node: string): LastSeen | undefined {
+  const { lastSeen, previousView } = memory.nodes[node] ?? {};
+  const isRewriting = previousView?.isAofRewriting === true;
+  return lastSeen && isRewriting ? withFields(lastSeen, { aofBytes: undefined }) : lastSeen;
 }
 
 /** Adds `syncedOffset`, the last offset at which a replica was in sync. A new replication ID discards the old value. */
@@ -41,7 +52,7 @@ function withSyncedOffset(seen: LastSeen, before: LastSeen | undefined, isSynced
  */
 export function statusAtExit(status: Status, memory: Memory): Status | undefined {
   const { currentPrimary = '', primaryLastSeen: known } = status;
-  const seen = memory.nodes[currentPrimary]?.lastSeen;
+  const seen = lastingPosition(memory, currentPrimary);
   if (seen === undefined || seen.replicationId !== known?.replicationId) return undefined;
   const hasWrites = isShortOf(known, lastWriteOf(seen));
   const hasGoneIdle = seen.idleFrom !== undefined && known.idleFrom === undefined && seen.keys !== 0;

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { withMemory } from '../../../reconcilers/facts/derive.ts';
+import { noteProbe } from '../../../reconcilers/note-probe.ts';
+import { primaryObservation, statusAtExit } from '../../../reconcilers/report/primary-observation.ts';
 import { runLoop, runWithWrites, settledGroup } from '../../support/world/sim-steps.ts';
 import { bytesPerWrite } from '../../support/world/world.ts';
 import { alone, seconds } from '../alone.ts';
+import { ago, groupOf, primaryView } from '../group-of.ts';
 
 test('while no replica is in sync, where the primary stands is written ever less often, and not at all when it rests', async () => {
   const group = await alone();
@@ -44,4 +48,22 @@ test('the last write seen of a hung primary is reported as lost, even by the nex
   await runLoop(group, 50);
   assert.equal(group.status.currentPrimary, 'b');
   assert.equal(group.status.lastTransition?.lostBytes, bytesPerWrite);
+});
+
+test('status gets no size of an AOF that a rewrite is about to replace, but memory keeps it', () => {
+  const sizes = (isAofRewriting: boolean) => {
+    const redis = primaryView({ offset: 9_000, aofBytes: 40, isAofRewriting });
+    const primaryLastSeen = { replicationId: redis.replicationId, offset: 1, keys: 1, time: ago(30) };
+    const before = groupOf({ status: { primaryLastSeen }, nodes: { ct100: { redis } } });
+    const group = withMemory(before, noteProbe(before));
+    const records = [
+      group.memory.nodes.ct100?.lastSeen,
+      primaryObservation(group, 'ct100').primaryLastSeen,
+      statusAtExit(group.status, group.memory)?.primaryLastSeen,
+    ];
+    assert.ok(records.every((record) => record?.offset === 9_000));
+    return records.map((record) => record?.aofBytes);
+  };
+  assert.deepEqual(sizes(false), [40, 40, 40]);
+  assert.deepEqual(sizes(true), [40, undefined, undefined]);
 });

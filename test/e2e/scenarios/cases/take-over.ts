@@ -39,12 +39,6 @@ export const manualTakeOver: Scenario<'deb'> = {
     const { lab, target } = site;
     assert.ok(target.powerOff && target.powerOn);
     await switchAof(site, true);
-    // A size from before the first rewrite would make the whole file look like writes that the standby lacks.
-    const baseBytes = Number(/aof_base_size:(\d+)/.exec(await lab.redis(primary, 'INFO'))?.[1]);
-    await site.until(
-      'status has the size of the AOF',
-      ({ primaryLastSeen }) => (primaryLastSeen?.aofBytes ?? 0) >= baseBytes,
-    );
     await site.settled(primary);
     await target.powerOff();
     await lab.kill(primary);
