@@ -2,6 +2,7 @@ import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
 import { warmUnitsOf } from '../../../reconcilers/facts/programs/rolling-out.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
+import { Reason } from '../../../reconcilers/reasons.ts';
 import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
 import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
@@ -121,7 +122,10 @@ async function connectNode(
   const { membership } = common;
   const { host, port } = node.redis;
   const units = spec.units.map((unit) => unit.name);
-  const warmUnits = warmUnitsOf(spec).map((unit) => unit.name);
+  const warmUnits = {
+    names: warmUnitsOf(spec).map((unit) => unit.name),
+    hasGateIgnorer: status.findings?.some(({ reason }) => reason === Reason.IgnoresItsGate) === true,
+  };
   const address = { ...common, host, port };
   const hostAdapter =
     local === undefined

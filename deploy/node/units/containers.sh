@@ -75,10 +75,13 @@ start_text() { # FOLDER EXECSTART [EXECSTARTPRE EXECSTARTPOST]
 # Prints a line "FAULT [SERVICE]" for each fault of the containers in the text. TIE and GATES are those of
 # container-starts.awk. HELPERS is the hash of a text whose containers need no gate (helper-containers.sh).
 container_faults() { # TIE GATES TEXT HELPERS
-  local only_help=''
+  local plain_if=''
+  [ -z "$4" ] || [ "$4" != "$(hash_start "$3")" ] || plain_if=always
+  judge_starts "$1" "$2" "$3" "$plain_if"
+}
+judge_starts() { # TIE GATES TEXT PLAIN_IF
   printf '%s\n' "$3" | grep -Eiq 'docker|podman|nerdctl|compose' || return 0
-  [ -z "$4" ] || [ "$4" != "$(hash_start "$3")" ] || only_help=yes
-  printf '%s\n' "$3" | TIE=$1 GATES=$2 ONLY_HELP=$only_help awk "$(container_judge)"
+  printf '%s\n' "$3" | TIE=$1 GATES=$2 PLAIN_IF=$4 awk "$(container_judge)"
 }
 
 # The tie of one of systemd's services is a slice named after it, or Podman's option to keep a container in the

@@ -1,26 +1,33 @@
 # Keeps a plain program warm across an upgrade, if its containers only help it.
 #
 # A script's text cannot tell a helper that follows the program from a container that is the program. Both count as
-# gateless, which node scripts up to 0.7.0 do not check. But a warm unit's processes can show a plain program. So the
-# upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT. While that matches, its
-# containers need no gate.
+# gateless, which node scripts up to 0.7.0 do not check. But they have started the unit on standbys, and marked it if it
+# did not wait. So the upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT, if it has a
+# plain program and no such mark. While the hash matches, its containers need no gate.
 #
 # Later installations record nothing: the running copy may be older than an edit that put the program in a container.
+#
+# Reads: $gate_ignorers, the units that are marked on other nodes, separated by spaces.
 
 # Leaves out the program's own code, and what systemd appends about the last run.
 hash_start() { # TEXT
   printf '%s\n' "$1" | sed -E -e '/^#other /,/^#(shell |yaml |Main|Post)/d' -e 's/ ; ignore_errors=.*//' | sha256sum
 }
 
-# Prints that hash if the text is in doubt, and the unit runs a plain program and no container.
+# Prints that hash if the text is in doubt, and the unit has a plain program.
 prove_helpers() { # TIE GATES TEXT PID...
-  local text="$3"
-  [ $# -gt 3 ] && container_faults "$1" "$2" "$3" '' | grep -q ^gateless || return 0
+  local tie="$1" gates="$2" text="$3"
   shift 3
-  ! has_container "$@" || return 0
-  # A program in shell may run only tools. It is known by its wait at the gate.
-  has_program "$@" || printf '%s\n' "$text" | grep -Eq '(cat|<) *"?[$][{]?UNDERSTUDY_GATE' || return 0
-  hash_start "$text"
+  judge_starts "$tie" "$gates" "$text" '' | grep -q ^gateless || return 0
+  judge_starts "$tie" "$gates" "$text" "$(plain_if "$@")" | grep -q ^gateless || hash_start "$text"
+}
+# Prints PLAIN_IF of container-starts.awk: the less the processes show, the more the text must.
+plain_if() { # PID...
+  if [ $# = 0 ]; then echo named
+  elif ! has_program "$@"; then echo gated
+  elif has_container "$@"; then echo named
+  else echo always
+  fi
 }
 # True also for the client of an engine. A container's control group has its ID.
 has_container() { # PID...
@@ -28,40 +35,47 @@ has_container() { # PID...
   for pid; do ! grep -Eqs "$pattern" "$root/proc/$pid/comm" "$root/proc/$pid/cgroup" || return 0; done
   return 1
 }
-# False for a script that only waits: for a detached container, or before its next one.
+# False for a script that only runs a container, or waits: for a detached one, or before its next one.
 has_program() { # PID...
-  local pid
-  for pid; do readlink "$root/proc/$pid/exe"; done | grep -Evq '/((ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat)( |$)'
+  local pid tools='(ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat|logger|sudo|su|runuser|timeout|flock|slirp4netns|pasta'
+  for pid; do has_container "$pid" || readlink "$root/proc/$pid/exe"; done | grep -Evq "/($tools)( |\$)"
 }
 
-find_record() { # UNIT: $record. Fails unless the unit is warm.
+find_record() { # UNIT: $owner, its group, and $record. Fails unless the unit is warm.
   local conf
   set +f
   set -- "warm $1" "$root"/etc/understudy/*.conf
   set -f
   conf=$(grep -Flsx -- "$@") || return 1
-  record=$root/var/lib/understudy/$(basename "$conf" .conf)/helpers/${1#warm }
+  owner=$(basename "$conf" .conf)
+  record=$root/var/lib/understudy/$owner/helpers/${1#warm }
 }
-precedes_gate_check() {
+# True if the installed script lacks the command with which the installer makes the records.
+is_upgrade_due() {
   local script="$root/usr/local/lib/understudy/understudy-node"
-  [ -e "$script" ] && ! grep -q check_container_gate "$script"
+  [ -e "$script" ] && ! grep -q record-helpers "$script"
+}
+has_ignored_gate() { # UNIT; and what find_record has set
+  case " ${gate_ignorers-} " in *" $1 "*) return 0 ;; esac
+  [ -e "$root/var/lib/understudy/$owner/ignored-gates/$1" ] || [ -e "$root/run/understudy/$owner/ignored-gate-$1" ]
 }
 
 # Prints the hash that is recorded, or that the upgrade would record.
 service_helpers() { # UNIT; and what read_service has set
-  local record pids
+  local owner record pids
   find_record "$1" || return 0
-  if precedes_gate_check && unit_processes "$real"; then
-    prove_helpers "$tie" /run/understudy-gates "$text" $pids
-  else
+  if ! is_upgrade_due; then
     cat "$record" 2>/dev/null
+  elif ! has_ignored_gate "$1"; then
+    unit_processes "$real" || :
+    prove_helpers "$tie" /run/understudy-gates "$text" $pids
   fi
 }
 
 # For the installer, before it replaces the script. That serves every group on the node.
-record_helpers() {
-  local unit real tie text record hash
-  precedes_gate_check || return 0
+record_helpers() { # IGNORER...
+  local unit real tie text owner record hash gate_ignorers="$*"
+  is_upgrade_due || return 0
   for unit in $(set +f && sed -n 's/^warm //p' "$root"/etc/understudy/*.conf 2>/dev/null); do
     read_service "$unit" && find_record "$unit" || return 1
     hash=$(service_helpers "$unit")

@@ -104,7 +104,7 @@ onShells('the installer', (stage) => {
       if (isOld) await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
     };
 
-    it('an upgrade keeps it warm while it runs no container, until its script changes', async () => {
+    it('an upgrade keeps it warm until its script changes', async () => {
       await prepare();
       assert.equal(await isGateless(), false);
       assert.equal((await install(warm)).code, 0);
@@ -128,7 +128,13 @@ onShells('the installer', (stage) => {
       "it runs an engine's client": () => stage().put('root/proc/78/comm', 'docker\n'),
       'it has a container in its slice': () => stage().put('root/proc/78/cgroup', inContainer),
       'it only sleeps, as between two containers': () => runProgram('/usr/bin/sleep'),
-      'it does not run': () => stage().put(procs, ''),
+      'it only runs the client through sudo': () => runProgram('/usr/bin/sudo'),
+      'it is stopped, and its script runs only a container': async () => {
+        await stage().put(procs, '');
+        await stage().put(start, "#!/bin/sh\nmkdir -p data\ndocker run bot sh -c 'cat $UNDERSTUDY_GATE'\n");
+      },
+      'it has ignored its gate here': () =>
+        stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, ''),
       'it was cold': () => stage().put(conf, `unit ${equity}\n`),
     }))
       it(`an upgrade does not keep it warm if ${when}`, async () => {
@@ -136,6 +142,29 @@ onShells('the installer', (stage) => {
         await change();
         await install(warm);
         assert.equal(await isGateless(), true);
+      });
+
+    const addSidecar = async () => {
+      await stage().put(procs, '77\n78\n79\n');
+      await stage().put('root/proc/79/cgroup', inContainer);
+    };
+    for (const [when, change] of Object.entries({
+      'it is stopped': () => stage().put(procs, ''),
+      'a container runs beside its program': addSidecar,
+      'a container runs beside its program in shell': async () => {
+        await stage().put(start, '#!/bin/sh\ndocker run -d db\ncat "$UNDERSTUDY_GATE"\nsleep 9\n');
+        await runProgram('/usr/bin/sleep');
+        await addSidecar();
+      },
+    }))
+      it(`an upgrade keeps it warm if ${when}, unless it has ignored its gate on another node`, async () => {
+        await prepare();
+        await change();
+        await install([...warm, `ignores=${equity}`]);
+        assert.equal(await isGateless(), true);
+        await stage().put('root/usr/local/lib/understudy/understudy-node', '# 0.7.0\n');
+        await install([...warm, 'ignores=other.service']);
+        assert.equal(await isGateless(), false);
       });
 
     it('an upgrade keeps a program in shell warm, which is known by its wait at the gate', async () => {

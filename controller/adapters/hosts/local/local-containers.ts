@@ -53,16 +53,33 @@ export function markUpgraded({ helpers }: UnitPaths): void {
   });
 }
 
-/** Upgrades a unit that 0.7.0 or earlier has started, as deploy/node/units/helper-containers.sh does. */
-export async function recordHelpers(
-  place: UnitPaths,
-  warmDefinition: UnitDefinition | undefined,
-): Promise<void> {
-  if (!existsSync(place.gate) || existsSync(place.helpers)) return;
-  markUpgraded(place);
-  if (warmDefinition === undefined) return;
-  const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
-  await writeDurably(place.helpers, await judge('prove_helpers', place, warmDefinition, pids));
+/** What the upgrade from 0.7.0 or earlier needs to know of the group. */
+export interface WarmUnits {
+  /** The units that have `standby: Warm`. */
+  readonly names: readonly string[];
+  /** Status says that one of them has not waited at its gate. It was stopped for that, and has no mark here. */
+  readonly hasGateIgnorer: boolean;
+}
+
+/**
+ * Upgrades the units that 0.7.0 or earlier has started, as deploy/node/units/helper-containers.sh does. Never rejects:
+ * without a record, a unit only stays cold.
+ */
+export function recordHelpers(
+  places: readonly UnitPaths[],
+  definitionOf: (unit: string) => UnitDefinition | undefined,
+  warm: WarmUnits | undefined,
+): Promise<unknown> {
+  const record = async (place: UnitPaths): Promise<void> => {
+    if (!existsSync(place.gate) || existsSync(place.helpers)) return;
+    markUpgraded(place);
+    const definition = definitionOf(place.name);
+    if (definition === undefined || warm?.names.includes(place.name) !== true) return;
+    const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
+    if (pids.length === 0 && warm.hasGateIgnorer) return;
+    await writeDurably(place.helpers, await judge('prove_helpers', place, definition, pids));
+  };
+  return Promise.allSettled(places.map(record));
 }
 
 /** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */

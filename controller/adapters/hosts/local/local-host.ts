@@ -19,7 +19,13 @@ import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import { ContainerGates, containerFaultsOf, markUpgraded, recordHelpers } from './local-containers.ts';
+import {
+  ContainerGates,
+  containerFaultsOf,
+  markUpgraded,
+  recordHelpers,
+  type WarmUnits,
+} from './local-containers.ts';
 import { LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -45,8 +51,7 @@ export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */
   readonly directory: string;
   readonly units: readonly string[];
-  /** Those of `units` that have `standby: Warm`. */
-  readonly warmUnits?: readonly string[];
+  readonly warmUnits?: WarmUnits;
   /** The unit that runs Redis. If the folder has no file for it, something else runs Redis. */
   readonly redisUnit: string;
   /**
@@ -94,12 +99,11 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
   async observe(): Promise<HostView> {
     try {
       const folder = this.#openFolder();
-      const { units, redisUnit, warmUnits = [] } = this.#options;
-      // Without a record a unit only stays cold, so a failure must not make the host unusable.
-      this.#upgrade ??= Promise.allSettled(
-        units.map(async (name) =>
-          recordHelpers(folder.place(name), warmUnits.includes(name) ? this.#definitionOf(name) : undefined),
-        ),
+      const { units, redisUnit, warmUnits } = this.#options;
+      this.#upgrade ??= recordHelpers(
+        units.map((name) => folder.place(name)),
+        (name) => this.#definitionOf(name),
+        warmUnits,
       );
       await this.#upgrade;
       const [redis, ...views] = await Promise.all(

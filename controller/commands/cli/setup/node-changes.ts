@@ -43,6 +43,8 @@ export interface NodeState {
   /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
+  /** The warm units that are known not to wait at their gate, on this node or another, of any group. */
+  readonly gateIgnorers: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
@@ -77,7 +79,9 @@ export async function inspectNodes(
     const login = logins[index];
     return login && ssh ? inspectNode(group, { name, ssh, redis: { host, port }, login }, record) : [];
   });
-  return (await Promise.all(states)).flat();
+  const nodes = (await Promise.all(states)).flat();
+  const gateIgnorers = [...new Set(nodes.flatMap((node) => node.gateIgnorers))];
+  return nodes.map((node) => ({ ...node, gateIgnorers }));
 }
 
 export async function inspectNode(
@@ -92,6 +96,9 @@ export async function inspectNode(
     [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
     [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
     sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
+    for mark in /var/lib/understudy/*/ignored-gates/* /run/understudy/*/ignored-gate-* /run/understudy/*/gateless-*; do
+      echo "mark \${mark##*/}"
+    done
     redis=$(systemctl show -P Id -- ${shellWord(spec.redis.unit)})
     for file in $(grep -ls '^redis-unit ' /etc/understudy/*.conf); do
       [ "$(systemctl show -P Id -- "$(sed -n 's/^redis-unit //p' "$file")")" != "$redis" ] || echo group "$(basename "$file" .conf)"
@@ -120,6 +127,9 @@ export async function inspectNode(
       (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
     ),
     missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
+    gateIgnorers: [...facts].flatMap(
+      (fact) => /^mark (?:ignored-gate-|gateless-)?([\w@:.\\-]+\.service)$/.exec(fact)?.[1] ?? [],
+    ),
   };
 }
 
@@ -166,7 +176,10 @@ export function runInstaller(
       user,
       redisPort: redis.port,
     });
-    if (removal === undefined) return changesOf(await installTried(login, controller, installation));
+    if (removal === undefined) {
+      const more = [...(installation.more ?? []), ...node.gateIgnorers.map((unit) => `ignores=${unit}`)];
+      return changesOf(await installTried(login, controller, { ...installation, more }));
+    }
     const changes: string[] = [];
     for (const one of removalsOn(node, { ...installation, more: removal }))
       changes.push(...changesOf(await installNode(login, controller, one, 'remove')));
@@ -269,9 +282,14 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 /** Warns of each program whose container could outlive its unit, or cannot wait at its gate. */
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
-  const script = await containerScript(shellCommand(['tell_containers', ...programsOf(group)]));
-  const byNode = nodes.map(async ({ name, login }) =>
-    containerFindingsOn(group.spec, { name }, containerFaultsIn((await asRoot(login, script)).split('\n'))),
-  );
+  const call = shellCommand(['tell_containers', ...programsOf(group)]);
+  const byNode = nodes.map(async ({ name, login, gateIgnorers }) => {
+    const script = await containerScript(`gate_ignorers=${shellWord(gateIgnorers.join(' '))}\n${call}`);
+    return containerFindingsOn(
+      group.spec,
+      { name },
+      containerFaultsIn((await asRoot(login, script)).split('\n')),
+    );
+  });
   return (await Promise.all(byNode)).flat().map(({ message }) => message);
 }

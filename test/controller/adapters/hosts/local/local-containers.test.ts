@@ -61,7 +61,7 @@ test('a local host starts a container on a standby only if it can wait at its ga
   );
 });
 
-test('after an upgrade, a local host keeps a unit warm if it ran as a warm one and without a container', async (t) => {
+test('after an upgrade, a local host keeps a unit warm if it was a warm one and has a plain program', async (t) => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
   const bot = `${process.execPath} ${directory}/bot.js`;
   const programs = { plain: `${bot} plain`, cold: `${bot} cold`, inside: 'true', idle: 'sleep 1000' };
@@ -76,15 +76,18 @@ test('after an upgrade, a local host keeps a unit warm if it ran as a warm one a
     );
   }
   const units = Object.keys(programs).map((name) => `${name}.service`);
-  const warmUnits = units.filter((unit) => unit !== 'cold.service');
-  const connect = () => new LocalHost({ directory, units, warmUnits, redisUnit: 'redis.service' });
-  const [first, restarted, upgraded] = [connect(), connect(), connect()];
+  const names = units.filter((unit) => unit !== 'cold.service');
+  const connect = (hasGateIgnorer: boolean) =>
+    new LocalHost({ directory, units, warmUnits: { names, hasGateIgnorer }, redisUnit: 'redis.service' });
+  const first = connect(false);
   t.after(async () => {
     await first.stopUnits(units, 1);
-    for (const host of [first, restarted, upgraded]) host.close();
+    first.close();
     rmSync(directory, { recursive: true });
   });
-  const gateless = async (host: LocalHost) => {
+  const gateless = async (hasGateIgnorer = false) => {
+    const host = connect(hasGateIgnorer);
+    t.after(() => host.close());
     await host.observe();
     return (await host.containerUnits(units))
       .filter(({ kind }) => kind === 'gateless')
@@ -95,9 +98,16 @@ test('after an upgrade, a local host keeps a unit warm if it ran as a warm one a
   await until('they run', async () =>
     ['docker', 'plain', 'cold'].every((name) => existsSync(join(directory, `${name}.ran`))),
   );
-  assert.deepEqual(await gateless(restarted), units);
-  rmSync(join(directory, '.understudy/helpers'), { recursive: true });
-  assert.deepEqual(await gateless(upgraded), ['cold.service', 'inside.service', 'idle.service']);
+  const afterUpgrade = (hasGateIgnorer: boolean) => {
+    rmSync(join(directory, '.understudy/helpers'), { recursive: true });
+    return gateless(hasGateIgnorer);
+  };
+  const others = ['cold.service', 'inside.service', 'idle.service'];
+  assert.deepEqual(await gateless(), units);
+  assert.deepEqual(await afterUpgrade(true), others);
+  await first.stopUnits(units, 1);
+  assert.deepEqual(await afterUpgrade(false), others);
+  assert.deepEqual(await afterUpgrade(true), units, 'it may have been stopped for ignoring its gate');
 });
 
 test('a local host reports a copy that its supervisor restarts in a container that cannot wait', async (t) => {
