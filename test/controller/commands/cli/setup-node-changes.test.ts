@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import type { Installation } from '../../../../controller/adapters/hosts/ssh/node-installation.ts';
 import {
+  inspectNodes,
   installedParts,
   type NodeState,
   nodeChanges,
@@ -49,4 +54,33 @@ test('teardown restores what the setup under the previous name found', () => {
   const second = { ...emptyRecord, disabled: ['bot', 'spare', 'added'], settings: { a: { hz: '1' } } };
   assert.deepEqual(joinedRecord([second, first]), first);
   assert.deepEqual(joinedRecord([undefined, first]), first);
+});
+
+test('each node learns which units have ignored their gate on any node', async (t) => {
+  const loginWith = (...marks: string[]) => {
+    const root = mkdtempSync(join(tmpdir(), 'understudy-marks-'));
+    t.after(() => rmSync(root, { recursive: true }));
+    for (const mark of marks) {
+      mkdirSync(dirname(join(root, mark)), { recursive: true });
+      writeFileSync(join(root, mark), '');
+    }
+    const run = async ({ stdin }) => {
+      const input = `systemctl() { :; }\n${stdin.replaceAll(/ (?=\/(var|run|etc)\/)/g, ` ${root}`)}`;
+      return { kind: 'ended', code: 0, stdout: execFileSync('sh', ['-e'], { input, encoding: 'utf8' }) };
+    };
+    return { user: 'root', hostKeys: {}, run };
+  };
+  const nodes = await inspectNodes(group, [
+    loginWith(),
+    loginWith(
+      'var/lib/understudy/bots/ignored-gates/one.service',
+      'run/understudy/other/ignored-gate-two@a.service',
+      'run/understudy/bots/gateless-three.service',
+    ),
+  ]);
+  const units = ['one.service', 'two@a.service', 'three.service'];
+  assert.deepEqual(
+    nodes.map(({ gateIgnorers }) => gateIgnorers),
+    [units, units],
+  );
 });
