@@ -64,11 +64,16 @@ export function statusAtExit(status: Status, memory: Memory): Status | undefined
 const minIntervalMs = 1_000;
 const maxIntervalMs = 3_600_000;
 
-/** True if the primary's position alone justifies a status write. It does only while no replica is in sync. */
+/**
+ * True if the primary's position alone justifies a status write. It does while no replica is in sync, and once when
+ * the size of its AOF becomes known.
+ */
 export function isObservationDue(before: Status, after: Status, wall: Wall): boolean {
   const [known, seen] = [before.primaryLastSeen, after.primaryLastSeen];
   // Kubernetes drops `primaryLastSeen` if its CRD is older. Writing whenever it is absent would write at every probe.
-  if (known === undefined || seen === undefined || known.offset === seen.offset) return false;
+  if (known === undefined || seen === undefined) return false;
+  if (known.aofBytes === undefined && seen.aofBytes !== undefined) return true;
+  if (known.offset === seen.offset) return false;
   const synced = after.conditions?.find(({ type }) => type === 'ReplicaInSync');
   if (synced?.status !== 'False' || synced.reason !== Reason.NoReplica) return false;
   return instantOf(wall, seen.time) - instantOf(wall, known.time) >= intervalMs(known, synced, wall);

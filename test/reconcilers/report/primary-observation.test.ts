@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withMemory } from '../../../reconcilers/facts/derive.ts';
 import { noteProbe } from '../../../reconcilers/note-probe.ts';
-import { primaryObservation, statusAtExit } from '../../../reconcilers/report/primary-observation.ts';
+import {
+  isObservationDue,
+  primaryObservation,
+  statusAtExit,
+} from '../../../reconcilers/report/primary-observation.ts';
 import { runLoop, runWithWrites, settledGroup } from '../../support/world/sim-steps.ts';
 import { bytesPerWrite } from '../../support/world/world.ts';
 import { alone, seconds } from '../alone.ts';
@@ -66,4 +70,16 @@ test('status gets no size of an AOF that a rewrite is about to replace, but memo
   };
   assert.deepEqual(sizes(false), [40, 40, 40]);
   assert.deepEqual(sizes(true), [40, undefined, undefined]);
+});
+
+test('status is written once when the size of the AOF becomes known, and not for its growth or a rewrite', () => {
+  const withSize = (aofBytes?: number) => ({
+    primaryLastSeen: { replicationId: 'id-1', offset: 1, keys: 1, aofBytes, time: ago(1) },
+  });
+  const isDue = (before?: number, after?: number) =>
+    isObservationDue(withSize(before), withSize(after), groupOf().wall);
+  assert.deepEqual(
+    [isDue(undefined, 0), isDue(0, 90), isDue(90, undefined), isDue()],
+    [true, false, false, false],
+  );
 });
