@@ -13,6 +13,7 @@ BEGIN {
   # Matches commands like "docker run", "podman container start" and "docker compose -f FILE up".
   start = engine gap "((container|pod|-[^ ]*( +[^- ][^ ]*)?)" gap ")*"
   start = start "(run|create|up|start|restart|exec|attach|wait)(" gap "|$)"
+  detached = "(^|[ \t])(-[a-z]*d[a-z]*|--detach)([ \t=]|$)"
   gate_read = "(cat|<) *\"?[$]+[{]?UNDERSTUDY_GATE"
 }
 

@@ -2,8 +2,8 @@
 #
 # A script's text cannot tell a helper that follows the program from a container that is the program. Both count as
 # gateless, which node scripts up to 0.7.0 do not check. But they have started the unit on standbys, and marked it if it
-# did not wait. So the upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT, if it has a
-# plain program and no such mark. While the hash matches, its containers need no gate.
+# did not wait. So the upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT, if a plain
+# program runs alone, or if it has one and no such mark. While the hash matches, its containers need no gate.
 #
 # Later installations record nothing: the running copy may be older than an edit that put the program in a container.
 #
@@ -15,11 +15,13 @@ hash_start() { # TEXT
 }
 
 # Prints that hash if the text is in doubt, and the unit has a plain program.
-prove_helpers() { # TIE GATES TEXT PID...
-  local tie="$1" gates="$2" text="$3"
-  shift 3
+prove_helpers() { # TIE GATES TEXT MARKED PID...; MARKED is "yes" if it has ignored its gate
+  local tie="$1" gates="$2" text="$3" marked="$4" condition
+  shift 4
   judge_starts "$tie" "$gates" "$text" '' | grep -q ^gateless || return 0
-  judge_starts "$tie" "$gates" "$text" "$(plain_if "$@")" | grep -q ^gateless || hash_start "$text"
+  condition=$(plain_if "$@")
+  [ "$marked" != yes ] || [ "$condition" = always ] || return 0
+  judge_starts "$tie" "$gates" "$text" "$condition" | grep -q ^gateless || hash_start "$text"
 }
 # Prints PLAIN_IF of container-starts.awk: the less the processes show, the more the text must.
 plain_if() { # PID...
@@ -37,7 +39,8 @@ has_container() { # PID...
 }
 # False for a script that only runs a container, or waits: for a detached one, or before its next one.
 has_program() { # PID...
-  local pid tools='(ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat|logger|sudo|su|runuser|timeout|flock|slirp4netns|pasta'
+  local pid tools='(ba|da)?sh|busybox|coreutils|sleep|tail|tee|cat|logger'
+  tools="$tools|sudo|su|runuser|timeout|flock|slirp4netns|pasta"
   for pid; do has_container "$pid" || readlink "$root/proc/$pid/exe"; done | grep -Evq "/($tools)( |\$)"
 }
 
@@ -64,11 +67,11 @@ has_ignored_gate() { # UNIT; and what find_record has set
 service_helpers() { # UNIT; and what read_service has set
   local owner record pids
   find_record "$1" || return 0
-  if ! is_upgrade_due; then
-    cat "$record" 2>/dev/null
-  elif ! has_ignored_gate "$1"; then
+  if is_upgrade_due; then
     unit_processes "$real" || :
-    prove_helpers "$tie" /run/understudy-gates "$text" $pids
+    prove_helpers "$tie" /run/understudy-gates "$text" "$(! has_ignored_gate "$1" || echo yes)" $pids
+  else
+    cat "$record" 2>/dev/null
   fi
 }
 

@@ -123,18 +123,25 @@ onShells('the installer', (stage) => {
       assert.equal(await isGateless(), false);
     });
 
+    const stopWith = async (script: string) => {
+      await stage().put(procs, '');
+      await stage().put(start, `#!/bin/sh\n${script}\n`);
+    };
     const inContainer = `0::/${equity}.slice/docker-${'a1'.repeat(32)}.scope\n`;
     for (const [when, change] of Object.entries({
       "it runs an engine's client": () => stage().put('root/proc/78/comm', 'docker\n'),
       'it has a container in its slice': () => stage().put('root/proc/78/cgroup', inContainer),
       'it only sleeps, as between two containers': () => runProgram('/usr/bin/sleep'),
       'it only runs the client through sudo': () => runProgram('/usr/bin/sudo'),
-      'it is stopped, and its script runs only a container': async () => {
+      'it is stopped, and its script runs only a container': () =>
+        stopWith(`mkdir -p data; docker run bot sh -c 'cat $UNDERSTUDY_GATE' | ts`),
+      'it is stopped, and its script hands over to a container': () =>
+        stopWith('./migrate; exec docker run bot'),
+      'its script has ended, after it started a container': () => stopWith('./migrate; docker run -d bot'),
+      'it is stopped for ignoring its gate': async () => {
         await stage().put(procs, '');
-        await stage().put(start, "#!/bin/sh\nmkdir -p data\ndocker run bot sh -c 'cat $UNDERSTUDY_GATE'\n");
+        await stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, '');
       },
-      'it has ignored its gate here': () =>
-        stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, ''),
       'it was cold': () => stage().put(conf, `unit ${equity}\n`),
     }))
       it(`an upgrade does not keep it warm if ${when}`, async () => {
@@ -150,6 +157,11 @@ onShells('the installer', (stage) => {
     };
     for (const [when, change] of Object.entries({
       'it is stopped': () => stage().put(procs, ''),
+      'it is stopped, and its program is a condition': () =>
+        stopWith('if ! ./bot; then docker run alert; fi'),
+      'it is stopped, and its program reads a pipe': () => stopWith('cat conf | ./bot; docker run cleanup'),
+      'it is stopped, and its program runs in the background': () =>
+        stopWith('./bot 2>&1 & exec docker run db'),
       'a container runs beside its program': addSidecar,
       'a container runs beside its program in shell': async () => {
         await stage().put(start, '#!/bin/sh\ndocker run -d db\ncat "$UNDERSTUDY_GATE"\nsleep 9\n');
@@ -166,6 +178,12 @@ onShells('the installer', (stage) => {
         await install([...warm, 'ignores=other.service']);
         assert.equal(await isGateless(), false);
       });
+
+    it('an upgrade keeps it warm if only a plain program runs, although that once loaded too slowly', async () => {
+      await prepare();
+      await install([...warm, `ignores=${equity}`]);
+      assert.equal(await isGateless(), false);
+    });
 
     it('an upgrade keeps a program in shell warm, which is known by its wait at the gate', async () => {
       await prepare();

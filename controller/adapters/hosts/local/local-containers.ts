@@ -57,7 +57,7 @@ export function markUpgraded({ helpers }: UnitPaths): void {
 export interface WarmUnits {
   /** The units that have `standby: Warm`. */
   readonly names: readonly string[];
-  /** Status says that one of them has not waited at its gate. It was stopped for that, and has no mark here. */
+  /** Status says that one of them has not waited at its gate. A local host keeps no mark that says which. */
   readonly hasGateIgnorer: boolean;
 }
 
@@ -76,8 +76,8 @@ export function recordHelpers(
     const definition = definitionOf(place.name);
     if (definition === undefined || warm?.names.includes(place.name) !== true) return;
     const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
-    if (pids.length === 0 && warm.hasGateIgnorer) return;
-    await writeDurably(place.helpers, await judge('prove_helpers', place, definition, pids));
+    const marked = warm.hasGateIgnorer ? 'yes' : 'no';
+    await writeDurably(place.helpers, await judge('prove_helpers', place, definition, [marked, ...pids]));
   };
   return Promise.allSettled(places.map(record));
 }
