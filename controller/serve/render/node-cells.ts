@@ -64,7 +64,7 @@ function unitsCell(groupView: GroupView, view: HostView, isPrimary: boolean): Ce
   const changing = unitViews.find((unit) => unit.state === 'starting' || unit.state === 'stopping');
   if (changing !== undefined) return { text: changing.state, tone: 'warn' };
   if (!isPrimary && waiting > 0 && running === 0) {
-    const loading = unitViews.filter((unit) => unit.gate === 'closed').length;
+    const loading = unitViews.filter((unit) => isBehindGate(unit) && unit.gate === 'closed').length;
     return { text: loading === 0 ? `${waiting} waiting` : `${loading} loading` };
   }
   const isFailing = groupView.controllerRunning && isFailureRecorded(groupView.recorded);

@@ -17,15 +17,19 @@ function unitsCells(options: ViewOptions): (string | undefined)[] {
   );
 }
 
-test('a program that waits at its gate is not counted as loading', () => {
-  const units = [
-    { ...plainUnit('equity.service', 'running'), gate: 'waiting' as const },
-    { ...plainUnit('crypto.service', 'running'), gate: 'closed' as const },
-  ];
-  const nodes = healthyNodes.map((node, at) =>
-    at === 0 ? node : { ...node, host: { ...machine('running'), units } },
-  );
-  assert.deepEqual(unitsCells({ nodes }), ['2 running', '1 loading']);
+test('a program that waits at its gate, or is stopped before it, is not counted as loading', () => {
+  const cellsWith = (state: 'running' | 'stopped') => {
+    const units = [
+      { ...plainUnit('equity.service', 'running'), gate: 'waiting' as const },
+      { ...plainUnit('crypto.service', state), gate: 'closed' as const },
+    ];
+    const nodes = healthyNodes.map((node, at) =>
+      at === 0 ? node : { ...node, host: { ...machine('running'), units } },
+    );
+    return unitsCells({ nodes });
+  };
+  assert.deepEqual(cellsWith('running'), ['2 running', '1 loading']);
+  assert.deepEqual(cellsWith('stopped'), ['2 running', '1 waiting']);
 });
 
 test('programs that a probe finds between two crashes are only called started', () => {
