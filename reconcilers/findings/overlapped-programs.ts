@@ -75,7 +75,7 @@ function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at }:
     subject: node,
     until: stampSecond(wall, now + retentionMs),
     fact: `${units.join(', ')} may have run on both ${node} and ${primary} at about ${stampSecond(wall, at)}.`,
-    why: 'That happens when a frozen machine resumes, or after a start by hand.',
+    why: 'Possible causes: a frozen machine resumed, a start by hand, or a warm program that ignores its gate.',
     step: 'Check the logs on both nodes for work that was done twice.',
   });
 }
