@@ -64,11 +64,11 @@ test('each node learns which units have ignored their gate on any node', async (
       mkdirSync(dirname(join(root, mark)), { recursive: true });
       writeFileSync(join(root, mark), '');
     }
-    const run = async ({ stdin }) => {
+    const run = async ({ stdin }: { stdin: string }) => {
       const input = `systemctl() { :; }\n${stdin.replaceAll(/ (?=\/(var|run|etc)\/)/g, ` ${root}`)}`;
       return { kind: 'ended', code: 0, stdout: execFileSync('sh', ['-e'], { input, encoding: 'utf8' }) };
     };
-    return { user: 'root', hostKeys: {}, run };
+    return { user: 'root', hostKeys: {}, run } as unknown as NodeState['login'];
   };
   const nodes = await inspectNodes(group, [
     loginWith(),
