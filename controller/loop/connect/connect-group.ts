@@ -1,10 +1,9 @@
 import type { FailoverGroup, NodeSpec } from '../../../crd/failover-group.ts';
 import type { Status } from '../../../crd/status.ts';
-import { warmUnitsOf } from '../../../reconcilers/facts/programs/rolling-out.ts';
 import { managedSettings } from '../../../reconcilers/plan/settings/redis-config.ts';
-import { Reason } from '../../../reconcilers/reasons.ts';
 import { failureAt } from '../../adapters/backup/failures.ts';
 import { agentFenceOf } from '../../adapters/hosts/agent/agent-fence.ts';
+import { warmUnitsIn } from '../../adapters/hosts/local/helper-containers.ts';
 import { LocalHost } from '../../adapters/hosts/local/local-host.ts';
 import { haveSameAppends } from '../../adapters/hosts/local/redis/append-only-proof.ts';
 import type { SshAdapters } from '../../adapters/hosts/ssh/transport/connect-ssh.ts';
@@ -122,10 +121,6 @@ async function connectNode(
   const { membership } = common;
   const { host, port } = node.redis;
   const units = spec.units.map((unit) => unit.name);
-  const warmUnits = {
-    names: warmUnitsOf(spec).map((unit) => unit.name),
-    hasGateIgnorer: status.findings?.some(({ reason }) => reason === Reason.IgnoresItsGate) === true,
-  };
   const address = { ...common, host, port };
   const hostAdapter =
     local === undefined
@@ -133,7 +128,7 @@ async function connectNode(
       : new LocalHost({
           directory: local.directory,
           units,
-          warmUnits,
+          warmUnits: warmUnitsIn(spec, status),
           redisUnit: spec.redis.unit,
           redis: address,
         });

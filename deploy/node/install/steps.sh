@@ -38,7 +38,7 @@ install_all() { # REDISUNIT DATADIR UNIT...
     die 'the text of understudy-node is missing on stdin, after the key'
   fi
   find_data
-  if ! sh "$root$script.given" record-helpers $gate_ignorers; then
+  if ! sh "$root$script.given" record-helpers $gate_evidence; then
     rm -f "$root$script.given"
     die "cannot record the warm programs' containers. Check that systemd answers and that /var/lib has space, then run this again"
   fi

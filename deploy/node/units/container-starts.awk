@@ -2,9 +2,8 @@
 # files. A line "#Pre", "#Main" or "#Post" precedes the commands, and "#shell NAME", "#other NAME" or "#yaml NAME"
 # a file.
 #
-# Reads from the environment: TIE, the pattern of an option that ties a container to the unit, GATES, the folder of
-#   the gates, and PLAIN_IF, which says when the program counts as a plain one although it is not the last: "always",
-#   if any plain one is "named", or if the script itself is "gated".
+# Reads from the environment: TIE, the pattern of an option that ties a container to the unit, and GATES, the folder of
+#   the gates.
 # Prints a line "FAULT [SERVICE]" for each fault (reconcilers/facts/programs/container-faults.ts).
 
 BEGIN {
@@ -25,8 +24,7 @@ phase == "Main" && kind != "other" { read_script(file, $0) }
 
 END {
   program = last_program("")
-  plain_if = ENVIRON["PLAIN_IF"]
-  if (plain_if == "always" || (plain_if == "named" && names_plain) || (plain_if != "" && reads_gate)) program = "plain"
+  if (has_earlier_program()) program = "plain"
   for (n = 1; n <= starts; n++) {
     is_program = program != "plain" && !is_aside[n] && (phases[n] == "Main" || (phases[n] == "Pre" && only_follows))
     needs_gate = is_program && program != "either" && !is_gated[n]

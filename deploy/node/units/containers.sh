@@ -63,6 +63,7 @@ $more"
 container_judge() {
   cat "$parts/units/compose-services.awk"
   cat "$parts/units/last-program.awk"
+  cat "$parts/units/earlier-program.awk"
   cat "$parts/units/container-starts.awk"
 }
 

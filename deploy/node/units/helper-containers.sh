@@ -3,11 +3,12 @@
 # A script's text cannot tell a helper that follows the program from a container that is the program. Both count as
 # gateless, which node scripts up to 0.7.0 do not check. But they have started the unit on standbys, and marked it if it
 # did not wait. So the upgrade from such a script records a hash of the unit's text in $lib/helpers/UNIT, if a plain
-# program runs alone, or if it has one and no such mark. While the hash matches, its containers need no gate.
+# program runs alone, or if it has one and no such mark. A mark does not count if a plain program runs alone on another
+# node. While the hash matches, its containers need no gate.
 #
 # Later installations record nothing: the running copy may be older than an edit that put the program in a container.
 #
-# Reads: $gate_ignorers, the units that are marked on other nodes, separated by spaces.
+# Reads: $gate_evidence, what tell_gate_evidence has printed on all nodes.
 
 # Leaves out the program's own code, and what systemd appends about the last run.
 hash_start() { # TEXT
@@ -23,7 +24,7 @@ prove_helpers() { # TIE GATES TEXT MARKED PID...; MARKED is "yes" if it has igno
   [ "$marked" != yes ] || [ "$condition" = always ] || return 0
   judge_starts "$tie" "$gates" "$text" "$condition" | grep -q ^gateless || hash_start "$text"
 }
-# Prints PLAIN_IF of container-starts.awk: the less the processes show, the more the text must.
+# Prints PLAIN_IF of earlier-program.awk: the less the processes show, the more the text must.
 plain_if() { # PID...
   if [ $# = 0 ]; then echo named
   elif ! has_program "$@"; then echo gated
@@ -44,28 +45,56 @@ has_program() { # PID...
   for pid; do has_container "$pid" || readlink "$root/proc/$pid/exe"; done | grep -Evq "/($tools)( |\$)"
 }
 
-find_record() { # UNIT: $owner, its group, and $record. Fails unless the unit is warm.
+find_record() { # UNIT: $record. Fails unless the unit is warm.
   local conf
   set +f
   set -- "warm $1" "$root"/etc/understudy/*.conf
   set -f
   conf=$(grep -Flsx -- "$@") || return 1
-  owner=$(basename "$conf" .conf)
-  record=$root/var/lib/understudy/$owner/helpers/${1#warm }
+  record=$root/var/lib/understudy/$(basename "$conf" .conf)/helpers/${1#warm }
 }
 # True if the installed script lacks the command with which the installer makes the records.
 is_upgrade_due() {
   local script="$root/usr/local/lib/understudy/understudy-node"
   [ -e "$script" ] && ! grep -q record-helpers "$script"
 }
-has_ignored_gate() { # UNIT; and what find_record has set
-  case " ${gate_ignorers-} " in *" $1 "*) return 0 ;; esac
-  [ -e "$root/var/lib/understudy/$owner/ignored-gates/$1" ] || [ -e "$root/run/understudy/$owner/ignored-gate-$1" ]
+warm_units_here() { (set +f && sed -n 's/^warm //p' "$root"/etc/understudy/*.conf 2>/dev/null); }
+
+# Prints "ignores=UNIT" for each unit that is known not to wait on this node.
+tell_marks() {
+  local mark
+  set +f
+  set -- "$root"/var/lib/understudy/*/ignored-gates/* "$root"/run/understudy/*/ignored-gate-*
+  # An installation deletes those marks, while other nodes may still need them.
+  is_upgrade_due || set -- "$@" "$root"/run/understudy/*/gateless-*
+  set -f
+  for mark; do
+    [ -e "$mark" ] || continue
+    mark=${mark##*/} mark=${mark#ignored-gate-}
+    printf 'ignores=%s\n' "${mark#gateless-}"
+  done
+}
+# Prints the marks, and "plain=UNIT" for each unit in doubt that runs a plain program alone. A mark then means only
+# that it has once loaded too slowly.
+tell_gate_evidence() {
+  local unit pids real tie text
+  tell_marks
+  for unit in $(warm_units_here); do
+    { read_service "$unit" && unit_processes "$real"; } || continue
+    [ "$(plain_if $pids)" != always ] || [ -z "$(service_helpers "$unit")" ] || printf 'plain=%s\n' "$unit"
+  done
+}
+has_ignored_gate() { # UNIT
+  case " ${gate_evidence-} $(tell_marks | tr '\n' ' ')" in
+    *" plain=$1 "*) return 1 ;;
+    *" ignores=$1 "*) return 0 ;;
+  esac
+  return 1
 }
 
 # Prints the hash that is recorded, or that the upgrade would record.
 service_helpers() { # UNIT; and what read_service has set
-  local owner record pids
+  local record pids
   find_record "$1" || return 0
   if is_upgrade_due; then
     unit_processes "$real" || :
@@ -76,10 +105,10 @@ service_helpers() { # UNIT; and what read_service has set
 }
 
 # For the installer, before it replaces the script. That serves every group on the node.
-record_helpers() { # IGNORER...
-  local unit real tie text owner record hash gate_ignorers="$*"
+record_helpers() { # EVIDENCE...
+  local unit real tie text record hash gate_evidence="$*"
   is_upgrade_due || return 0
-  for unit in $(set +f && sed -n 's/^warm //p' "$root"/etc/understudy/*.conf 2>/dev/null); do
+  for unit in $(warm_units_here); do
     read_service "$unit" && find_record "$unit" || return 1
     hash=$(service_helpers "$unit")
     [ -n "$hash" ] || continue

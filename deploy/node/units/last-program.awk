@@ -31,7 +31,6 @@ function read_script(name, line,    is_one_line) {
 
 # Returns "plain" or "container" for the last program that the script runs, or "" if it runs only tools.
 # It is "either" if "docker exec" follows a plain program: that may be the program, or tidy up after it.
-# Sets reads_gate if the shell waits at the gate.
 function last_program(name,    commands, count, i, command, text, nesting, handler, found, last) {
   if (is_open[name]++) return ""
   text = with_whole_strings(scripts[name])
@@ -49,30 +48,12 @@ function last_program(name,    commands, count, i, command, text, nesting, handl
     command = without_prefix(without_asides(command))
     found = program_in(command)
     if (found == "plain" && handler && command !~ /^exec /) continue
-    if (ENVIRON["PLAIN_IF"] == "named") note_plain(command)
+    note_plain(command)
     if (last ~ /plain|either/ && command ~ "^[^ ]*" engine " exec ") found = "either"
     if (found != "") last = found
   }
   is_open[name] = 0
   return last
-}
-
-# Sets names_plain if the command may run a plain program. One that has ended before a container replaces or outlasts
-# the script has only prepared for it.
-function note_plain(command,    parts, count, i, part, found) {
-  gsub(/^(el)?if +(! +)?|[<>]&|&>/, " ", command)
-  count = split(command, parts, /[|&]+/)
-  for (i = 1; i <= count; i++) {
-    part = without_prefix(parts[i])
-    if (tolower(part) ~ start) {
-      if (part ~ "^exec |" detached) names_plain = has_background
-      return
-    }
-    found = program_in(part)
-    if (found != "plain" && !(found == "" && part ~ /^eval /)) continue
-    names_plain = 1
-    if (command ~ /&/) has_background = 1
-  }
 }
 
 # Drops a message that only mentions a container, and a "docker exec" that only fetches a value for a plain program.
@@ -114,7 +95,6 @@ function program_in(command,    is_exec, words, count, i, name) {
   }
   if (is_exec) return tolower(command) ~ "(^|[^a-z])(" engine "|sleep|tail)([^a-z./]|$)" ? "container" : "plain"
   # A program in shell may run only tools. It is known by its wait at the gate.
-  if (command ~ gate_read) reads_gate = 1
   if (command ~ gate_read && !may_run_behind()) return "plain"
   return words[1] ~ /^[A-Za-z.\/$~][^=(]*$/ && !is_tool(tolower(words[1])) ? "plain" : ""
 }

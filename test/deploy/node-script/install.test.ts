@@ -185,6 +185,21 @@ onShells('the installer', (stage) => {
       assert.equal(await isGateless(), false);
     });
 
+    it('an upgrade forgives a slow load on a standby, if another node runs only a plain program', async () => {
+      await prepare();
+      await stage().put(procs, '');
+      await stage().put(`root/var/lib/understudy/${group}/ignored-gates/${equity}`, '');
+      await install([...warm, `ignores=${equity}`, `plain=${equity}`]);
+      assert.equal(await isGateless(), false);
+    });
+
+    it('a plain program on another node does not vouch for a script that runs only a container', async () => {
+      await prepare();
+      await stopWith('docker run bot');
+      await install([...warm, `plain=${equity}`]);
+      assert.equal(await isGateless(), true);
+    });
+
     it('an upgrade keeps a program in shell warm, which is known by its wait at the gate', async () => {
       await prepare();
       await stage().put('root/opt/bot/bot', '#!/bin/sh\ncat "$UNDERSTUDY_GATE"\nwhile sleep 1; do :; done\n');

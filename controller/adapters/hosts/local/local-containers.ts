@@ -1,16 +1,14 @@
 import { execFile } from 'node:child_process';
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { ContainerFault } from '../../../../reconcilers/facts/programs/container-faults.ts';
 import { shellCommand } from '../../../../reconcilers/facts/shell-word.ts';
 import { attempt } from '../../../ports/error-code.ts';
-import { writeDurably } from '../../files/durable-write.ts';
 import { containerFaultsIn, containerScript } from '../ssh/container-report.ts';
 import { HostFault } from './host-fault.ts';
 import type { UnitDefinition } from './unit-file.ts';
 import type { UnitPaths } from './unit-folder.ts';
-import { processesOf } from './unit-processes.ts';
 
 /** How long (ms) a container that cannot wait at its gate is taken to stay that way. */
 const recheckMs = 15_000;
@@ -19,7 +17,7 @@ const recheckMs = 15_000;
  * Calls a function of deploy/node/units with the unit's tie, gates and text, and then `more`. Its tie is the variable
  * by which unit-processes.ts finds its processes.
  */
-async function judge(
+export async function judge(
   name: 'container_faults' | 'prove_helpers',
   { gate }: UnitPaths,
   { command, workingDirectory }: UnitDefinition,
@@ -43,43 +41,6 @@ export async function containerFaultsOf(
   const helpers = attempt(() => readFileSync(place.helpers, 'utf8')) ?? '';
   const faults = await judge('container_faults', place, definition, [helpers]);
   return containerFaultsIn(faults.split('\n').map((fault) => `container ${place.name} ${fault}`));
-}
-
-/** Gives the unit an empty record unless it has one, so that no later probe takes it for one of an older release. */
-export function markUpgraded({ helpers }: UnitPaths): void {
-  attempt(() => {
-    mkdirSync(dirname(helpers), { recursive: true });
-    appendFileSync(helpers, '');
-  });
-}
-
-/** What the upgrade from 0.7.0 or earlier needs to know of the group. */
-export interface WarmUnits {
-  /** The units that have `standby: Warm`. */
-  readonly names: readonly string[];
-  /** Status says that one of them has not waited at its gate. A local host keeps no mark that says which. */
-  readonly hasGateIgnorer: boolean;
-}
-
-/**
- * Upgrades the units that 0.7.0 or earlier has started, as deploy/node/units/helper-containers.sh does. Never rejects:
- * without a record, a unit only stays cold.
- */
-export function recordHelpers(
-  places: readonly UnitPaths[],
-  definitionOf: (unit: string) => UnitDefinition | undefined,
-  warm: WarmUnits | undefined,
-): Promise<unknown> {
-  const record = async (place: UnitPaths): Promise<void> => {
-    if (!existsSync(place.gate) || existsSync(place.helpers)) return;
-    markUpgraded(place);
-    const definition = definitionOf(place.name);
-    if (definition === undefined || warm?.names.includes(place.name) !== true) return;
-    const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
-    const marked = warm.hasGateIgnorer ? 'yes' : 'no';
-    await writeDurably(place.helpers, await judge('prove_helpers', place, definition, [marked, ...pids]));
-  };
-  return Promise.allSettled(places.map(record));
 }
 
 /** Keeps track of warm units whose container cannot wait at its gate, as deploy/node/units/container-gates.sh does. */

@@ -17,15 +17,10 @@ import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
+import { markUpgraded, recordHelpers, type WarmUnits } from './helper-containers.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
-import {
-  ContainerGates,
-  containerFaultsOf,
-  markUpgraded,
-  recordHelpers,
-  type WarmUnits,
-} from './local-containers.ts';
+import { ContainerGates, containerFaultsOf } from './local-containers.ts';
 import { LocalGate } from './local-gate.ts';
 import { fileLiveness, httpLiveness } from './local-liveness.ts';
 import { checkResult, digestOf } from './local-rehearsal.ts';
@@ -102,7 +97,6 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
       const { units, redisUnit, warmUnits } = this.#options;
       this.#upgrade ??= recordHelpers(
         units.map((name) => folder.place(name)),
-        (name) => this.#definitionOf(name),
         warmUnits,
       );
       await this.#upgrade;

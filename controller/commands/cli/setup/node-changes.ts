@@ -43,8 +43,8 @@ export interface NodeState {
   /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
-  /** The warm units that are known not to wait at their gate, on this node or another, of any group. */
-  readonly gateIgnorers: readonly string[];
+  /** What any node has seen of its warm units, in the words of deploy/node/units/helper-containers.sh. */
+  readonly gateEvidence: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
@@ -80,8 +80,8 @@ export async function inspectNodes(
     return login && ssh ? inspectNode(group, { name, ssh, redis: { host, port }, login }, record) : [];
   });
   const nodes = (await Promise.all(states)).flat();
-  const gateIgnorers = [...new Set(nodes.flatMap((node) => node.gateIgnorers))];
-  return nodes.map((node) => ({ ...node, gateIgnorers }));
+  const gateEvidence = [...new Set(nodes.flatMap((node) => node.gateEvidence))];
+  return nodes.map((node) => ({ ...node, gateEvidence }));
 }
 
 export async function inspectNode(
@@ -96,16 +96,14 @@ export async function inspectNode(
     [ ! -e /etc/understudy/${metadata.name}.conf ] || echo installed
     [ ! -e ${shellWord(restartDropIn(group))} ] || echo drop-in
     sed -n 's/^\\([^ ]*\\) ALL=.*/user \\1/p' /etc/sudoers.d/understudy 2>/dev/null || :
-    for mark in /var/lib/understudy/*/ignored-gates/* /run/understudy/*/ignored-gate-* /run/understudy/*/gateless-*; do
-      echo "mark \${mark##*/}"
-    done
     redis=$(systemctl show -P Id -- ${shellWord(spec.redis.unit)})
     for file in $(grep -ls '^redis-unit ' /etc/understudy/*.conf); do
       [ "$(systemctl show -P Id -- "$(sed -n 's/^redis-unit //p' "$file")")" != "$redis" ] || echo group "$(basename "$file" .conf)"
     done
     for unit in ${units.map(shellWord).join(' ')}; do
       for fact in $(systemctl show -p LoadState,ActiveState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
-    done`;
+    done
+    (${await containerScript('tell_gate_evidence')}) || :`;
   const facts = new Set((await asRoot(login, script)).split('\n'));
   const user = facts.has(`user ${ssh.user}`) ? ssh.user : 'understudy';
   const isAdded = record !== undefined && record.logins[name] === undefined;
@@ -127,9 +125,7 @@ export async function inspectNode(
       (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
     ),
     missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
-    gateIgnorers: [...facts].flatMap(
-      (fact) => /^mark (?:ignored-gate-|gateless-)?([\w@:.\\-]+\.service)$/.exec(fact)?.[1] ?? [],
-    ),
+    gateEvidence: [...facts].filter((fact) => /^(ignores|plain)=[\w@:.\\-]+\.service$/.test(fact)),
   };
 }
 
@@ -177,7 +173,7 @@ export function runInstaller(
       redisPort: redis.port,
     });
     if (removal === undefined) {
-      const more = [...(installation.more ?? []), ...node.gateIgnorers.map((unit) => `ignores=${unit}`)];
+      const more = [...(installation.more ?? []), ...node.gateEvidence];
       return changesOf(await installTried(login, controller, { ...installation, more }));
     }
     const changes: string[] = [];
@@ -283,8 +279,8 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
-  const byNode = nodes.map(async ({ name, login, gateIgnorers }) => {
-    const script = await containerScript(`gate_ignorers=${shellWord(gateIgnorers.join(' '))}\n${call}`);
+  const byNode = nodes.map(async ({ name, login, gateEvidence }) => {
+    const script = await containerScript(`gate_evidence=${shellWord(gateEvidence.join(' '))}\n${call}`);
     return containerFindingsOn(
       group.spec,
       { name },

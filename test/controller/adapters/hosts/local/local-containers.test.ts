@@ -1,9 +1,19 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { warmUnitsIn } from '../../../../../controller/adapters/hosts/local/helper-containers.ts';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
+import type { FailoverGroupSpec } from '../../../../../crd/failover-group.ts';
 import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
 import { until } from '../../../../support/redis/until.ts';
 
@@ -77,16 +87,24 @@ test('after an upgrade, a local host keeps a unit warm if it was a warm one and 
   }
   const units = Object.keys(programs).map((name) => `${name}.service`);
   const names = units.filter((unit) => unit !== 'cold.service');
-  const connect = (hasGateIgnorer: boolean) =>
-    new LocalHost({ directory, units, warmUnits: { names, hasGateIgnorer }, redisUnit: 'redis.service' });
-  const first = connect(false);
+  const standby = join(directory, 'standby');
+  mkdirSync(join(standby, '.understudy/gates'), { recursive: true });
+  for (const unit of units) {
+    copyFileSync(join(directory, unit), join(standby, unit));
+    writeFileSync(join(standby, '.understudy/gates', unit), '');
+  }
+  const connect = (folder: string, gateIgnorers: readonly string[]) => {
+    const warmUnits = { names, gateIgnorers, directories: [directory, standby, join(directory, 'missing')] };
+    return new LocalHost({ directory: folder, units, warmUnits, redisUnit: 'redis.service' });
+  };
+  const first = connect(directory, []);
   t.after(async () => {
     await first.stopUnits(units, 1);
     first.close();
     rmSync(directory, { recursive: true });
   });
-  const gateless = async (hasGateIgnorer = false) => {
-    const host = connect(hasGateIgnorer);
+  const gateless = async (folder: string, gateIgnorers: readonly string[]) => {
+    const host = connect(folder, gateIgnorers);
     t.after(() => host.close());
     await host.observe();
     return (await host.containerUnits(units))
@@ -98,16 +116,17 @@ test('after an upgrade, a local host keeps a unit warm if it was a warm one and 
   await until('they run', async () =>
     ['docker', 'plain', 'cold'].every((name) => existsSync(join(directory, `${name}.ran`))),
   );
-  const afterUpgrade = (hasGateIgnorer: boolean) => {
-    rmSync(join(directory, '.understudy/helpers'), { recursive: true });
-    return gateless(hasGateIgnorer);
+  const afterUpgrade = (folder: string, gateIgnorers: readonly string[]) => {
+    rmSync(join(folder, '.understudy/helpers'), { recursive: true, force: true });
+    return gateless(folder, gateIgnorers);
   };
   const others = ['cold.service', 'inside.service', 'idle.service'];
-  assert.deepEqual(await gateless(), units);
-  assert.deepEqual(await afterUpgrade(true), others);
+  assert.deepEqual(await gateless(directory, []), units);
+  assert.deepEqual(await afterUpgrade(directory, units), others);
+  assert.deepEqual(await afterUpgrade(standby, units), others, 'the primary shows that it is plain');
   await first.stopUnits(units, 1);
-  assert.deepEqual(await afterUpgrade(false), others);
-  assert.deepEqual(await afterUpgrade(true), units, 'it may have been stopped for ignoring its gate');
+  assert.deepEqual(await afterUpgrade(standby, ['inside.service']), others, 'another one ignored its gate');
+  assert.deepEqual(await afterUpgrade(standby, ['plain.service']), units, 'nothing shows that it is plain');
 });
 
 test('a local host reports a copy that its supervisor restarts in a container that cannot wait', async (t) => {
@@ -134,4 +153,17 @@ test('a local host reports a copy that its supervisor restarts in a container th
   await until('it is reported', async () => (await view())?.isGateUnreachable === true);
   await host.stopUnits(units, 1);
   assert.equal((await view())?.state, 'stopped');
+});
+
+test('an upgrade suspects only the warm units that status names as ignoring their gate', () => {
+  const spec = {
+    units: ['bot.service', 'my-bot.service', 'slow.service'].map((name) => ({ name, standby: 'Warm' })),
+    nodes: [{ local: { directory: '/srv/a' } }, { ssh: {} }],
+  } as unknown as FailoverGroupSpec;
+  const findings = [
+    { reason: 'IgnoresItsGate', subject: 'b/my-bot.service', severity: 'warning' as const, message: '' },
+    { reason: 'UnitsNotRunning', subject: 'b/slow.service', severity: 'warning' as const, message: '' },
+  ];
+  const { gateIgnorers, directories } = warmUnitsIn(spec, { findings });
+  assert.deepEqual([gateIgnorers, directories], [['my-bot.service'], ['/srv/a']]);
 });
