@@ -13,6 +13,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { warmUnitsIn } from '../../../../../controller/adapters/hosts/local/helper-containers.ts';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
+import { UnitFolder } from '../../../../../controller/adapters/hosts/local/unit-folder.ts';
+import { killMain } from '../../../../../controller/adapters/hosts/local/unit-stop.ts';
 import type { FailoverGroupSpec } from '../../../../../crd/failover-group.ts';
 import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
 import { until } from '../../../../support/redis/until.ts';
@@ -132,8 +134,8 @@ test('after an upgrade, a local host keeps a unit warm if it was a warm one and 
 test('a local host reports a copy that its supervisor restarts in a container that cannot wait', async (t) => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'understudy-local-')));
   const units = ['bot.service'];
-  writeFileSync(join(directory, 'docker'), '#!/bin/sh\nexec sleep 1000\n', { mode: 0o755 });
-  writeFileSync(join(directory, 'bot.sh'), 'cat "$UNDERSTUDY_GATE"\n');
+  writeFileSync(join(directory, 'docker'), '#!/bin/sh\ntouch "$0.ran"\nexec sleep 1000\n', { mode: 0o755 });
+  writeFileSync(join(directory, 'bot.sh'), 'touch "$0.ran"; cat "$UNDERSTUDY_GATE"\n');
   writeFileSync(
     join(directory, 'bot.service'),
     `[Service]\nExecStart=/bin/sh ${directory}/bot.sh\nRestart=always\n`,
@@ -146,10 +148,12 @@ test('a local host reports a copy that its supervisor restarts in a container th
     rmSync(directory, { recursive: true });
   });
   const view = async () => unitsOn(await host.observe())[0];
+  // A check of the first copy could already read the edit, so the host does not look until the restart.
   await host.warmUp(units, 1);
-  await until('it waits', async () => (await view())?.gate === 'waiting');
+  await until('it runs', async () => existsSync(join(directory, 'bot.sh.ran')));
   writeFileSync(join(directory, 'bot.sh'), `${directory}/docker run bot\n`);
-  process.kill((await view())?.mainPid ?? Number.NaN, 'SIGKILL');
+  killMain(new UnitFolder(directory).place('bot.service'));
+  await until('it is restarted', async () => existsSync(join(directory, 'docker.ran')));
   await until('it is reported', async () => (await view())?.isGateUnreachable === true);
   await host.stopUnits(units, 1);
   assert.equal((await view())?.state, 'stopped');
