@@ -76,6 +76,6 @@ function overlapFinding({ now, wall }: GroupFacts, { node, primary, units, at }:
     until: stampSecond(wall, now + retentionMs),
     fact: `${units.join(', ')} may have run on both ${node} and ${primary} at about ${stampSecond(wall, at)}.`,
     why: 'Possible causes: a frozen machine resumed, a start by hand, or a warm program that ignores its gate.',
-    step: 'Check the logs on both nodes for work that was done twice.',
+    step: 'Check the logs of all programs on both nodes for work that was done twice.',
   });
 }

@@ -85,7 +85,7 @@ export const catalogue = {
   "UnitsWaitForPrimary": {},
   "UnitsNotProvedStopped": {"advice":"judgement","step":"Bring that host back."},
   "UnitsMisplaced": {"title":"Programs run on a node that is not the primary","step":"Find what started them there."},
-  "ProgramsOverlapped": {"title":"A program may have run twice","step":"Check the logs on both nodes for work that was done twice."},
+  "ProgramsOverlapped": {"title":"A program may have run twice","step":"Check the logs of all programs on both nodes for work that was done twice."},
   "UnitsStarting": {"severity":"info","waitsFor":"start","step":"Wait."},
   "UnitsStopping": {"severity":"info","advice":"judgement","waitsFor":"start","step":"Wait, or run systemctl kill -s KILL UNIT on that node."},
   "UnitsNotRunning": {"advice":"judgement"},

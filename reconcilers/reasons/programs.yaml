@@ -22,7 +22,7 @@ reasons:
   ProgramsOverlapped:
     title: A program may have run twice
     meaning: A program ran on another node while it also ran on the primary, for example after a frozen machine resumed. The warning stays for an hour.
-    remedy: Check the logs on both nodes for work that was done twice.
+    remedy: Check the logs of all programs on both nodes for work that was done twice.
     repaired: { ground: over }
   UnitsStarting:
     waitsFor: start

@@ -119,6 +119,7 @@ for (const [stopper, frozenSeconds] of [
       ranTwice,
       group.notified,
     );
+    assert.equal(/logs of all programs/.test(group.notified), ranTwice, 'a later overlap is not named');
     assert.doesNotMatch(group.notified, /a is primary now/);
   });
 
