@@ -6,13 +6,13 @@
 
 function has_earlier_program(    condition) {
   condition = ENVIRON["PLAIN_IF"]
-  return condition == "always" || (condition == "named" && names_plain) || reads_gate
+  return condition == "always" || (condition == "named" && names_plain) || (condition != "" && reads_gate)
 }
 
-# Sets reads_gate if the command waits at the gate, and names_plain if it may run a plain program. One that has ended
-# before a container replaces or outlasts the script has only prepared for it.
+# Sets names_plain if the command may run a plain program. One that has ended before a container replaces or outlasts
+# the script has only prepared for it.
 function note_plain(command,    parts, count, i, part, found) {
-  if (ENVIRON["PLAIN_IF"] !~ /named|gated/) return
+  if (ENVIRON["PLAIN_IF"] != "named") return
   gsub(/^(el)?if +(! +)?|[<>]&|&>/, " ", command)
   count = split(command, parts, /[|&]+/)
   for (i = 1; i <= count; i++) {
@@ -22,7 +22,6 @@ function note_plain(command,    parts, count, i, part, found) {
       return
     }
     found = program_in(part)
-    if (found != "container" && part ~ gate_read) reads_gate = 1
     if (found != "plain" && !(found == "" && part ~ /^eval /)) continue
     names_plain = 1
     if (command ~ /&/) has_background = 1

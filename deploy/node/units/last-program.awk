@@ -31,6 +31,7 @@ function read_script(name, line,    is_one_line) {
 
 # Returns "plain" or "container" for the last program that the script runs, or "" if it runs only tools.
 # It is "either" if "docker exec" follows a plain program: that may be the program, or tidy up after it.
+# Sets reads_gate if the shell waits at the gate.
 function last_program(name,    commands, count, i, command, text, nesting, handler, found, last) {
   if (is_open[name]++) return ""
   text = with_whole_strings(scripts[name])
@@ -95,6 +96,7 @@ function program_in(command,    is_exec, words, count, i, name) {
   }
   if (is_exec) return tolower(command) ~ "(^|[^a-z])(" engine "|sleep|tail)([^a-z./]|$)" ? "container" : "plain"
   # A program in shell may run only tools. It is known by its wait at the gate.
+  if (command ~ gate_read) reads_gate = 1
   if (command ~ gate_read && !may_run_behind()) return "plain"
   return words[1] ~ /^[A-Za-z.\/$~][^=(]*$/ && !is_tool(tolower(words[1])) ? "plain" : ""
 }

@@ -162,6 +162,8 @@ onShells('the installer', (stage) => {
       'it is stopped, and its program reads a pipe': () => stopWith('cat conf | ./bot; docker run cleanup'),
       'it is stopped, and its program runs in the background': () =>
         stopWith('./bot 2>&1 & exec docker run db'),
+      'it is stopped, and waits at the gate in a branch': () =>
+        stopWith('docker run migrate\n[ -z "$WARM" ] || { cat "$UNDERSTUDY_GATE"; }\ndocker run cleanup'),
       'a container runs beside its program': addSidecar,
       'a container runs beside its program in shell': async () => {
         await stage().put(start, '#!/bin/sh\ndocker run -d db\ncat "$UNDERSTUDY_GATE"\nsleep 9\n');
