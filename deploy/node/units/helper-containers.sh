@@ -8,7 +8,7 @@
 #
 # Later installations record nothing: the running copy may be older than an edit that put the program in a container.
 #
-# Reads: $gate_evidence, what tell_gate_evidence has printed on all nodes.
+# Reads: $gate_evidence, what tell_marks and tell_plain have printed on all nodes.
 
 # Leaves out the program's own code, and what systemd appends about the last run.
 hash_start() { # TEXT
@@ -58,7 +58,6 @@ is_upgrade_due() {
   local script="$root/usr/local/lib/understudy/understudy-node"
   [ -e "$script" ] && ! grep -q record-helpers "$script"
 }
-warm_units_here() { (set +f && sed -n 's/^warm //p' "$root"/etc/understudy/*.conf 2>/dev/null); }
 
 # Prints "ignores=UNIT" for each unit that is known not to wait on this node.
 tell_marks() {
@@ -74,14 +73,13 @@ tell_marks() {
     printf 'ignores=%s\n' "${mark#gateless-}"
   done
 }
-# Prints the marks, and "plain=UNIT" for each unit in doubt that runs a plain program alone. A mark then means only
+# Prints "plain=UNIT" for each unit in doubt that runs a plain program alone. Its mark on another node then means only
 # that it has once loaded too slowly.
-tell_gate_evidence() {
+tell_plain() { # UNIT...
   local unit pids real tie text
-  tell_marks
-  for unit in $(warm_units_here); do
-    { read_service "$unit" && unit_processes "$real"; } || continue
-    [ "$(plain_if $pids)" != always ] || [ -z "$(service_helpers "$unit")" ] || printf 'plain=%s\n' "$unit"
+  for unit; do
+    { read_service "$unit" && unit_processes "$real" && [ -n "$(service_helpers "$unit")" ]; } || continue
+    [ "$(plain_if $pids)" != always ] || printf 'plain=%s\n' "$unit"
   done
 }
 has_ignored_gate() { # UNIT
@@ -108,7 +106,7 @@ service_helpers() { # UNIT; and what read_service has set
 record_helpers() { # EVIDENCE...
   local unit real tie text record hash gate_evidence="$*"
   is_upgrade_due || return 0
-  for unit in $(warm_units_here); do
+  for unit in $(set +f && sed -n 's/^warm //p' "$root"/etc/understudy/*.conf 2>/dev/null); do
     read_service "$unit" && find_record "$unit" || return 1
     hash=$(service_helpers "$unit")
     [ -n "$hash" ] || continue

@@ -43,8 +43,8 @@ export interface NodeState {
   /** Programs that are running, or trying to, but are not enabled at boot. */
   readonly startedUnits: readonly string[];
   readonly missingUnits: readonly string[];
-  /** What any node has seen of its warm units, in the words of deploy/node/units/helper-containers.sh. */
-  readonly gateEvidence: readonly string[];
+  /** For the installer: what any node has seen of its warm units (gate-evidence.ts). */
+  readonly gateEvidence?: readonly string[];
 }
 
 const dropInFolder = ({ spec }: FailoverGroup): string => `/etc/systemd/system/${spec.redis.unit}.d`;
@@ -79,9 +79,7 @@ export async function inspectNodes(
     const login = logins[index];
     return login && ssh ? inspectNode(group, { name, ssh, redis: { host, port }, login }, record) : [];
   });
-  const nodes = (await Promise.all(states)).flat();
-  const gateEvidence = [...new Set(nodes.flatMap((node) => node.gateEvidence))];
-  return nodes.map((node) => ({ ...node, gateEvidence }));
+  return (await Promise.all(states)).flat();
 }
 
 export async function inspectNode(
@@ -102,8 +100,7 @@ export async function inspectNode(
     done
     for unit in ${units.map(shellWord).join(' ')}; do
       for fact in $(systemctl show -p LoadState,ActiveState,UnitFileState,Restart -- "$unit"); do printf '%s %s\\n' "$unit" "$fact"; done
-    done
-    (${await containerScript('tell_gate_evidence')}) || :`;
+    done`;
   const facts = new Set((await asRoot(login, script)).split('\n'));
   const user = facts.has(`user ${ssh.user}`) ? ssh.user : 'understudy';
   const isAdded = record !== undefined && record.logins[name] === undefined;
@@ -125,7 +122,6 @@ export async function inspectNode(
       (unit) => facts.has(`${unit} UnitFileState=disabled`) && !facts.has(`${unit} ActiveState=inactive`),
     ),
     missingUnits: units.filter((unit) => facts.has(`${unit} LoadState=not-found`)),
-    gateEvidence: [...facts].filter((fact) => /^(ignores|plain)=[\w@:.\\-]+\.service$/.test(fact)),
   };
 }
 
@@ -173,7 +169,7 @@ export function runInstaller(
       redisPort: redis.port,
     });
     if (removal === undefined) {
-      const more = [...(installation.more ?? []), ...node.gateEvidence];
+      const more = [...(installation.more ?? []), ...(node.gateEvidence ?? [])];
       return changesOf(await installTried(login, controller, { ...installation, more }));
     }
     const changes: string[] = [];
@@ -279,7 +275,7 @@ export function nodeChanges(serviceGroup: ServiceGroup, node: NodeState, isFirst
 export async function containerAdvice(group: FailoverGroup, nodes: readonly NodeState[]): Promise<string[]> {
   if (programsOf(group).length === 0) return [];
   const call = shellCommand(['tell_containers', ...programsOf(group)]);
-  const byNode = nodes.map(async ({ name, login, gateEvidence }) => {
+  const byNode = nodes.map(async ({ name, login, gateEvidence = [] }) => {
     const script = await containerScript(`gate_evidence=${shellWord(gateEvidence.join(' '))}\n${call}`);
     return containerFindingsOn(
       group.spec,
