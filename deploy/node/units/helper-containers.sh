@@ -17,13 +17,13 @@ hash_start() { # TEXT
 
 # Prints that hash if the text is in doubt, and the unit has a plain program.
 prove_helpers() { # TIE GATES TEXT MARKED PID...; MARKED is "yes" if it has ignored its gate
-  local tie="$1" gates="$2" text="$3" marked="$4" condition
+  local tie="$1" gates="$2" text="$3" marked="$4"
   shift 4
   judge_starts "$tie" "$gates" "$text" '' | grep -q ^gateless || return 0
-  condition=$(plain_if "$@")
-  [ "$marked" != yes ] || [ "$condition" = always ] || return 0
-  judge_starts "$tie" "$gates" "$text" "$condition" | grep -q ^gateless || hash_start "$text"
+  [ "$marked" != yes ] || runs_alone "$@" || return 0
+  judge_starts "$tie" "$gates" "$text" "$(plain_if "$@")" | grep -q ^gateless || hash_start "$text"
 }
+runs_alone() { [ $# != 0 ] && ! has_container "$@"; } # PID...
 # Prints PLAIN_IF of earlier-program.awk: the less the processes show, the more the text must.
 plain_if() { # PID...
   if [ $# = 0 ]; then echo named
@@ -78,8 +78,8 @@ tell_marks() {
 tell_plain() { # UNIT...
   local unit pids real tie text
   for unit; do
-    { read_service "$unit" && unit_processes "$real" && [ -n "$(service_helpers "$unit")" ]; } || continue
-    [ "$(plain_if $pids)" != always ] || printf 'plain=%s\n' "$unit"
+    { read_service "$unit" && unit_processes "$real" && runs_alone $pids; } || continue
+    [ -z "$(service_helpers "$unit")" ] || printf 'plain=%s\n' "$unit"
   done
 }
 has_ignored_gate() { # UNIT

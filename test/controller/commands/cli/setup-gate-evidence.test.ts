@@ -7,15 +7,20 @@ import { type TestContext, test } from 'node:test';
 import { withGateEvidence } from '../../../../controller/commands/cli/setup/gate-evidence.ts';
 import type { NodeState } from '../../../../controller/commands/cli/setup/node-changes.ts';
 
-/** A node with these files. Each of its units runs /opt/start, and process 7 is Python. */
+/** A node with these files. Each of its units runs /opt/start, process 7 is Python, and 9 is a shell. */
 function nodeWith(t: TestContext, files: Readonly<Record<string, string>>): NodeState {
   const root = mkdtempSync(join(tmpdir(), 'understudy-marks-'));
   t.after(() => rmSync(root, { recursive: true }));
-  for (const [file, text] of Object.entries({ 'proc/7/comm': 'python3\n', ...files })) {
+  for (const [file, text] of Object.entries({
+    'proc/7/comm': 'python3\n',
+    'proc/9/comm': 'sh\n',
+    ...files,
+  })) {
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), text);
   }
   symlinkSync('/usr/bin/python3', join(root, 'proc/7/exe'));
+  symlinkSync('/usr/bin/dash', join(root, 'proc/9/exe'));
   const run = async ({ stdin }: { stdin: string }) => {
     const stubs = `timeout() { for id; do :; done; printf 'Id=%s\\nExecStart=/opt/start\\n' "$id"; }`;
     const input = `${stubs}\n${stdin.replace("root=''", `root=${root}`)}`;
@@ -57,5 +62,8 @@ test('each node learns which of them run only a plain program on some node', asy
   assert.deepEqual(await evidenceWith(unclear, '7\n'), ['plain=bot.service']);
   assert.deepEqual(await evidenceWith(unclear, '7\n8\n'), []);
   assert.deepEqual(await evidenceWith(unclear, ''), []);
+  assert.deepEqual(await evidenceWith(unclear, '9\n'), [], 'it may wait between two containers');
+  const inShell = 'docker run prepare; cat "$UNDERSTUDY_GATE"; sleep 9; docker run cleanup';
+  assert.deepEqual(await evidenceWith(inShell, '9\n'), ['plain=bot.service']);
   assert.deepEqual(await evidenceWith('./bot', '7\n'), [], "the other node's script may be a newer one");
 });
