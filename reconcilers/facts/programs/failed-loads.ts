@@ -22,7 +22,8 @@ export function failedLoadsAfter(
     const unit = unitsOn(node.host).find((one) => one.name === name);
     const run = runs?.[name];
     if (unit === undefined || run === undefined) return before;
-    if (unit.gate === 'waiting') return 0;
+    // One that has ignored its gate stayed up until the controller stopped it.
+    if (unit.gate === 'waiting' || unit.gate === 'ignored') return 0;
     // Remember a crash loop here: the controller's next start resets it in `run`, without proving that the
     // program loads.
     if (isCrashLoop(run)) return Math.max(before, reportThreshold);
