@@ -29,13 +29,13 @@ function gateFault(group: GroupFacts, { name, spec }: NodeFacts, unit: UnitView)
     const cause = containerCause(spec ?? { name }, { unit: unit.name, kind: 'gateless' });
     return worded({
       reason: Reason.GateMissing,
-      fact: `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only after a failover.`,
+      fact: `${unit.name} runs a container that cannot wait at its gate, so it starts on ${name} only once that is primary.`,
       why: `${cause} See ${containerGuide}.`,
     });
   }
   const install = say`run: ${installNode(group, name)}`;
   if (unit.gate === undefined) {
-    const fact = `${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only after a failover.`;
+    const fact = `${unit.name} has standby: Warm, but ${name} has no gate for it, so it starts there only once that is primary.`;
     const step = say`To set that up, ${install}`;
     return worded({ reason: Reason.GateMissing, fact, step });
   }

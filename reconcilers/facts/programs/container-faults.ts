@@ -34,7 +34,7 @@ function tieOf({ local }: Node, { unit, service }: ContainerFault): string {
   return local === undefined ? `cgroup_parent: ${unit}.slice` : 'environment: [UNDERSTUDY_UNIT]';
 }
 
-/** The cause of a fault, as a sentence. */
+/** The cause of a fault, in whole sentences. */
 export function containerCause(node: Node, fault: ContainerFault): string {
   const container = fault.service === undefined ? 'The container' : `The Compose service ${fault.service}`;
   const gates =
@@ -50,7 +50,7 @@ export function containerCause(node: Node, fault: ContainerFault): string {
     case 'cgroup':
       return `${node.name} has cgroup v1, where Docker's cgroupfs driver puts the container outside the unit's slice.`;
     case 'gateless':
-      return `${container} needs the variable UNDERSTUDY_GATE, a mount of the folder ${gates}, and ${tie}.`;
+      return `${container} needs the variable UNDERSTUDY_GATE, a mount of the folder ${gates}, and ${tie}. If it is only a script's helper, put the shell's gate line before it instead.`;
     case 'unknown':
       return `It lacks ${tie}, or has a restart policy.`;
   }
