@@ -6,6 +6,7 @@ import { isBlockedOnlyBy, isStandbyReady, isTrue } from '../../../../reconcilers
 import { operatorCommand } from '../../../../reconcilers/facts/operator-command.ts';
 import { fenceFaults } from '../../../../reconcilers/facts/power-fence.ts';
 import { hasTrait } from '../../../../reconcilers/plan/action-order.ts';
+import { Reason } from '../../../../reconcilers/reasons.ts';
 import type { GroupAccess, GroupChoice } from '../../../ports/group-access.ts';
 import { UnderstudyError } from '../../../ports/understudy-error.ts';
 import type { GroupView } from '../../../serve/render/group-view.ts';
@@ -163,6 +164,8 @@ async function awaitFailoverReady(
   terminal.err(
     `Waiting up to ${readySeconds} s until a failover would succeed. Ctrl-C ends only the wait.\n`,
   );
+  // Only an edit gives a container its gate, and the outcome asks for that.
+  const excused = coversPrograms ? [] : [Reason.GateMissing];
   const shownReasons = new Set<string>();
   const isDone = await untilTrue(access, readySeconds, (status) => {
     const unmet = status.conditions?.find(
@@ -177,9 +180,10 @@ async function awaitFailoverReady(
       listsAllNodes &&
       !isTrue(status, 'Paused') &&
       isTrue(status, 'Ready') &&
-      (isStandbyReady(spec, status) ||
+      (isStandbyReady(spec, status, excused) ||
         // Without a lease, only a fence can complete the protection, and its key may be authorized after the setup.
-        (spec.failover.leaseSeconds === 0 && isBlockedOnlyBy(status, Object.values(fenceFaults))))
+        (spec.failover.leaseSeconds === 0 &&
+          isBlockedOnlyBy(status, [...excused, ...Object.values(fenceFaults)])))
     );
   });
   if (!isDone) {
