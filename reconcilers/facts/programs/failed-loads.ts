@@ -22,8 +22,9 @@ export function failedLoadsAfter(
     const unit = unitsOn(node.host).find((one) => one.name === name);
     const run = runs?.[name];
     if (unit === undefined || run === undefined) return before;
-    // One that has ignored its gate stayed up until the controller stopped it.
-    if (unit.gate === 'waiting' || unit.gate === 'ignored') return 0;
+    if (unit.gate === 'waiting') return 0;
+    // It is kept down because it would not wait, and has not ended by itself.
+    if (unit.gate === 'ignored' || unit.isGateUnreachable === true) return 0;
     // Remember a crash loop here: the controller's next start resets it in `run`, without proving that the
     // program loads.
     if (isCrashLoop(run)) return Math.max(before, reportThreshold);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeOf } from '../../../../reconcilers/facts/derive.ts';
+import type { UnitView } from '../../../../reconcilers/facts/observation.ts';
 import { failedLoadsAfter } from '../../../../reconcilers/facts/programs/failed-loads.ts';
 import { runAfter } from '../../../../reconcilers/facts/programs/unit-run.ts';
 import { warmStandbys } from '../../../../reconcilers/plan/programs/warm-standby.ts';
@@ -96,17 +97,20 @@ test('a program that does not ask to pass in time is stopped and named, with the
   assert.match(standby(undefined, 0).finding?.message ?? '', /ct101 has no gate for it/);
 });
 
-test('a program that was stopped for ignoring its gate does not count as one that keeps ending', () => {
-  const failedOn = (gate: 'closed' | 'ignored') => {
-    const view = { ...plainUnit(first, 'failed'), gate };
+test('a program that is kept down for lack of a working gate does not count as one that keeps ending', () => {
+  const countWith = (gate: Pick<UnitView, 'gate' | 'isGateUnreachable'>) => {
+    const view = { ...plainUnit(first, 'failed'), ...gate };
     const memory = { failedLoads: { [first]: 2 } };
     const facts = groupOf({
       spec: { units: [{ name: first, standby: 'Warm' }] },
       nodes: { ct101: { host: machine('stopped', { units: [view] }), memory } },
     });
-    return failedLoadsAfter(facts, nodeOf(facts, 'ct101'), { [first]: runAfter(undefined, view, now) });
+    const runs = { [first]: runAfter(undefined, view, now) };
+    return failedLoadsAfter(facts, nodeOf(facts, 'ct101'), runs)?.[first];
   };
-  assert.deepEqual([failedOn('closed'), failedOn('ignored')], [{ [first]: 2 }, { [first]: 0 }]);
+  assert.equal(countWith({ gate: 'closed' }), 2);
+  assert.equal(countWith({ gate: 'ignored' }), 0);
+  assert.equal(countWith({ isGateUnreachable: true }), 0);
 });
 
 test('a program that has waited and goes on though nobody opened its gate is stopped soon, a debugger may hold it for a moment', () => {
