@@ -50,7 +50,7 @@ export function containerCause(node: Node, fault: ContainerFault): string {
     case 'cgroup':
       return `${node.name} has cgroup v1, where Docker's cgroupfs driver puts the container outside the unit's slice.`;
     case 'gateless':
-      return `${container} needs the variable UNDERSTUDY_GATE, a mount of the folder ${gates}, and ${tie}. If it is only a script's helper, put the shell's gate line before it instead.`;
+      return `${container} needs the variable UNDERSTUDY_GATE, a mount of the folder ${gates}, and ${tie}. First make sure that its program reads the gate, or it runs twice. If the container is only a script's helper, put the shell's gate line before it instead.`;
     case 'unknown':
       return `It lacks ${tie}, or has a restart policy.`;
   }

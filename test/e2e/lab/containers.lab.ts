@@ -190,7 +190,10 @@ test('a warm container that cannot see its gate is not started on the standby, u
     /programs need attention.*warm-bot.service on ct101 runs a container that cannot wait/,
   );
   await untilCondition('FailoverReady', 'reason', 'GateMissing');
-  assert.match(await understudy('status || :'), /needs the variable UNDERSTUDY_GATE.*script's helper/);
+  assert.match(
+    await understudy('status || :'),
+    /needs the variable UNDERSTUDY_GATE.*or it runs twice.*script's helper/,
+  );
   await install('warm-bot.service', recipe);
   await untilProtected();
   await editSpec({ notify: [{ webhook: { urlFrom: { file: '/etc/understudy/sink-url' } } }] });
