@@ -448,7 +448,8 @@ onShells('containers', (stage) => {
     assert.equal(await gateState(), 'unreachable');
     await define(`${run} ${gate} bot`);
     await stage().uptime(1200);
-    assert.equal(await gateState(), 'open');
+    assert.equal(await gateState(), 'unreachable', 'a probe does not wait for the search');
+    await until('the edit is seen', async () => (await gateState()) === 'open');
     assert.equal(await warm(), 'done');
     assert.equal(await stage().stateOf(bot), 'active');
   });

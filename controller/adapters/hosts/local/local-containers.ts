@@ -71,12 +71,14 @@ export class ContainerGates {
     return this.#failedAt.has(unit);
   }
 
-  /** True if the unit has failed its last check, which is repeated from time to time. */
-  async isGateless(place: UnitPaths, definition: UnitDefinition | undefined): Promise<boolean> {
+  /** True if the unit has failed its last check, which is repeated from time to time in the background. */
+  isGateless(place: UnitPaths, definition: UnitDefinition | undefined): boolean {
     const failedAt = this.#failedAt.get(place.name);
     if (failedAt === undefined) return false;
-    return (
-      performance.now() - failedAt < recheckMs || !(await this.check(place, definition).catch(() => false))
-    );
+    if (performance.now() - failedAt >= recheckMs) {
+      this.#failedAt.set(place.name, performance.now());
+      this.check(place, definition).catch(() => {});
+    }
+    return true;
   }
 }

@@ -412,7 +412,7 @@ export class LocalHost implements Required<Omit<HostPort, Unsupported>> {
     definition?: UnitDefinition,
   ): Promise<Partial<UnitView>> {
     if (this.#gateIgnorers.has(place.name)) return { gate: 'ignored' };
-    if (await this.#containerGates.isGateless(place, definition)) return { isGateUnreachable: true };
+    if (this.#containerGates.isGateless(place, definition)) return { isGateUnreachable: true };
     const gate = await new LocalGate(place.gate).probe((passes) => someProcessOf(place, record, passes));
     if (gate === 'closed' && record?.main !== undefined)
       this.#containerGates.checkCopy(place, definition, record.main.pid);

@@ -71,6 +71,12 @@ test('a local host starts a container on a standby only if it can wait at its ga
       ['running', 'closed', undefined],
     ],
   );
+  copyFileSync(join(directory, 'seeing.service'), join(directory, 'blind.service'));
+  const realNow = performance.now.bind(performance);
+  t.mock.method(performance, 'now', () => realNow() + 20_000);
+  const isReported = async () => unitsOn(await host.observe())[0]?.isGateUnreachable === true;
+  assert.ok(await isReported(), 'a probe does not wait for the search');
+  await until('the edit is seen', async () => !(await isReported()));
 });
 
 test('after an upgrade, a local host keeps a unit warm if it was a warm one and has a plain program', async (t) => {
