@@ -17,7 +17,6 @@ import type { HostSource, Liveness } from '../../../ports/liveness.ts';
 import type { Endpoint, Reply } from '../../../ports/redis-node.ts';
 import { acceptsConnection } from '../../redis/transport/port-checks.ts';
 import { type FolderLock, underFolderLock } from './folder-lock.ts';
-import { markUpgraded, recordHelpers, type WarmUnits } from './helper-containers.ts';
 import { failureOf, HostFault } from './host-fault.ts';
 import { KeptCopies } from './kept-copies.ts';
 import { ContainerGates, containerFaultsOf } from './local-containers.ts';
@@ -41,6 +40,7 @@ import { someProcessOf } from './unit-processes.ts';
 import type { UnitRecord } from './unit-record.ts';
 import { prepareUnit, startPrepared } from './unit-start.ts';
 import { answersOutsideUnit, killMain, stopOptionsOf, stopProcesses } from './unit-stop.ts';
+import { markUpgraded, recordHelpers, type WarmUnits } from './upgrade-records.ts';
 
 export interface LocalHostOptions {
   /** The folder with the unit files, `<name>.service`: spec.nodes[].local.directory. */

@@ -16,7 +16,7 @@ export interface UnitPaths {
   readonly log: string;
   /** While this is a FIFO, its program waits (local-gate.ts). */
   readonly gate: string;
-  /** The hash of its text, if its containers are known to only help its program (helper-containers.ts). */
+  /** The hash of its text, if its containers are known to only help its program (upgrade-records.ts). */
   readonly helpers: string;
   /** For Redis's unit: the file with the role it must start in (redis/start-record.ts). */
   readonly startRecord: string;

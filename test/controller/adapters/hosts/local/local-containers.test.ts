@@ -11,10 +11,10 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { warmUnitsIn } from '../../../../../controller/adapters/hosts/local/helper-containers.ts';
 import { LocalHost } from '../../../../../controller/adapters/hosts/local/local-host.ts';
 import { UnitFolder } from '../../../../../controller/adapters/hosts/local/unit-folder.ts';
 import { killMain } from '../../../../../controller/adapters/hosts/local/unit-stop.ts';
+import { warmUnitsIn } from '../../../../../controller/adapters/hosts/local/upgrade-records.ts';
 import type { FailoverGroupSpec } from '../../../../../crd/failover-group.ts';
 import { unitsOn } from '../../../../../reconcilers/facts/observation.ts';
 import { until } from '../../../../support/redis/until.ts';
