@@ -20,6 +20,12 @@ const compilerTypes: readonly string[] = ['code', 'object shape'];
 /** This field of status has a limit of its own, which takes more rounds to reach than a test plays. */
 const timeline = 'events';
 
+/**
+ * `DecisionLog` keeps up to this many passes of a group. Races fill it at no fixed pace, and a pass has some hundred
+ * objects, so it could both fake a leak and hide one. A longer log counts in full, and the latest pass always does.
+ */
+const maxKeptDecisions = 40;
+
 function labelOf(type: string, name: string): string | undefined {
   if (type === 'object') return name.replace(/^(system \/ Context).*/, '$1');
   if (type === 'closure') return `function ${name}`.trimEnd();
@@ -56,15 +62,27 @@ export function censusOf(text: string, lastId = Number.POSITIVE_INFINITY): Count
   const edgeNameOf = reader(edges, edgeFields, 'name_or_index');
   const isOfType = (edge: number, type: string): boolean => edge_types[0][edgeTypeOf(edge)] === type;
 
-  // By node, since V8's own storage of the properties also leads there.
-  const timelines = new Set<number>();
-  for (let edge = 0; edge < edges.length; edge += edgeFields.length)
-    if (isOfType(edge, 'property') && strings[edgeNameOf(edge)] === timeline) timelines.add(targetOf(edge));
-
   const firstEdges = new Uint32Array(nodes.length);
   for (let node = 0, edge = 0; node < nodes.length; node += fields.length) {
     firstEdges[node] = edge;
     edge += edgeCountOf(node) * edgeFields.length;
+  }
+
+  const edgesOf = (node: number, type: string): number[] =>
+    Array.from(
+      { length: edgeCountOf(node) },
+      (_, index) => (firstEdges[node] ?? 0) + index * edgeFields.length,
+    ).filter((edge) => isOfType(edge, type));
+
+  // By node, since V8's own storage of the properties also leads there.
+  const bounded = new Set<number>();
+  for (let node = 0; node < nodes.length; node += fields.length) {
+    const properties = edgesOf(node, 'property');
+    const named = (name: string) =>
+      properties.filter((edge) => strings[edgeNameOf(edge)] === name).map(targetOf);
+    for (const events of named(timeline)) bounded.add(events);
+    for (const log of named('latest').length > 0 ? named('kept') : [])
+      if (edgesOf(log, 'element').length <= maxKeptDecisions) bounded.add(log);
   }
 
   const counts = new Map<string, number>();
@@ -77,7 +95,7 @@ export function censusOf(text: string, lastId = Number.POSITIVE_INFINITY): Count
     if (label !== undefined && idOf(node) <= lastId) counts.set(label, (counts.get(label) ?? 0) + 1);
     for (let index = 0; index < edgeCountOf(node); index += 1) {
       const edge = (firstEdges[node] ?? 0) + index * edgeFields.length;
-      if (!isOfType(edge, 'weak') && !timelines.has(targetOf(edge))) reached.add(targetOf(edge));
+      if (!isOfType(edge, 'weak') && !bounded.has(targetOf(edge))) reached.add(targetOf(edge));
     }
   }
   return counts;
