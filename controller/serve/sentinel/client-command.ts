@@ -1,7 +1,7 @@
 import type { SentinelClient } from './connection.ts';
 import type { Reply } from './resp-reply.ts';
 
-type Handler = (client: SentinelClient, argument: string | undefined) => Reply;
+type Handler = (client: SentinelClient, argument?: string, value?: string) => Reply;
 
 const ok: Reply = { plain: 'OK' };
 
@@ -30,7 +30,10 @@ const subcommands: Readonly<Record<string, Handler>> = {
     client.name = name || undefined;
     return ok;
   },
-  SETINFO: () => ok,
+  SETINFO: (client, attribute, value) => {
+    if (attribute?.toUpperCase() === 'LIB-NAME') client.library = value;
+    return ok;
+  },
   CAPA: () => ok,
   INFO: info,
   LIST: info,
@@ -46,7 +49,10 @@ const subcommands: Readonly<Record<string, Handler>> = {
 };
 
 /** Answers the CLIENT subcommands that concern the caller's own connection. */
-export const answerClient = (client: SentinelClient, [word = '', argument]: readonly string[]): Reply =>
-  subcommands[word.toUpperCase()]?.(client, argument) ?? {
+export const answerClient = (
+  client: SentinelClient,
+  [word = '', argument, value]: readonly string[],
+): Reply =>
+  subcommands[word.toUpperCase()]?.(client, argument, value) ?? {
     error: `ERR unknown subcommand '${word.slice(0, 32)}'`,
   };

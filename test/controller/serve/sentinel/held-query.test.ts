@@ -6,6 +6,7 @@ import { Redis } from 'ioredis';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
 import { SentinelServer } from '../../../../controller/serve/sentinel/server.ts';
+import { FaultProxy } from '../../../support/network/fault-proxy.ts';
 import { RawClient } from '../../../support/redis/raw-client.ts';
 import { RedisServer } from '../../../support/redis/redis-server.ts';
 import { until } from '../../../support/redis/until.ts';
@@ -13,7 +14,7 @@ import { simSpec } from '../../../support/world/sim-group.ts';
 
 const host = '127.0.0.1';
 
-/** A client on `a`, behind a Sentinel port. */
+/** A client on `a`, behind a Sentinel port. `link` slows down its new connections to that port. */
 async function startClient(t: TestContext) {
   const [a, b] = await Promise.all([
     RedisServer.start({ password: '' }),
@@ -29,7 +30,10 @@ async function startClient(t: TestContext) {
   const desk = { directory, version: '7.0.15', peers: () => [], password: nothing, failover: nothing };
   const server = new SentinelServer(desk);
   const port = await server.listen(host, 0);
-  const sentinels = [{ host, port }];
+  const link = { delayMs: 0 };
+  const proxy = await FaultProxy.start(port, { onConnection: (one) => one.is({ cut: false, ...link }) });
+  t.after(() => proxy.stop());
+  const sentinels = [{ host, port: proxy.port }];
   const client = new Redis({ sentinels, name: 'g', failoverDetector: true, retryStrategy: () => 10 });
   client.on('error', () => undefined);
   t.after(() => client.disconnect());
@@ -40,7 +44,7 @@ async function startClient(t: TestContext) {
     stored = { ...stored, status: { currentPrimary } };
     directory.refresh('g');
   };
-  return { a, b, directory, client, port, moveTo };
+  return { a, b, directory, client, port, link, moveTo };
 }
 
 for (const when of ['releases its query', 'comes just before its query'])
@@ -57,6 +61,18 @@ for (const when of ['releases its query', 'comes just before its query'])
     assert.equal(await client.set('key', 'value'), 'OK');
     assert.equal(await b.call('GET', 'key'), 'value');
   });
+
+test('ioredis with failoverDetector follows a move although it is slow between its queries', async (t) => {
+  const { a, b, client, link, moveTo } = await startClient(t);
+  // Its three round trips outlast two delays of the event.
+  link.delayMs = 600;
+  const connecting = new Promise((resolve) => client.once('connecting', resolve));
+  void a.kill();
+  await connecting;
+  moveTo('b');
+  assert.equal(await client.set('key', 'value'), 'OK');
+  assert.equal(await b.call('GET', 'key'), 'value');
+});
 
 test('new connections from the same address do not delay the event for ioredis', async (t) => {
   const { client, port, moveTo } = await startClient(t);
