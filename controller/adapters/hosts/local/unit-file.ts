@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { constants, userInfo } from 'node:os';
 import { basename } from 'node:path';
+import { attempt } from '../../../ports/error-code.ts';
 import { splitAt } from '../../../ports/files/split-at.ts';
 import { parseTimeSpan } from '../../time/time-span.ts';
 import { BadValue, splitWords } from './split-words.ts';
@@ -83,6 +85,12 @@ const serviceKeys: Readonly<Record<string, Setting>> = {
   RootDirectory: unsupported('the unit runs in the ordinary file system'),
   DynamicUser: unsupported('the unit runs as the user of the controller'),
 };
+
+/** The unit in this file, or undefined if that is unreadable or invalid. */
+export function definitionIn(file: string): UnitDefinition | undefined {
+  const parsed = attempt(() => parseUnitFile(readFileSync(file, 'utf8'), file));
+  return parsed?.ok === true ? parsed.definition : undefined;
+}
 
 /** Parses a systemd unit file, for a host that runs it without systemd. `file` is its path. Never throws. */
 export function parseUnitFile(text: string, file: string): ParsedUnit {

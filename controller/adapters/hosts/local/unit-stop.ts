@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -6,7 +5,7 @@ import { attempt } from '../../../ports/error-code.ts';
 import { answersWithoutTls } from '../../redis/transport/port-checks.ts';
 import { HostFault } from './host-fault.ts';
 import { livingProcess, type ProcessId, uptimeSeconds } from './process-stat.ts';
-import { parseUnitFile, type UnitDefinition } from './unit-file.ts';
+import { definitionIn, type UnitDefinition } from './unit-file.ts';
 import type { UnitPaths } from './unit-folder.ts';
 import { recordOf } from './unit-probe.ts';
 import { processesOf } from './unit-processes.ts';
@@ -18,10 +17,7 @@ export type StopOptions = Pick<UnitDefinition, 'killSignal' | 'stopSeconds'>;
 const defaultStopOptions: StopOptions = { killSignal: 'SIGTERM', stopSeconds: 10 };
 
 /** The stop options in the unit file, or defaults: a unit whose file is missing or invalid can still be stopped. */
-export function stopOptionsOf(place: UnitPaths): StopOptions {
-  const parsed = attempt(() => parseUnitFile(readFileSync(place.file, 'utf8'), place.file));
-  return parsed?.ok === true ? parsed.definition : defaultStopOptions;
-}
+export const stopOptionsOf = ({ file }: UnitPaths): StopOptions => definitionIn(file) ?? defaultStopOptions;
 
 /** How long to wait for a process to exit after SIGKILL. One that is blocked on disk I/O may never exit. */
 const killWaitMs = 5_000;

@@ -1,6 +1,6 @@
 /** Keeps a plain program warm across an upgrade, as deploy/node/units/helper-containers.sh does. */
 
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FailoverGroupSpec } from '../../../../crd/failover-group.ts';
 import type { Status } from '../../../../crd/status.ts';
@@ -9,7 +9,7 @@ import { Reason } from '../../../../reconcilers/reasons.ts';
 import { attempt } from '../../../ports/error-code.ts';
 import { writeDurably } from '../../files/durable-write.ts';
 import { judge } from './local-containers.ts';
-import { parseUnitFile } from './unit-file.ts';
+import { definitionIn } from './unit-file.ts';
 import { UnitFolder, type UnitPaths } from './unit-folder.ts';
 import { processesOf } from './unit-processes.ts';
 
@@ -44,10 +44,10 @@ export function markUpgraded({ helpers }: UnitPaths): void {
 
 /** Returns the hash of the unit's text if that is in doubt and the unit has a plain program, and otherwise ''. */
 async function proveHelpers(place: UnitPaths, marked: 'yes' | 'no'): Promise<string> {
-  const unit = parseUnitFile(readFileSync(place.file, 'utf8'), place.file);
-  if (!unit.ok) return '';
+  const unit = definitionIn(place.file);
+  if (unit === undefined) return '';
   const pids = processesOf(place, undefined).map(({ pid }) => `${pid}`);
-  return judge('prove_helpers', place, unit.definition, [marked, ...pids]);
+  return judge('prove_helpers', place, unit, [marked, ...pids]);
 }
 
 /** False also if some node runs the unit's plain program alone: it has then only loaded too slowly. */
