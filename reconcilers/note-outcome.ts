@@ -10,6 +10,7 @@ import {
   withNodeMemory,
   withRole,
 } from './facts/memory.ts';
+import { failedLoadsAfterStart } from './facts/programs/failed-loads.ts';
 import { retriedWithinMs } from './facts/programs/unit-failures.ts';
 import { isResting, runAfterStart, runAfterStop, runRetried } from './facts/programs/unit-run.ts';
 import { asFailedCopy, holdMs, type Preserving } from './facts/replication/preserving.ts';
@@ -79,7 +80,7 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     return isDone ? noteRole(noteRole(memory, action.to), action.from, action.to) : memory;
   const { node } = action;
   const known = nodeMemory(memory, node);
-  const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity'>): Memory =>
+  const note = (change: OutcomeMemory & Pick<NodeMemory, 'unitRuns' | 'integrity' | 'failedLoads'>): Memory =>
     withNodeMemory(memory, node, change);
   const refused = outcome.kind === 'refused' ? outcome : undefined;
   const permanentRefusal = refused !== undefined && isPermanent(refused.reason) ? refused.message : undefined;
@@ -141,7 +142,10 @@ function noteEffect(memory: Memory, action: Effect, outcome: Outcome, step: Comp
     case 'warmUp':
       return isDone && haveExitedCleanly(known, action)
         ? memory
-        : note({ warmUps: nextStart(known.warmUps, now, 300_000) });
+        : note({
+            warmUps: nextStart(known.warmUps, now, 300_000),
+            ...(isDone && failedLoadsAfterStart(known, action.units, now)),
+          });
     case 'rehearse':
       return note({ rehearsedAt: now });
     case 'switchOn':

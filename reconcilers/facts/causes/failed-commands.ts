@@ -24,7 +24,7 @@ export function noteFailedCommand(
 
 /** The error of a command that has just failed twice in a row. It names the host that failed, which may be another. */
 export function lastingError(
-  { memory }: NodeFacts,
+  { memory }: Pick<NodeFacts, 'memory'>,
   kind: (typeof kinds)[number],
   now: number,
 ): string | undefined {
@@ -34,7 +34,7 @@ export function lastingError(
 
 /** Those of `units` that the last failed command of this kind was for. Its error says nothing of the others. */
 export const unitsOfFailed = (
-  { memory }: NodeFacts,
+  { memory }: Pick<NodeFacts, 'memory'>,
   kind: (typeof kinds)[number],
   units: readonly string[],
 ): string[] => units.filter((unit) => memory.failedCommands?.[kind]?.units?.includes(unit));

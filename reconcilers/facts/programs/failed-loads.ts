@@ -1,3 +1,4 @@
+import { lastingError, unitsOfFailed } from '../causes/failed-commands.ts';
 import type { GroupFacts, NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
 import { isUnitDown, type UnitView, unitsOn, withoutLeftovers } from '../observation.ts';
@@ -45,6 +46,20 @@ function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { 
   // It was loading if the last probe saw it behind its gate, or the controller started it behind one (`warmUps`).
   const wasLoading = last.isGated === true || (warmUps !== undefined && warmUps.at >= processSince(last));
   return wasLoading ? Math.max(ends - last.ends, isUnitDown(unit) ? 1 : 0) : 0;
+}
+
+/**
+ * The counts after a start of `units` has succeeded. While their start kept failing, they counted so that no planned
+ * move waited for them. They never ran, so they now begin anew.
+ */
+export function failedLoadsAfterStart(
+  memory: NodeMemory,
+  units: readonly string[],
+  now: number,
+): Pick<NodeMemory, 'failedLoads'> {
+  if (lastingError({ memory }, 'warmUp', now) === undefined) return {};
+  const mended = unitsOfFailed({ memory }, 'warmUp', units).map((name) => [name, 0]);
+  return { failedLoads: { ...memory.failedLoads, ...Object.fromEntries(mended) } };
 }
 
 /** The warm programs that keep exiting while they load on this node. They appear in status, and cause a finding. */
