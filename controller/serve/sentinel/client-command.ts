@@ -1,7 +1,7 @@
 import type { SentinelClient } from './connection.ts';
 import type { Reply } from './resp-reply.ts';
 
-type Handler = (client: SentinelClient, argument?: string, value?: string) => Reply;
+type Handler = (client: SentinelClient, argument: string | undefined) => Reply;
 
 const ok: Reply = { plain: 'OK' };
 
@@ -30,10 +30,7 @@ const subcommands: Readonly<Record<string, Handler>> = {
     client.name = name || undefined;
     return ok;
   },
-  SETINFO: (client, attribute, value) => {
-    if (attribute?.toUpperCase() === 'LIB-NAME') client.library = value;
-    return ok;
-  },
+  SETINFO: () => ok,
   CAPA: () => ok,
   INFO: info,
   LIST: info,
@@ -49,10 +46,7 @@ const subcommands: Readonly<Record<string, Handler>> = {
 };
 
 /** Answers the CLIENT subcommands that concern the caller's own connection. */
-export const answerClient = (
-  client: SentinelClient,
-  [word = '', argument, value]: readonly string[],
-): Reply =>
-  subcommands[word.toUpperCase()]?.(client, argument, value) ?? {
+export const answerClient = (client: SentinelClient, [word = '', argument]: readonly string[]): Reply =>
+  subcommands[word.toUpperCase()]?.(client, argument) ?? {
     error: `ERR unknown subcommand '${word.slice(0, 32)}'`,
   };

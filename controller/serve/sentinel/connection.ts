@@ -9,8 +9,6 @@ export interface SentinelClient {
   protocol: Protocol;
   hasPassword: boolean;
   name?: string | undefined;
-  /** What it has sent with CLIENT SETINFO LIB-NAME. */
-  library?: string | undefined;
   /** A Sentinel has no keys, so tracking never sends anything. */
   isTracking?: boolean;
   /** How many replies CLIENT REPLY still suppresses, its own included. */
@@ -24,8 +22,8 @@ export interface Connection extends SentinelClient {
   /** Monotonic, in ms. */
   readonly connectedAt: number;
   isAnswering: boolean;
-  /** It has sent a SENTINEL command. */
-  hasAsked?: boolean;
+  /** Until when (monotonic, in ms) it may be ioredis that looks for the primary (discovery.ts). */
+  discoversUntil: number;
   /** True if the client subscribed the way ioredis does. Older versions of ioredis do not send their name. */
   mayBeIoredis?: boolean;
 }

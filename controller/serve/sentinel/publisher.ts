@@ -2,7 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { keyPattern } from '../../adapters/backup/keys/key-pattern.ts';
 import type { Directory } from '../clients/directory.ts';
 import { graceMs } from '../clients/listening.ts';
-import { type Connection, send, subscriptionCount } from './connection.ts';
+import { type Connection, send } from './connection.ts';
+import { mayBeDiscovering } from './discovery.ts';
 import { moveEvents, type PubSubEvent, replicaEvents } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
@@ -15,17 +16,6 @@ const maxDelays = 7;
 
 /** For how long (ms) a new subscriber gets the last move. */
 const replayMs = { ioredis: 60_000, other: 900_000 };
-
-/**
- * Whether ioredis may be looking for the primary on this connection. It opens one for that, and closes it when it has
- * its answers. Other libraries keep theirs, so those count only until their first query.
- */
-function mayBeDiscovering(client: Connection): boolean {
-  if (client.isAnswering) return true;
-  const isNew = performance.now() - client.connectedAt < maxDelays * reconnectMs;
-  const mayAsk = client.hasAsked !== true || client.library?.startsWith('ioredis') === true;
-  return isNew && mayAsk && subscriptionCount(client) === 0;
-}
 
 /** Sends Sentinel's events, such as +switch-master for a move of the primary, to the clients that have subscribed. */
 export class Publisher {
@@ -48,9 +38,8 @@ export class Publisher {
     this.#directory.on('replica', (change) => this.#announce(replicaEvents(change)));
   }
 
-  noteQuery(client: Connection): void {
-    client.hasAsked = true;
-    this.#notifiedHosts?.add(client.socket.remoteAddress);
+  noteQuery({ socket }: Connection): void {
+    this.#notifiedHosts?.add(socket.remoteAddress);
   }
 
   /**
@@ -95,15 +84,15 @@ export class Publisher {
     void this.#sendAfterDiscovery(delayed, message);
   }
 
-  /** Sends the message to each waiting client once its host has no discovery under way, or after the last delay. */
+  /** Sends the message to each waiting client once its host asks for no primary, or after the last delay. */
   async #sendAfterDiscovery(waiting: Set<Connection>, message: Reply): Promise<void> {
     for (let delays = 1; waiting.size > 0; delays += 1) {
       const moves = this.#moves;
       await delay(reconnectMs, undefined, { ref: false });
       // Each move makes the clients reconnect, and they may be asking another controller.
       if (delays < maxDelays && this.#moves !== moves) continue;
-      const discovering = [...this.#clients].filter(mayBeDiscovering);
-      const busyHosts = new Set(discovering.map(({ socket }) => socket.remoteAddress));
+      const asking = [...this.#clients].filter((client) => client.isAnswering || mayBeDiscovering(client));
+      const busyHosts = new Set(asking.map(({ socket }) => socket.remoteAddress));
       for (const client of waiting) {
         if (delays < maxDelays && busyHosts.has(client.socket.remoteAddress)) continue;
         waiting.delete(client);

@@ -88,6 +88,17 @@ test('new connections from the same address do not delay the event for ioredis',
   }
 });
 
+for (const command of ['PING', 'sentinel masters', 'client setinfo LIB-NAME go-redis'])
+  test(`a new connection that sends ${command} and stays open does not delay the event for ioredis`, async (t) => {
+    const { client, port, moveTo } = await startClient(t);
+    const left = new Promise((resolve) => client.once('close', () => resolve('left')));
+    await RawClient.start(t, { host, port }, command);
+    // Timers keep their order on a slow machine, so a second delay would end after this one.
+    moveTo('b');
+    await delay(1_600);
+    assert.equal(await Promise.race([left, delay(1_200, 'stayed')]), 'left');
+  });
+
 test('a second move, at which ioredis reconnects, puts off the event of the first', async (t) => {
   const { client, moveTo } = await startClient(t);
   const left = new Promise((resolve) => client.once('close', () => resolve('left')));
