@@ -50,7 +50,7 @@ function exitsWhileLoading({ unitRuns, warmUps }: NodeMemory, unit: UnitView, { 
 
 /**
  * The counts after a start of `units` has succeeded. While their start kept failing, they counted so that no planned
- * move waited for them. They never ran, so they now begin anew.
+ * move waited for them. Such a count says nothing of the program, so it begins anew.
  */
 export function failedLoadsAfterStart(
   memory: NodeMemory,
