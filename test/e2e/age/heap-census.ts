@@ -82,7 +82,8 @@ export function censusOf(text: string, lastId = Number.POSITIVE_INFINITY): Count
       properties.filter((edge) => strings[edgeNameOf(edge)] === name).map(targetOf);
     for (const events of named(timeline)) bounded.add(events);
     for (const log of named('latest').length > 0 ? named('kept') : [])
-      if (edgesOf(log, 'element').length <= maxKeptDecisions) bounded.add(log);
+      if (strings[nameOf(log)] === 'Array' && edgesOf(log, 'element').length <= maxKeptDecisions)
+        bounded.add(log);
   }
 
   const counts = new Map<string, number>();
