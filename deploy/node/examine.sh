@@ -45,14 +45,17 @@ tell_log() { # UNIT
 # The programs of this machine that are connected to a Redis, here or elsewhere: "client OWN PEER GROUP", each address with
 # its port, and where the kernel counts the process.
 tell_clients() { # PORT...
-  local pid port own peer process
+  local pid port own peer process place
   for port; do
     ss -Htnp state established "( dport = :$port )" 2>/dev/null
   done | while read -r _ _ own peer process; do
-    # The last is the oldest. A child that has inherited the connection may be gone by now.
-    pid=${process##*pid=}
-    pid=${pid%%,*}
-    is_number "$pid" || continue
-    printf 'client %s %s %s\n' "$own" "$peer" "$(sed -n 's/^\(0::\|1:name=systemd:\)//p' "/proc/$pid/cgroup" 2>/dev/null | head -n 1)"
+    # The last is usually the oldest. Any may be gone by now: a short command, or a child that has inherited the connection.
+    while [ "${process%pid=*}" != "$process" ]; do
+      pid=${process##*pid=} process=${process%pid=*}
+      pid=${pid%%,*}
+      { is_number "$pid" && place=$(sed -n 's/^\(0::\|1:name=systemd:\)//p' "$root/proc/$pid/cgroup" 2>/dev/null); } || continue
+      printf 'client %s %s %s\n' "$own" "$peer" "${place%%"$newline"*}"
+      break
+    done
   done
 }
