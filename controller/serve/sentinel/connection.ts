@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { Discovery } from './discovery.ts';
 import { encodeReply, type Protocol, type Reply } from './resp-reply.ts';
 
 /** The state of one client of the Sentinel port, as commands see it. */
@@ -22,8 +23,7 @@ export interface Connection extends SentinelClient {
   /** Monotonic, in ms. */
   readonly connectedAt: number;
   isAnswering: boolean;
-  /** Until when (monotonic, in ms) it may be ioredis that looks for the primary (discovery.ts). */
-  discoversUntil: number;
+  readonly discovery: Discovery;
   /** True if the client subscribed the way ioredis does. Older versions of ioredis do not send their name. */
   mayBeIoredis?: boolean;
 }

@@ -1,16 +1,28 @@
 /** Recognizes ioredis while it looks for the primary. It opens a connection for that, and closes it once it knows. */
 
-import type { Connection } from './connection.ts';
-
 /** How long (ms) a slow client may take for its next step. */
-export const discoveryPauseMs = 3_000;
+const pauseMs = 3_000;
 
-/** All that it sends meanwhile, in its own spelling. */
-const steps = /^(hello|auth|client SETINFO|sentinel (get-master-addr-by-name|sentinels|slaves)) /;
+/** All that it sends meanwhile, in its own spelling. It sends each once, unlike a health check. */
+const steps =
+  /^(hello|auth|client SETINFO LIB-(NAME|VER)|sentinel (get-master-addr-by-name|sentinels|slaves)) /;
 
-/** False for good once the connection has sent anything else, or has paused for longer. */
-export const mayBeDiscovering = ({ discoversUntil }: Connection): boolean =>
-  performance.now() < discoversUntil;
+/** Follows the commands of one connection. */
+export class Discovery {
+  readonly #taken = new Set<string>();
+  /** Monotonic, in ms. */
+  #until = performance.now() + pauseMs;
 
-export const continuesDiscovery = (client: Connection, args: readonly string[]): boolean =>
-  mayBeDiscovering(client) && steps.test(args.join(' '));
+  /** False for good once the connection has sent anything else, repeated a step, or paused for longer. */
+  get mayGoOn(): boolean {
+    return performance.now() < this.#until;
+  }
+
+  /** Notes a command that has been answered. It came in at `askedAt`, so the time of the answer is no pause. */
+  note(args: readonly string[], askedAt: number): void {
+    const step = askedAt < this.#until ? steps.exec(args.join(' '))?.[0] : undefined;
+    const isNext = step !== undefined && !this.#taken.has(step);
+    if (isNext) this.#taken.add(step);
+    this.#until = isNext ? performance.now() + pauseMs : 0;
+  }
+}

@@ -3,7 +3,6 @@ import { keyPattern } from '../../adapters/backup/keys/key-pattern.ts';
 import type { Directory } from '../clients/directory.ts';
 import { graceMs } from '../clients/listening.ts';
 import { type Connection, send } from './connection.ts';
-import { mayBeDiscovering } from './discovery.ts';
 import { moveEvents, type PubSubEvent, replicaEvents } from './groups.ts';
 import type { Reply } from './resp-reply.ts';
 
@@ -91,7 +90,7 @@ export class Publisher {
       await delay(reconnectMs, undefined, { ref: false });
       // Each move makes the clients reconnect, and they may be asking another controller.
       if (delays < maxDelays && this.#moves !== moves) continue;
-      const asking = [...this.#clients].filter((client) => client.isAnswering || mayBeDiscovering(client));
+      const asking = [...this.#clients].filter((client) => client.isAnswering || client.discovery.mayGoOn);
       const busyHosts = new Set(asking.map(({ socket }) => socket.remoteAddress));
       for (const client of waiting) {
         if (delays < maxDelays && busyHosts.has(client.socket.remoteAddress)) continue;

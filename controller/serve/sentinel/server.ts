@@ -7,7 +7,7 @@ import { UnderstudyError } from '../../ports/understudy-error.ts';
 import { graceMs, type Listen } from '../clients/listening.ts';
 import { answerCommand, needsAuth, type SentinelBackend } from './commands.ts';
 import { type Connection, send, subscriptionCount } from './connection.ts';
-import { continuesDiscovery, discoveryPauseMs } from './discovery.ts';
+import { Discovery } from './discovery.ts';
 import { Listener } from './listener.ts';
 import { Publisher } from './publisher.ts';
 import type { Reply } from './resp-reply.ts';
@@ -70,7 +70,7 @@ export class SentinelServer {
       socket,
       connectedAt: performance.now(),
       isAnswering: false,
-      discoversUntil: performance.now() + discoveryPauseMs,
+      discovery: new Discovery(),
       address: `${socket.remoteAddress}:${socket.remotePort}`,
       muted: 0,
       protocol: 2,
@@ -86,14 +86,14 @@ export class SentinelServer {
           socket.end('+OK\r\n');
           return;
         }
-        const discovers = continuesDiscovery(client, args);
+        const askedAt = performance.now();
         client.isAnswering = true;
         // `muted` counts the replies that CLIENT REPLY OFF or SKIP still suppresses. Pub/sub replies are always sent.
         for (const reply of await this.#execute(client, args))
           if (client.muted === 0 || Object.hasOwn(Object(reply), 'push')) send(client, reply);
         client.muted = Math.max(0, client.muted - 1);
         client.isAnswering = false;
-        client.discoversUntil = discovers ? performance.now() + discoveryPauseMs : 0;
+        client.discovery.note(args, askedAt);
         this.#endIfClosing(client);
         // Yield, or pipelined requests would starve the controller's own work.
         await nextTurn();

@@ -99,6 +99,21 @@ for (const command of ['PING', 'sentinel masters', 'client setinfo LIB-NAME go-r
     assert.equal(await Promise.race([left, delay(1_200, 'stayed')]), 'left');
   });
 
+test('a health check that keeps asking for the primary does not delay the event for ioredis', async (t) => {
+  const { client, port, moveTo } = await startClient(t);
+  const check = new Redis({ host, port, enableReadyCheck: false });
+  t.after(() => check.disconnect());
+  check.on('error', () => undefined);
+  let hasLeft = false;
+  client.once('close', () => (hasLeft = true));
+  moveTo('b');
+  for (let queries = 0; !hasLeft; queries += 1) {
+    assert.ok(queries < 30, 'the event is still held back');
+    await check.call('sentinel', 'get-master-addr-by-name', 'g');
+    await delay(200);
+  }
+});
+
 test('a second move, at which ioredis reconnects, puts off the event of the first', async (t) => {
   const { client, moveTo } = await startClient(t);
   const left = new Promise((resolve) => client.once('close', () => resolve('left')));
