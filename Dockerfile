@@ -1,5 +1,5 @@
 # The controller as an image: docker build -t registry.invalid/understudy:0.8.0 .
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /opt/understudy

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what a fresh machine lacks: the Node packages, including Node 24, and the programs named as arguments (see the
+# Installs what a fresh machine lacks: the Node packages, including Node 26, and the programs named as arguments (see the
 # list at the end). Prints one line per installation, on stderr, since stdout belongs to the caller.
 set -eu
 # Runs that start side by side take turns, since they would install into the same places.
@@ -17,24 +17,24 @@ quietly() {
   return 1
 }
 
-# Node 24 from npm, or else the machine's own: npm does not have it for every kind of machine.
-node_24() {
+# Node 26 from npm, or else the machine's own: npm does not have it for every kind of machine.
+node_26() {
   [ -x node_modules/.bin/node ] && return 0
-  case $(node --version 2>/dev/null) in v2[4-9].* | v[3-9][0-9].*) ;; *) return 1 ;; esac
+  case $(node --version 2>/dev/null) in v2[6-9].* | v[3-9][0-9].*) ;; *) return 1 ;; esac
 }
 
 node_packages() {
   stamp=node_modules/.understudy-lock
   wanted=$(cksum <package-lock.json)
-  [ "$(cat "$stamp" 2>/dev/null)" = "$wanted" ] && node_24 && return 0
-  say "installing the Node packages and Node 24 into node_modules (npm install, versions from package-lock.json) …"
+  [ "$(cat "$stamp" 2>/dev/null)" = "$wanted" ] && node_26 && return 0
+  say "installing the Node packages and Node 26 into node_modules (npm install, versions from package-lock.json) …"
   # Not npm ci: it refuses a lockfile from a registry that lacks the optional binaries of other platforms.
   # No package needs its install script, since node-linux-* contains the binary itself.
   # Under npm pack or npm install -g, npm would inherit their options: hence --no-global, --prefix and the like.
   quietly npm install --no-global --prefix "$PWD" --no-dry-run --include=dev --include=optional \
     --no-save --ignore-scripts --no-audit --no-fund --loglevel=error ||
     die "npm install failed; is the npm registry reachable?"
-  node_24 || die "npm brought no Node 24 for this machine ($(uname -sm)); install Node 24 and put it on PATH"
+  node_26 || die "npm brought no Node 26 for this machine ($(uname -sm)); install Node 26 and put it on PATH"
   echo "$wanted" >"$stamp"
 }
 
@@ -45,6 +45,18 @@ as_root() {
 apt_install() {
   quietly as_root apt-get update -qq &&
     quietly as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@"
+}
+
+# Node 26 needs libatomic, which a Debian without a compiler may lack.
+node_starts() { [ ! -x node_modules/.bin/node ] || node_modules/.bin/node --version >/dev/null; }
+
+node_libraries() {
+  node_starts 2>/dev/null && return 0
+  if command -v apt-get >/dev/null 2>&1; then
+    say "installing libatomic1 with apt-get (Node 26 needs it) …"
+    apt_install libatomic1 || die "could not install libatomic1: run 'apt-get install libatomic1' as root, then run this again"
+  fi
+  node_starts || die "Node 26 does not start: it needs libatomic and glibc 2.28 or newer. Install what it lacks, then run this again"
 }
 
 redis_server() {
@@ -171,6 +183,7 @@ compiled() {
 }
 
 node_packages
+node_libraries
 compiled
 for need in "$@"; do
   case $need in

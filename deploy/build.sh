@@ -23,5 +23,5 @@ out=${1:-.}/deploy/dist
 rm -rf "$out"
 # The entry points are those of controller/ports/shipped-files.ts. Splitting keeps every dynamic import lazy.
 node_modules/.bin/esbuild controller/main.ts controller/commands/demo/bot.ts controller/commands/demo/writer-process.ts \
-  --bundle --splitting --packages=external --platform=node --format=esm --target=node22 \
+  --bundle --splitting --packages=external --platform=node --format=esm --target=node26 \
   --entry-names='[name]' --outdir="$out" --log-level=warning

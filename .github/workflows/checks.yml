@@ -23,8 +23,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.minutes }}
     container:
-      # Debian 12 with the oldest supported Node.
-      image: node:20-bookworm
+      # Debian 12 with the required Node.
+      image: node:26-bookworm
       # The lab boots hosts with systemd-nspawn. Their overlay mounts need volumes, since overlays do not nest.
       options: --privileged --init --cgroupns=host
       volumes:

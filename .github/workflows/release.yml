@@ -39,7 +39,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - name: Check that the tag is the package's version
         run: |
           version=$(node -p 'require("./package.json").version')

@@ -137,7 +137,7 @@ Version: ${version}
 Architecture: ${architecture}
 Maintainer: ${maintainer()}
 Installed-Size: ${kibibytes}
-Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 8), openssh-client
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 8), openssh-client
 Recommends: ca-certificates, git, libnss-systemd, redis-tools
 Suggests: fence-agents-ipmilan | fence-agents, fence-agents-pve | fence-agents, gpg, ipmitool
 Section: database

@@ -1,5 +1,5 @@
-import * as ast from 'typescript/unstable/ast';
-import { type Checker, type Type, TypeFlags } from 'typescript/unstable/sync';
+import * as ast from 'typescript/ast';
+import { type Checker, type Type, TypeFlags } from 'typescript/sync';
 
 /** Fields that select the variant of an object. They become part of the path: `.actions[](repoint).to`. */
 const discriminators: readonly string[] = ['kind', 'outcome'];

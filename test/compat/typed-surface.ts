@@ -1,6 +1,6 @@
 import { basename, join, relative } from 'node:path';
-import * as ast from 'typescript/unstable/ast';
-import { API, type Checker } from 'typescript/unstable/sync';
+import * as ast from 'typescript/ast';
+import { API, type Checker } from 'typescript/sync';
 import { callsMethod, descendants, JsonShape, propertyOf, stringValues } from './json-shape.ts';
 
 /** A document is listed under the name of its file, without `-command`. These files, or FILE#FUNCTION, print for another name. */
@@ -31,12 +31,12 @@ const namedUnions: Readonly<Record<string, string>> = {
 export function typedSurface(root: string): string[] {
   const api = new API({ cwd: root });
   try {
-    const [project] = api.updateSnapshot({ openProjects: [join(root, 'tsconfig.json')] }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [join(root, 'tsconfig.json')] }).getProjects();
     if (project === undefined) throw new Error(`${root} has no TypeScript project`);
-    const { program, checker, rootFiles } = project;
+    const { program, checker, parsedCommandLine } = project;
     const shape = new JsonShape(checker);
     const sources = (pattern: RegExp): ast.SourceFile[] =>
-      rootFiles
+      parsedCommandLine.fileNames
         .filter((file) => pattern.test(relative(root, file)))
         .flatMap((file) => program.getSourceFile(file) ?? []);
     return [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { setSpecField } from '../../crd/yaml/edit.ts';
 
@@ -125,8 +125,8 @@ function onlyThatChanged(before: string, { edited, apply }: Edit): void {
   else assert.doesNotMatch(edited, /\r/);
 }
 
-test('an edit of the primary changes that one value, every comment and every other line stays', () => {
-  fc.assert(
+test('an edit of the primary changes that one value, every comment and every other line stays', async () => {
+  await fc.assert(
     fc.property(text, fc.oneof(word, fc.constantFrom('no', '7', 'null')), (before, node) => {
       const edited = setSpecField(before, 'primary', node);
       onlyThatChanged(before, {
@@ -142,8 +142,8 @@ test('an edit of the primary changes that one value, every comment and every oth
   );
 });
 
-test('an edit of paused changes that one value or adds one line', () => {
-  fc.assert(
+test('an edit of paused changes that one value or adds one line', async () => {
+  await fc.assert(
     fc.property(text, fc.boolean(), (before, paused) => {
       const edited = setSpecField(before, 'paused', paused);
       onlyThatChanged(before, {

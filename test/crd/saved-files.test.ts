@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatProblem, parseFailoverGroup, warningsOf } from '../../crd/parse.ts';
 import { EditError, setSpecField } from '../../crd/yaml/edit.ts';
 import { decodeText, editBytes } from '../../crd/yaml/encoding.ts';
@@ -92,10 +92,10 @@ for (const [name, text, message] of mistakes)
     assert.match(parsed.problems.map(formatProblem).join(), message);
   });
 
-test('an edit changes only the bytes of its value, in any form and encoding', () => {
+test('an edit changes only the bytes of its value, in any form and encoding', async () => {
   const comment = fc.string({ unit: fc.constantFrom(...'aü é"#:{\t\u0085\u00a0ÿ') });
   const choices = [fc.subarray(Object.values(forms)), fc.constantFrom(...Object.values(encodings))] as const;
-  fc.assert(
+  await fc.assert(
     fc.property(...choices, comment, (chosen, encode, note) => {
       const saved = (primary: string, paused: string): Buffer => {
         const text = goodGroup
@@ -112,7 +112,7 @@ test('an edit changes only the bytes of its value, in any form and encoding', ()
   );
 });
 
-test('a damaged file gives a group or a located problem, and an edit of it a text or an EditError', () => {
+test('a damaged file gives a group or a located problem, and an edit of it a text or an EditError', async () => {
   const piece = fc.oneof(
     fc.string(),
     fc.constantFrom('*a', '&a ', '<<: ', '\n', '? ', '!!set ', '\n---\n', '[', '|'),
@@ -121,7 +121,7 @@ test('a damaged file gives a group or a located problem, and an edit of it a tex
     minLength: 1,
     maxLength: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(goodGroup, list(goodGroup)), damage, (whole, splices) => {
       const text = splices.reduce(
         (before, [at, cut, added]) => before.slice(0, at) + added + before.slice(at + cut),

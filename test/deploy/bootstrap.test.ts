@@ -79,19 +79,31 @@ function freshCheckout(
   return { env, script: copy };
 }
 
-test('a Node 24 on PATH serves where npm brings none for the machine, and nothing is installed twice', async (context) => {
-  const checkout = freshCheckout(context, 'v24.1.0');
+test('a Node 26 on PATH serves where npm brings none for the machine, and nothing is installed twice', async (context) => {
+  const checkout = freshCheckout(context, 'v26.1.0');
   const run = () => promisify(execFile)(whereIs('sh'), [checkout.script], { env: checkout.env });
   assert.match((await run()).stderr, /installing the Node packages/);
   assert.equal((await run()).stderr, '');
 });
 
 test('an older Node on PATH does not serve, and what to do is said', async (context) => {
-  const checkout = freshCheckout(context, 'v20.19.2');
+  const checkout = freshCheckout(context, 'v24.21.0');
   await assert.rejects(
     promisify(execFile)(whereIs('sh'), [checkout.script], { env: checkout.env }),
-    /install Node 24 and put it on PATH/,
+    /install Node 26 and put it on PATH/,
   );
+});
+
+test('a machine on which Node does not start gets libatomic1, or is told what Node needs', async (context) => {
+  const checkout = freshCheckout(context, 'v20.19.2');
+  const home = checkout.env.HOME ?? '';
+  const run = () => promisify(execFile)(whereIs('sh'), [checkout.script], { env: checkout.env });
+  mkdirSync(join(home, 'checkout/node_modules/.bin'), { recursive: true });
+  executable(join(home, 'checkout/node_modules/.bin/node'), '[ -e "$HOME/libatomic1" ]');
+  await assert.rejects(run(), /does not start: it needs libatomic/);
+  executable(join(home, 'apt-get'), 'for last; do :; done; : >"$HOME/$last"');
+  assert.match((await run()).stderr, /installing libatomic1/);
+  assert.equal((await run()).stderr, '');
 });
 
 test('an installation prints one line, and the output of the installer only if it fails', async (context) => {
@@ -109,7 +121,7 @@ for (const [need, folder, wanted] of [
   ['valkey-9', 'valkey-9', 'valkey-server=9'],
 ] as const)
   test(`a missing ${need} comes from conda-forge, into the folder the tests look in`, async (context) => {
-    const { env, script } = freshCheckout(context, 'v24.1.0');
+    const { env, script } = freshCheckout(context, 'v26.1.0');
     const home = env.HOME ?? '';
     executable(join(home, 'micromamba'), 'echo "$*" >"$HOME/asked"');
     await promisify(execFile)(whereIs('sh'), [script, need], { env });
@@ -120,7 +132,7 @@ for (const [need, folder, wanted] of [
   });
 
 test('two runs side by side install a program once', async (context) => {
-  const { env, script } = freshCheckout(context, 'v24.1.0');
+  const { env, script } = freshCheckout(context, 'v26.1.0');
   const home = env.HOME ?? '';
   for (const name of ['flock', 'sleep', 'ln']) symlinkSync(whereIs(name), join(home, name));
   const install = 'sleep 0.3; mkdir -p "$5/bin"; ln -sf "$0" "$5/bin/helm"';
@@ -130,7 +142,7 @@ test('two runs side by side install a program once', async (context) => {
 });
 
 test('where no kube-apiserver can be had, bootstrap says what to do', async (context) => {
-  const { env, script } = freshCheckout(context, 'v24.1.0');
+  const { env, script } = freshCheckout(context, 'v26.1.0');
   for (const more of [{}, { KUBEBUILDER_ASSETS: '/nowhere' }])
     await assert.rejects(
       promisify(execFile)(whereIs('sh'), [script, 'apiserver'], { env: { ...env, ...more } }),

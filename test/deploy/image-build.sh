@@ -5,7 +5,7 @@ set -eu
 export BUILDAH_ISOLATION=chroot
 b() { buildah --root "$STORE/layers" --runroot "$STORE/run" --storage-driver overlay "$@"; }
 
-# Stands in for node:24-bookworm-slim: the lab's Debian without its extra programs, plus Node and npm.
+# Stands in for node:26-bookworm-slim: the lab's Debian without its extra programs, plus Node and npm.
 base_image() {
   container=$(b from scratch)
   root=$(b mount "$container")

@@ -32,27 +32,27 @@ function launch(
 }
 
 test('a checkout runs its sources even if a bundle was built', (context) => {
-  const files = { 'bin/node': 'v24.1.0', 'clone/controller/main.ts': '', 'clone/deploy/dist/main.js': '' };
+  const files = { 'bin/node': 'v26.1.0', 'clone/controller/main.ts': '', 'clone/deploy/dist/main.js': '' };
   assert.match(launch(context, 'clone', files).stdout, /clone\/controller\/main\.ts status\n$/);
 });
 
 test('a package runs its bundle on the Node that npm installed in it or beside it', (context) => {
   for (const own of [`${installed}/node_modules/.bin/node`, 'node_modules/.bin/node']) {
-    const { stdout } = launch(context, installed, { 'bin/node': 'v20.20.2', [own]: 'v24.21.0' });
-    assert.match(stdout, /^v24\.21\.0 .*\/deploy\/dist\/main\.js status\n$/);
+    const { stdout } = launch(context, installed, { 'bin/node': 'v20.20.2', [own]: 'v26.15.1' });
+    assert.match(stdout, /^v26\.15\.1 .*\/deploy\/dist\/main\.js status\n$/);
   }
 });
 
-test('without its own Node, a package needs 22.19 or newer on PATH and says so', (context) => {
-  for (const version of ['v22.19.0', 'v26.0.0'])
+test('without its own Node, a package needs 26 or newer on PATH and says so', (context) => {
+  for (const version of ['v26.0.0', 'v30.1.0'])
     assert.equal(launch(context, installed, { 'bin/node': version }).status, 0, version);
   for (const files of [
     {},
-    ...['v18.19.0', 'v20.20.2', 'v22.9.0', 'v22.18.0'].map((version) => ({ 'bin/node': version })),
+    ...['v18.19.0', 'v20.20.2', 'v24.21.0', 'v25.9.0'].map((version) => ({ 'bin/node': version })),
   ]) {
     const { status, stderr } = launch(context, installed, files);
     assert.equal(status, 1);
-    assert.match(stderr, /no Node 22\.19 or newer.*--include=optional/);
+    assert.match(stderr, /no Node 26 or newer.*--include=optional/);
   }
 });
 

@@ -1,7 +1,7 @@
 /** Compares what status claims with the simulated world, which knows the truth. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isTrue } from '../../reconcilers/facts/condition-of.ts';
 import { endProcess } from '../support/node/server.ts';
 import { anything, happen, healEverything, type WorldEvent } from '../support/world/events.ts';
@@ -30,7 +30,7 @@ async function play(group: SimGroup, events: readonly WorldEvent[], second: () =
 
 test('no failover is promised to a node that the primary has left for a program that still fails there', async () => {
   await fc.assert(
-    fc.asyncProperty(histories, async (events) => {
+    fc.property(histories, async (events) => {
       const group = await settledGroup(['a', 'b']);
       const second = async (): Promise<void> => {
         const unit = group.world.host('b').units.get(program);
@@ -53,7 +53,7 @@ test('no failover is promised to a node that the primary has left for a program 
 
 test('a snapshot that a probe has found deleted is never listed again', async () => {
   await fc.assert(
-    fc.asyncProperty(histories, async (events) => {
+    fc.property(histories, async (events) => {
       const group = await settledGroup(['a', 'b']);
       const { world } = group;
       // A simulated host without any snapshot reports no index, so an older one stays.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { drillAnnotation } from '../../crd/annotations.ts';
 import { mapStrings } from '../../crd/mask.ts';
 import { formatDrillRequest } from '../../crd/requests/drill-request.ts';
@@ -71,7 +71,7 @@ async function nextPass(group: SimGroup): Promise<void> {
 test('steps of the wall clock change nothing that a running controller does, nor when it does it', async () => {
   const withoutKills = anything.filter(({ kind }) => kind !== 'killController' && kind !== 'killAfter');
   await fc.assert(
-    fc.asyncProperty(setUp, episodes(withoutKills), async (options, all) => {
+    fc.property(setUp, episodes(withoutKills), async (options, all) => {
       const [steady, stepping] = [await settled(options), await settled(options)];
       for (const { events, drill, heals, passes, stepAt, errorMs } of all) {
         for (const group of [steady, stepping]) {
@@ -99,7 +99,7 @@ test('steps of the wall clock change nothing that a running controller does, nor
 test('a status whose times are a year off, either way, delays neither recovery nor the next failover', async () => {
   const shift = fc.constantFrom(yearMs, -yearMs);
   await fc.assert(
-    fc.asyncProperty(setUp, episodes(anything), shift, async (options, all, shiftMs) => {
+    fc.property(setUp, episodes(anything), shift, async (options, all, shiftMs) => {
       const group = await settled(options);
       for (const { events, passes } of all) {
         for (const event of events) await happen(group, event);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { answersClients } from '../support/node/held-address.ts';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, healEverything } from '../support/world/events.ts';
@@ -84,7 +84,7 @@ for (const names of [
 ]) {
   test(`from any mess of ${names.length} nodes the loop converges once faults stop, then does nothing more, and no unit ever runs twice`, async () => {
     await fc.assert(
-      fc.asyncProperty(start, fc.array(anything, { maxLength: 40 }), async (begin, events) => {
+      fc.property(start, fc.array(anything, { maxLength: 40 }), async (begin, events) => {
         const group = await weather(names, begin, events);
         assert.ok(
           await settleWithOperator(group),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { WorldEvent } from '../support/world/events.ts';
 import { anything, happen, harmless, healEverything } from '../support/world/events.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
@@ -44,7 +44,7 @@ async function settle(group: SimGroup): Promise<void> {
 
 test('a drained node loses the primary without a lost write, whatever is interrupted', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.boolean(), mixedWith(harmless), fc.nat(2), async (third, events, last) => {
+    fc.property(fc.boolean(), mixedWith(harmless), fc.nat(2), async (third, events, last) => {
       const names = third ? ['a', 'b', 'c'] : ['a', 'b'];
       const group = await settledGroup(names);
       await live(group, events);
@@ -67,7 +67,7 @@ test('a drained node loses the primary without a lost write, whatever is interru
 
 test('from any mess with drained nodes the loop converges once they are free, and no unit ever runs twice', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(0, 15), mixedWith(anything), async (leaseSeconds, events) => {
+    fc.property(fc.constantFrom(0, 15), mixedWith(anything), async (leaseSeconds, events) => {
       const names = ['a', 'b', 'c'];
       const group = await settledGroup(names, leaseSeconds);
       await live(group, events);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { drainAnnotation, drillAnnotation, rolloutAnnotation } from '../../crd/annotations.ts';
 import { formatDrillRequest } from '../../crd/requests/drill-request.ts';
 import { formatRolloutRequest } from '../../crd/requests/rollout-request.ts';
@@ -103,7 +103,7 @@ async function live(group: SimGroup, { events, isHealed, request, passes }: Hist
   // A fault counts once a probe can see it.
   group.meddling.unknowns.length = 0;
   group.meddling.killAfter = undefined;
-  for (const end = group.world.now + (events.length === 0 ? 0 : 7_000); group.world.now < end; )
+  for (const end = group.world.now + (events.length === 0 ? 0 : 7_000); group.world.now < end;)
     await step(group);
   group.annotations = annotationsFor(request, group.world.now);
   for (let pass = 1; pass < passes; pass += 1) await step(group);
@@ -121,29 +121,24 @@ function hasFailedOver({ status, world }: SimGroup, from: string): boolean {
 test('whenever FailoverReady is True, the death of the primary or of its machine ends in a failover', async () => {
   const tried = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(
-      shapes,
-      histories,
-      fc.constantFrom('Redis', 'machine'),
-      async (shape, history, victim) => {
-        const group = groupOf(shape);
-        const status = await live(group, history);
-        const { currentPrimary: from } = group.status;
-        // Local hosts share one machine with the controller, so nothing outlives it.
-        const isLastMachine = victim === 'machine' && shape.hosts === 'local';
-        if (!isTrue(status, 'FailoverReady') || from === undefined || isLastMachine) return;
-        tried.add(`${victim} ${shape.hosts}`).add(`${shape.names.length} nodes`).add(history.request);
-        if (status.transition !== undefined) tried.add('during a change');
-        if ((status.history ?? []).some(({ kind }) => kind === 'Failover')) tried.add('after a failover');
-        if (victim === 'Redis') endProcess(group.world.get(from), 'crashed', group.world.now);
-        else {
-          assert.notEqual(from, shape.controllerOn, 'the controller dies with the primary');
-          group.world.power(from, false);
-        }
-        for (let pass = 0; pass < 120 && !hasFailedOver(group, from); pass += 1) await step(group);
-        assert.ok(hasFailedOver(group, from), JSON.stringify(group.status.findings));
-      },
-    ),
+    fc.property(shapes, histories, fc.constantFrom('Redis', 'machine'), async (shape, history, victim) => {
+      const group = groupOf(shape);
+      const status = await live(group, history);
+      const { currentPrimary: from } = group.status;
+      // Local hosts share one machine with the controller, so nothing outlives it.
+      const isLastMachine = victim === 'machine' && shape.hosts === 'local';
+      if (!isTrue(status, 'FailoverReady') || from === undefined || isLastMachine) return;
+      tried.add(`${victim} ${shape.hosts}`).add(`${shape.names.length} nodes`).add(history.request);
+      if (status.transition !== undefined) tried.add('during a change');
+      if ((status.history ?? []).some(({ kind }) => kind === 'Failover')) tried.add('after a failover');
+      if (victim === 'Redis') endProcess(group.world.get(from), 'crashed', group.world.now);
+      else {
+        assert.notEqual(from, shape.controllerOn, 'the controller dies with the primary');
+        group.world.power(from, false);
+      }
+      for (let pass = 0; pass < 120 && !hasFailedOver(group, from); pass += 1) await step(group);
+      assert.ok(hasFailedOver(group, from), JSON.stringify(group.status.findings));
+    }),
     propertyRuns(),
   );
   const wanted = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type OrderlyHistory,
   orderlyHistories,
@@ -30,7 +30,7 @@ const scaleToZero: OrderlyHistory = {
 test('after only clean stops, starts, pauses, commands and printed advice, in any shipped set-up, the programs run without a person, and every acknowledged write is on the primary, unless an answer gave it up', async () => {
   const { numRuns = 0, ...runs } = propertyRuns();
   await fc.assert(
-    fc.asyncProperty(orderlyHistories, async (history) => {
+    fc.property(orderlyHistories, async (history) => {
       const { verdict, recent, why } = await playOrderly(history);
       assert.equal(verdict, 'ok', [...recent, why].join('\n'));
     }),
@@ -38,8 +38,7 @@ test('after only clean stops, starts, pauses, commands and printed advice, in an
       ...runs,
       examples: [[scaleToZero]],
       numRuns: Math.min(Math.ceil(numRuns / cost), mostHistories),
-      unbiased: true,
-      includeErrorInReport: true,
+      plugins: [fc.unbiased()],
     },
   );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimGroup } from '../support/world/sim-group.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
 import { propertyRuns } from './property-runs.ts';
@@ -45,7 +45,7 @@ async function pass(group: SimGroup, times: number, everyMs: number): Promise<vo
 test('however wires fail and heal, a unit starts elsewhere only when the lease has ended it where it was', async () => {
   const ended = { byLease: 0 };
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(5, 15), weather, async (leaseSeconds, events) => {
+    fc.property(fc.constantFrom(5, 15), weather, async (leaseSeconds, events) => {
       const group = new SimGroup(['a', 'b'], leaseSeconds);
       group.spec = { ...group.spec, failover: { ...group.spec.failover, cooldownSeconds: 0 } };
       assert.ok(await group.settle());

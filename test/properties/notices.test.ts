@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { noticeKinds, type SinkSpec } from '../../crd/spec/notify-spec.ts';
 import type { ReportedFinding } from '../../crd/status/finding-status.ts';
 import type { Notice } from '../../crd/status/notice-status.ts';
@@ -63,7 +63,7 @@ const firsts = (letters: readonly Letter[]): readonly Letter[] =>
 
 test('whatever happens, each sink gets every message in order, and hears of the end of all that it was told', async () => {
   await fc.assert(
-    fc.asyncProperty(events, async (all) => {
+    fc.property(events, async (all) => {
       const { group, postman } = await lived(all);
       await rest(group, 30);
       const { outbox, last = 0 } = group.status.notices ?? {};
@@ -106,7 +106,7 @@ test('whatever happens, each sink gets every message in order, and hears of the 
 
 test('what heals within seconds is told to nobody', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 25 }), fc.boolean(), async (seconds, isHost) => {
+    fc.property(fc.integer({ min: 1, max: 25 }), fc.boolean(), async (seconds, isHost) => {
       const group = new SimGroup(['a', 'b'], 15);
       const postman = new SimPostman(group);
       group.edit({ notify: notify.slice(0, 1) });
@@ -169,7 +169,7 @@ const declaredHealthy: Readonly<Record<string, string>> = {
 test('nothing is resolved while its finding stands, or a worse one about the same node', async () => {
   let resolved = 0;
   await fc.assert(
-    fc.asyncProperty(episodes, async (all) => {
+    fc.property(episodes, async (all) => {
       const causes = new Map<string, ReportedFinding | undefined>();
       await observe(all, ({ findings = [], conditions = [] }, _now, fresh) => {
         for (const { subject, state, text, severity } of fresh) {
@@ -207,7 +207,7 @@ test('every warning or critical finding that lasts is notified', async () => {
   const asNews = ['SwitchoverFailed', 'RetryingLater'];
   let lasting = 0;
   await fc.assert(
-    fc.asyncProperty(episodes, async (all) => {
+    fc.property(episodes, async (all) => {
       // A finding is notified once, though its message may change.
       const messages = new Map<string, Set<string>>();
       let seen = new Map<string, { since: number; isNotified: boolean }>();
@@ -261,7 +261,7 @@ test('a webhook without a filter gets every event that a filtered one gets, and 
     }
   };
   await fc.assert(
-    fc.asyncProperty(episodes, (all) => observe(all, check, sinks)),
+    fc.property(episodes, (all) => observe(all, check, sinks)),
     fewRuns(),
   );
   assert.ok(compared > 0, 'no filtered webhook got anything');
@@ -274,7 +274,7 @@ test('whatever stands is reminded of within its period, at most once a day, and 
   const gaps = fc.array(fc.tuple(fc.constantFrom(1, 7, 23, 30, 170, 900), fc.boolean()), { maxLength: 8 });
   let reminded = 0;
   await fc.assert(
-    fc.asyncProperty(faults, gaps, async (all, steps) => {
+    fc.property(faults, gaps, async (all, steps) => {
       const group = new SimGroup(['a', 'b'], 15);
       const postman = new SimPostman(group);
       group.edit({ notify: sinks });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readStatus } from '../../crd/read-status.ts';
 import { type SimGroup, units } from '../support/world/sim-group.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
@@ -82,26 +82,22 @@ function runs({ world, status, spec }: SimGroup): Record<string, number> {
 
 test('edits of the unit list, other versions of script and controller, and switchovers, one after the other: no program is stopped unasked, and none runs twice', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(ordinary, { maxLength: 5 }),
-      fc.constantFrom(0, 15),
-      async (steps, leaseSeconds) => {
-        const group = await settledGroup(names, leaseSeconds);
-        for (const step of steps) {
-          const before = runs(group);
-          const { currentPrimary } = group.status;
-          await takeStep(group, step);
-          assert.ok(await group.settle(), JSON.stringify([step, group.status.conditions]));
-          const after = runs(group);
-          assert.deepEqual(Object.keys(after).sort(), group.spec.units.map(({ name }) => name).sort());
-          assert.equal(group.status.currentPrimary, group.spec.primary);
-          if (group.status.currentPrimary === currentPrimary)
-            for (const [name, since] of Object.entries(before))
-              assert.equal(after[name] ?? since, since, `${step.kind} restarted ${name}`);
-        }
-        assert.deepEqual(group.world.violations, []);
-      },
-    ),
+    fc.property(fc.array(ordinary, { maxLength: 5 }), fc.constantFrom(0, 15), async (steps, leaseSeconds) => {
+      const group = await settledGroup(names, leaseSeconds);
+      for (const step of steps) {
+        const before = runs(group);
+        const { currentPrimary } = group.status;
+        await takeStep(group, step);
+        assert.ok(await group.settle(), JSON.stringify([step, group.status.conditions]));
+        const after = runs(group);
+        assert.deepEqual(Object.keys(after).sort(), group.spec.units.map(({ name }) => name).sort());
+        assert.equal(group.status.currentPrimary, group.spec.primary);
+        if (group.status.currentPrimary === currentPrimary)
+          for (const [name, since] of Object.entries(before))
+            assert.equal(after[name] ?? since, since, `${step.kind} restarted ${name}`);
+      }
+      assert.deepEqual(group.world.violations, []);
+    }),
     propertyRuns(),
   );
 });

@@ -1,4 +1,4 @@
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 
 /** The same cases in every run, so that a red test is about the change; other seeds are for hunting. */
 const usualSeed = 20261122;

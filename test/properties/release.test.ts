@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { releaseNodes } from '../../controller/loop/pass/release-nodes.ts';
 import { hasWriteFence } from '../../reconcilers/facts/closed-to-writes.ts';
 import { startProcess } from '../support/node/server.ts';
@@ -34,7 +34,7 @@ const history = fc.record({
 
 test('after any history of faults, a release leaves every node with the settings that it had before', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async ({ names, leaseSeconds, configs, isSettled, events, ending }) => {
+    fc.property(history, async ({ names, leaseSeconds, configs, isSettled, events, ending }) => {
       const group = new SimGroup(names, leaseSeconds);
       const { world } = group;
       const servers = names.map((name, at) => ({ server: world.get(name), before: { ...configs[at] } }));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Status } from '../../crd/status.ts';
 import type { Situation } from '../../reconcilers/facts/situation.ts';
 import { renewals } from '../../reconcilers/fencing/lease.ts';
@@ -45,7 +45,7 @@ test('after any history, a pass decides the same without the stored report', asy
   const seen = { faults: 0, changes: 0, starts: 0 };
   const { numRuns = 0, ...runs } = propertyRuns();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(anything, { minLength: 2, maxLength: 8 }),
       fc.boolean(),
       async (events, isTooSmall) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Rest } from '../../reconcilers/rest/skip-pass.ts';
 import {
   advancing,
@@ -49,7 +49,7 @@ test('whatever happens to a group, a skipped pass gives the decision and memory 
   });
   let skipped = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(['a', 'b'], ['a', 'b', 'c']),
       fc.constantFrom(0, 15),
       fc.constantFrom('Manual' as const, 'Automatic' as const),
@@ -123,7 +123,7 @@ const drift: fc.Arbitrary<Change> = fc.oneof(
 test('however figures drift and timers run, a skipped pass gives the decision and memory of a full one', async () => {
   const healthy = await converged();
   const step = fc.tuple(drift, fc.nat({ max: 35 }), fc.constantFrom(1, 400, 1_000, 1_000, 2_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 4 }), (steps) => {
       const probes = new Probes(healthy);
       probes.untilSkipping();

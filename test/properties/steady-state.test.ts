@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fenceValues } from '../../reconcilers/facts/closed-to-writes.ts';
 import type { SimGroup } from '../support/world/sim-group.ts';
 import { settledGroup } from '../support/world/sim-steps.ts';
@@ -14,7 +14,7 @@ function applyAgain(group: SimGroup): void {
 
 test('applying the same document again, at any moment of a converged group, does and writes nothing', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(['a', 'b'], ['a', 'b', 'c']),
       fc.array(fc.constantFrom('apply', 'write', 'pass', 'wait', 'restart'), { maxLength: 30 }),
       fc.boolean(),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { happen, harmless, healEverything } from '../support/world/events.ts';
 import { askAgain } from '../support/world/operator.ts';
 import { SimGroup } from '../support/world/sim-group.ts';
@@ -10,7 +10,7 @@ const start = fc.record({ third: fc.boolean(), hasAddress: fc.boolean() });
 
 test('a switchover never loses an acknowledged write, wherever it is interrupted or its outcome unknown', async () => {
   await fc.assert(
-    fc.asyncProperty(start, fc.array(harmless, { maxLength: 50 }), async ({ third, hasAddress }, events) => {
+    fc.property(start, fc.array(harmless, { maxLength: 50 }), async ({ third, hasAddress }, events) => {
       const group = new SimGroup(third ? ['a', 'b', 'c'] : ['a', 'b']);
       if (hasAddress) group.addAddress();
       assert.ok(await group.settle());

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { rehearsalOutcome } from '../../controller/commands/cli/rehearse/rehearse-command.ts';
 import { probeReport } from '../../controller/commands/cli/status/status-command.ts';
 import { memoryFromStatus } from '../../controller/commands/operations/probe.ts';
@@ -157,7 +157,7 @@ test('every view shows the same findings, and a probe never makes the record mor
   const seen = { healthy: 0, critical: 0, hopefulProbe: 0, hopefulAboutFailover: 0, recordBehind: 0 };
   const metrics = new Metrics();
   await fc.assert(
-    fc.asyncProperty(history, async ({ before, seconds, after, known, isBotBroken, isAcknowledged }) => {
+    fc.property(history, async ({ before, seconds, after, known, isBotBroken, isAcknowledged }) => {
       const group = new SimGroup(['a', 'b'], 15);
       if (isAcknowledged) group.edit({ acknowledge: [{ reason: Reason.FileSkipped }] });
       assert.ok(await group.settle());

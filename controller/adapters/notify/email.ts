@@ -76,9 +76,15 @@ interface Refusal extends Error {
   readonly responseCode?: number;
 }
 
+/** A refusal without an SMTP code is nodemailer's own: it has not asked the server. */
+const malformedAddress =
+  'an address is malformed. Check email.to, and email.from, whose default is the SMTP user.';
+
 function partialFailure(refusals: readonly Refusal[]): Delivery {
-  const who = refusals.map(({ recipient, responseCode }) => `${recipient} (${responseCode})`).join(', ');
-  const isFinal = refusals.every(({ responseCode = 0 }) => responseCode >= 550);
+  const answered = refusals.filter(({ responseCode }) => responseCode !== undefined);
+  if (answered.length === 0) return { ...failed(malformedAddress, refusals[0]?.message), isRefused: true };
+  const who = answered.map(({ recipient, responseCode }) => `${recipient} (${responseCode})`).join(', ');
+  const isFinal = answered.every(({ responseCode = 0 }) => responseCode >= 550);
   return { ...failed(`the mail server refused ${who}.`), ...(isFinal ? { isRefused: true } : {}) };
 }
 
@@ -162,6 +168,7 @@ const withoutLogin = (reply: string, url: URL): string =>
 function smtpFailure(cause: unknown, url: URL): Delivery {
   const { responseCode, code, message } = cause as { responseCode?: number; code?: string; message?: string };
   const detail = message && withoutLogin(message, url).slice(0, 300);
+  if (responseCode === undefined && code === 'EENVELOPE') return failed(malformedAddress, detail);
   if (responseCode === undefined)
     return failed(
       `${code === 'ETIMEDOUT' ? 'the mail server does not answer' : whyNoAnswer(cause, timeoutMs)}.`,

@@ -24,6 +24,8 @@ export function directClient(options: RedisNodeOptions, otherLogin?: OtherLogin)
     tls: tlsOptions(options),
     commandTimeout: commandMs,
     maxRetriesPerRequest: 1,
+    // Only Redis Enterprise has these. Any other server would count an error for each connection.
+    maintNotifications: 'disabled',
   });
   client.on('error', () => undefined);
   return client;

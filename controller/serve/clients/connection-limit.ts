@@ -33,7 +33,7 @@ export function limitConnections(server: Server, maxOpen: number): void {
 
 /**
  * Makes TCP keepalive give up after 15 minutes. A reset is lost in a network gap, and a subscriber that never sends
- * would not learn of it. An older Node always gives up after 10 s, so there the limit alone removes dead connections.
+ * would not learn of it. Node before 26.4 gives up after 10 s, so there the limit alone removes dead connections.
  */
 function keepAlive(socket: { setKeepAlive(isOn: boolean, ...delayIntervalCount: number[]): unknown }): void {
   if (socket.setKeepAlive.length > 2) socket.setKeepAlive(true, 60_000, 30_000, 30);

@@ -5,7 +5,7 @@ const pauseMs = 3_000;
 
 /** All that it sends meanwhile, in its own spelling. It sends each once, unlike a health check. */
 const steps =
-  /^(hello|auth|client SETINFO LIB-(NAME|VER)|sentinel (get-master-addr-by-name|sentinels|slaves)) /;
+  /^(hello|auth|client (SETINFO LIB-(NAME|VER)|MAINT_NOTIFICATIONS)|sentinel (get-master-addr-by-name|sentinels|slaves)) /;
 
 /** Follows the commands of one connection. */
 export class Discovery {

@@ -19,7 +19,7 @@ process.on('message', (message: ToController) => {
     const over = (connect: ConnectGroup): ConnectGroup => hosts.over(connect);
     // The channel to the parent would keep it from ending.
     void runInKubernetes({ ...options, logLevel: 'info', ...(!real && { namespace, over }) }).finally(() =>
-      process.disconnect(),
+      process.disconnect?.(),
     );
   }
 });

@@ -137,7 +137,7 @@ async function oneSeed(seed: number, settings: Options): Promise<number> {
   // Progress messages stay out of the JSON document.
   const line = json ? console.error : console.log;
   const options = { except, ...(verbose ? { report: line } : {}) };
-  const history = isOrderly ? historyOfSeed(seed, setup) : undefined;
+  const history = isOrderly ? await historyOfSeed(seed, setup) : undefined;
   if (verbose && history !== undefined) line(JSON.stringify(history));
   const result = await (history === undefined
     ? new Simulation({ seed, hours, placement, setup, ...options }).run()

@@ -1,5 +1,5 @@
 /** Histories in which nothing crashes and no message is lost: only clean stops, starts, pauses, commands and printed advice. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandKinds } from './commands.ts';
 import type { FaultKind } from './faults.ts';
 import { rules } from './judge.ts';
@@ -92,8 +92,8 @@ export const orderlyHistories: fc.Arbitrary<OrderlyHistory> = fc
       : history,
   );
 
-export function historyOfSeed(seed: number, choice: SetupChoice = 'shipped'): OrderlyHistory {
-  const [history] = fc.sample(orderlyHistories, { seed, numRuns: 1, unbiased: true });
+export async function historyOfSeed(seed: number, choice: SetupChoice = 'shipped'): Promise<OrderlyHistory> {
+  const [history] = await fc.sample(fc.noBias(orderlyHistories), { seed, numRuns: 1 });
   const setup = setupOf(seed, choice);
   if (history === undefined || setup === 'varied')
     throw new Error('an orderly history needs a shipped set-up');

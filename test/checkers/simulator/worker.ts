@@ -30,7 +30,7 @@ if (given !== undefined && scenario === undefined) throw new Error(`there is no 
 
 parentPort?.on('message', (seed: number) => {
   const run = isOrderly
-    ? playOrderly(historyOfSeed(seed, setup), { except })
+    ? historyOfSeed(seed, setup).then((history) => playOrderly(history, { except }))
     : new Simulation({ seed, hours, except, placement, setup, ...(scenario && { scenario }) }).run();
   run.then(
     (result) => parentPort?.postMessage(result),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import { smtpUrl } from '../../../controller/adapters/notify/email.ts';
 import { sinkSecrets } from '../../../controller/adapters/notify/sink.ts';
@@ -35,7 +35,7 @@ const passwords = fc
 
 /** Each form has PASSWORD in place of a password that nobody has escaped. */
 function neverQuotes(forms: readonly string[], said: (text: string) => unknown, numRuns = 2_000) {
-  const property = fc.asyncProperty(fc.constantFrom(...forms), passwords, async (form, password) => {
+  const property = fc.property(fc.constantFrom(...forms), passwords, async (form, password) => {
     const text = form.replace('PASSWORD', () => password);
     const answer = await Promise.resolve(text)
       .then(said)

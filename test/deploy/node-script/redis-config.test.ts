@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFile, chmod, chown, lchown, mkdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { it, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type RedisUnit, runReader } from '../../../controller/adapters/hosts/local/redis/redis-config.ts';
 import { decodedWord } from '../../../controller/adapters/hosts/ssh/config-report.ts';
 import { shippedFile } from '../../../controller/ports/shipped-files.ts';
@@ -60,7 +60,7 @@ function lastValues([program = '', ...flags]: readonly string[], FILE: string): 
 
 test('the reader and a real Redis take the same values from any config files', async () => {
   const { numRuns = 0, ...runs } = propertyRuns();
-  const property = fc.asyncProperty(trees, async (tree) => {
+  const property = fc.property(trees, async (tree) => {
     const server = await RedisServer.prepare({ config: ['syslog-ident first'] });
     try {
       for (const [name, text] of Object.entries(tree)) {

@@ -3,11 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ConnectionOptions } from 'node:tls';
 import { Redis, type RedisOptions } from 'ioredis';
 import { runFolder } from './cluster/layout.ts';
 import type { ClusterNode } from './cluster/nodes.ts';
 
-export type Login = Pick<RedisOptions, 'host' | 'path' | 'password' | 'tls'>;
+export type Login = Pick<RedisOptions, 'host' | 'path' | 'password'> & { readonly tls?: ConnectionOptions };
 
 /** Resolves with a connected client. */
 export type Connect = () => Promise<Redis>;

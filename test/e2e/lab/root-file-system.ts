@@ -22,7 +22,7 @@ export const redisPackage = '/usr/share/lab/redis-server.deb';
 const packages = [
   ...['systemd', 'systemd-sysv', 'systemd-container', 'dbus', 'libpam-systemd'],
   ...['openssh-server', 'redis-server', 'sudo', 'busybox', 'openssl', 'tcc', 'binutils'],
-  ...['iproute2', 'procps', 'iputils-ping', 'git', 'libnss-systemd'],
+  ...['iproute2', 'procps', 'iputils-ping', 'git', 'libnss-systemd', 'libatomic1'],
   ...(hasUutils ? ['rust-coreutils', 'sudo-rs'] : []),
 ];
 

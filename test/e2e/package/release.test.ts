@@ -54,6 +54,16 @@ test('a package that takes its maintainer from a commit is built with a warning'
   assert.match(progress, /Warning: the package's Maintainer is .+ <.+>, from the last commit.* DEBEMAIL /);
 });
 
+test('the package depends on the owner of every library that its Node loads', () => {
+  const depends = run('dpkg-deb', ['-f', join(out, `understudy_${version}_amd64.deb`), 'Depends']);
+  const libraries = run('ldd', [join(home, 'node_modules/.bin/node')]).match(/(?<==> )\S+/g) ?? [];
+  assert.notDeepEqual(libraries, []);
+  for (const library of libraries) {
+    const [owner = ''] = run('dpkg', ['-S', `*/x86_64-linux-gnu/${basename(library)}`]).split(':');
+    assert.ok(depends.split(/[\s,]+/).includes(owner), `${library} is in ${owner}`);
+  }
+});
+
 test('the checksums cover every artifact', () => {
   assert.equal(
     run('env', ['-C', out, 'LC_ALL=C', 'sha256sum', '-c', 'SHA256SUMS']).match(/: OK$/gm)?.length,

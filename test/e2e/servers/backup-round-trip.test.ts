@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { delimiter, dirname } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inBlocks } from '../../../controller/adapters/backup/chunks.ts';
 import { inspectRdb } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
 import { BackupStage, setEnv } from '../../controller/adapters/backup/backup-stage.ts';
@@ -37,7 +37,7 @@ test('generated data of every type is verified, compares as equal, and is restor
   const stage = await start(t);
   const { a } = stage.servers;
   for (const setting of Object.entries(otherEncodings)) await a.call('CONFIG', 'SET', ...setting);
-  const property = fc.asyncProperty(
+  const property = fc.property(
     await a.withClient(dataSets),
     fc.integer({ min: 7, max: 300 }),
     async (data, chunkBytes) => {
@@ -68,9 +68,8 @@ test('generated data of every type is verified, compares as equal, and is restor
 test('generated data of every type is restored whole', async (t) => {
   const stage = await start(t);
   const { servers } = stage;
-  const data = fc
-    .sample(await servers.a.withClient(dataSets), { seed: propertyRuns().seed ?? Date.now(), numRuns: 2 })
-    .flat();
+  const seed = propertyRuns().seed ?? Date.now();
+  const data = (await fc.sample(await servers.a.withClient(dataSets), { seed, numRuns: 2 })).flat();
   await servers.a.withClient((redis) => writeData(redis, data));
   const expected = await servers.a.withClient(fingerprint);
   await stage.backUp();

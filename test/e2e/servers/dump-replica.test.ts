@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dumpReplica } from '../../../controller/adapters/backup/keys/dump-replica.ts';
 import { inspectRdb } from '../../../controller/adapters/backup/rdb/read-rdb.ts';
 import { directClient } from '../../../controller/adapters/redis/direct-client.ts';
@@ -54,7 +54,7 @@ async function dump(server: RedisServer, afterScan = async (_keys: Buffer[]): Pr
 test('the server and the RDB reader load the dump of a disconnected replica, with every type, database and expiry time', async (t) => {
   const replica = await start(t);
   const seed = propertyRuns().seed ?? Date.now();
-  const data = fc.sample(await replica.withClient(dataSets), { seed, numRuns: 2 }).flat();
+  const data = (await fc.sample(await replica.withClient(dataSets), { seed, numRuns: 2 })).flat();
   await replica.withClient((redis) => writeData(redis, data));
   await replica.withClient((redis) => redis.set(randomBytes(20_000), randomBytes(1_000_000)));
   const expected = await replica.withClient(fingerprint);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compare, extraBytesOf, type Relation } from '../../../reconcilers/lineage/compare.ts';
 import type { History, Ledger, Server } from '../../../reconcilers/lineage/history.ts';
 import { mayLoseData } from '../../../reconcilers/lineage/resync-risk.ts';
@@ -69,8 +69,8 @@ const twoCopies = fc
     ] as const;
   });
 
-test('replication-id arithmetic agrees with a byte-by-byte comparison of the data', () => {
-  fc.assert(
+test('replication-id arithmetic agrees with a byte-by-byte comparison of the data', async () => {
+  await fc.assert(
     fc.property(twoCopies, ([a, b]) => {
       for (const [node, reference] of [
         [a, b],
@@ -105,9 +105,9 @@ const server = (history: History, change: Partial<Server> = {}): Server => ({
 const probed = (ledger: Ledger, history: History): Ledger =>
   ledgerAfter(ledger, [{ name: 'a', data: server(history), run: undefined }], []);
 
-test('the ledger relates any two data sets of a tree of histories, as their bytes do', () => {
+test('the ledger relates any two data sets of a tree of histories, as their bytes do', async () => {
   const step = fc.record({ from: fc.nat(), before: amount, after: amount });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       const copies = [grow(start('root'), 5)];
       let ledger: Ledger = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Analysis } from '../../../reconcilers/primary/analysis.ts';
 import { analyse, analysisTable } from '../../../reconcilers/primary/analysis.ts';
 import type { Evidence } from '../../../reconcilers/primary/evidence.ts';
@@ -243,8 +243,8 @@ const everyEvidence: fc.Arbitrary<Evidence> = fc.record({
   }),
 });
 
-test('every evidence has an analysis, and while a replica hears a silent primary none is ever called dead', () => {
-  fc.assert(
+test('every evidence has an analysis, and while a replica hears a silent primary none is ever called dead', async () => {
+  await fc.assert(
     fc.property(everyEvidence, (evidence) => {
       const { verdict } = analyse(evidence, policy);
       if (['silent', 'refused', 'dropped'].includes(evidence.port) && evidence.links === 'up')
@@ -254,8 +254,8 @@ test('every evidence has an analysis, and while a replica hears a silent primary
   );
 });
 
-test('silence alone is never proof: a mute port is called dead only with a second witness against it', () => {
-  fc.assert(
+test('silence alone is never proof: a mute port is called dead only with a second witness against it', async () => {
+  await fc.assert(
     fc.property(everyEvidence, (evidence) => {
       if (!['silent', 'refused', 'dropped'].includes(evidence.port)) return;
       if (analyse(evidence, policy).verdict === 'dead') assert.equal(evidence.links, 'down');

@@ -153,7 +153,7 @@ export class Passage {
           act();
         });
     };
-    from.on('data', (data) => {
+    from.on('data', (data: Buffer) => {
       if (from === this.#server) return later(() => this.#hand(this.onReply(data), from, to), data.length);
       this.onRequest(data);
       const kept = this.#delayed ?? this.#kept;

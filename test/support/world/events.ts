@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { emptyData } from '../node/history.ts';
 import { endProcess, startProcess } from '../node/server.ts';
 import type { UnitKind } from '../node/unit.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inBlocks } from '../../../../controller/adapters/backup/chunks.ts';
 import type { Copy } from '../../../../controller/adapters/backup/find-copy.ts';
 import { keyPattern } from '../../../../controller/adapters/backup/keys/key-pattern.ts';
@@ -117,11 +117,11 @@ test('a pattern selects the keys that KEYS selects, and can name any byte', asyn
   const { servers } = await BackupStage.start(t);
   const text = (...units: string[]): fc.Arbitrary<string> =>
     fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength: 4 });
-  const keys = [...new Set(fc.sample(text(...'abc*]-é\\'), { seed: 1, numRuns: 300 }))].sort();
+  const keys = [...new Set(await fc.sample(text(...'abc*]-é\\'), { seed: 1, numRuns: 300 }))].sort();
   const patterns = text(...'ab*?é-]', '\\*', '\\\\', '[ab]', '[^a]', '[c-a]', '[\\]a]');
   await servers.a.withClient(async (redis) => {
     await redis.mset(keys.flatMap((key) => [key, '1']));
-    const property = fc.asyncProperty(patterns, async (pattern) => {
+    const property = fc.property(patterns, async (pattern) => {
       const matches = keyPattern(pattern);
       assert.deepEqual(
         keys.filter((key) => matches(Buffer.from(key))),

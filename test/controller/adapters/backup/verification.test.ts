@@ -5,7 +5,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inBlocks, oneChunk } from '../../../../controller/adapters/backup/chunks.ts';
 import { Damaged } from '../../../../controller/adapters/backup/failures.ts';
 import { inStore } from '../../../../controller/adapters/backup/in-store.ts';
@@ -84,17 +84,10 @@ test('an RDB file with any changed or missing byte is damaged', async (t) => {
   const rdb = await buffer((await stage.latest()).open());
   for (let size = 1; size <= rdb.length; size += 1)
     assert.equal((await inspectRdb(inBlocks([rdb], size))).keys, 20);
-  const property = fc.asyncProperty(
-    fc.nat(rdb.length - 1),
-    fc.integer({ min: 1, max: 255 }),
-    async (at, flip) => {
-      for (const spoiled of [
-        rdb.subarray(0, at),
-        Buffer.from(rdb).fill(rdb.readUInt8(at) ^ flip, at, at + 1),
-      ])
-        await assert.rejects(inspectRdb(inBlocks([spoiled], 256)), Damaged);
-    },
-  );
+  const property = fc.property(fc.nat(rdb.length - 1), fc.integer({ min: 1, max: 255 }), async (at, flip) => {
+    for (const spoiled of [rdb.subarray(0, at), Buffer.from(rdb).fill(rdb.readUInt8(at) ^ flip, at, at + 1)])
+      await assert.rejects(inspectRdb(inBlocks([spoiled], 256)), Damaged);
+  });
   await fc.assert(property, { ...propertyRuns(), numRuns: 300 });
 });
 

@@ -125,7 +125,8 @@ test('while a DNS server is silent, a sink takes no thread that the connections 
   await assert.rejects(found, { code: 'ETIMEOUT' });
 });
 
-test('a mail that one mailbox refuses reaches it later, and the others once', async (t) => {
+/** A mail server that refuses slow@ once. `asked` lists the recipients that it was given. */
+async function greylisting(t: TestContext) {
   const asked: string[] = [];
   const server = net.createServer((socket) => {
     let isData = false;
@@ -145,8 +146,22 @@ test('a mail that one mailbox refuses reaches it later, and the others once', as
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
+  return { asked, url: `smtp://127.0.0.1:${(server.address() as AddressInfo).port}` };
+}
+
+test('a malformed address is told as such, and keeps the mail from no other recipient', async (t) => {
+  const { asked, url } = await greylisting(t);
+  const [good, bad] = ['ops@example.org', 'ops@example..org'];
+  for (const addresses of [{ to: [bad] }, { to: [good], from: bad }, { to: [bad, good] }]) {
+    const sent = await new Mailer({ smtpFrom: { env: 'X' }, ...addresses }).send(message, url);
+    assert.match(sent.kind === 'failed' ? sent.problem : '', /^an address is malformed/);
+  }
+  assert.deepEqual(asked, [good]);
+});
+
+test('a mail that one mailbox refuses reaches it later, and the others once', async (t) => {
+  const { asked, url } = await greylisting(t);
   const mailer = new Mailer({ smtpFrom: { env: 'X' }, to: ['ops@example.org', 'slow@example.org'] });
-  const url = `smtp://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const first = await mailer.send(message, url);
   assert.match(first.kind === 'failed' ? first.problem : '', /refused slow@example\.org \(450\)/);
   assert.equal((await mailer.send(message, url)).kind, 'delivered');

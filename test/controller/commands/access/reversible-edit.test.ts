@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse, stringify } from 'yaml';
 import { editFromOriginal } from '../../../../controller/commands/access/file/reversible-edit.ts';
 import { usingGroup } from '../../../../controller/commands/access/open-group.ts';
@@ -63,7 +63,7 @@ const edits = fc.array(
 test('edits that lead back to the first values restore the bytes, in any form and encoding', async (t) => {
   const stateDir = temporaryFolder(t);
   const file = join(stateDir, 'group.yaml');
-  const property = fc.asyncProperty(savedFile, edits, async (bytes, chosen) => {
+  const property = fc.property(savedFile, edits, async (bytes, chosen) => {
     await writeFile(file, bytes);
     await usingGroup({ file, stateDir }, async (access) => {
       let { spec } = access.group;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Redis } from 'ioredis';
+// Later versions no longer give up when the event comes during a query, so they would pass without the delay.
+import { Redis } from 'ioredis-6.0';
 import type { StoredGroup } from '../../../../controller/ports/store.ts';
 import { Directory } from '../../../../controller/serve/clients/directory.ts';
 import { SentinelServer } from '../../../../controller/serve/sentinel/server.ts';
