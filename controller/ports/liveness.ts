@@ -21,5 +21,4 @@ export const unreadable = (message: string) => ({
 
 /** A source on the program's own machine. */
 export type HostSource =
-  | { readonly kind: 'file'; readonly path: string }
-  | { readonly kind: 'http'; readonly url: string };
+  { readonly kind: 'file'; readonly path: string } | { readonly kind: 'http'; readonly url: string };

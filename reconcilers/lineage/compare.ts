@@ -63,7 +63,7 @@ function bytesBeyond(ledger: Ledger, node: History, reference: History): number 
 function ancestry(ledger: Ledger, history: History): Prefix[] {
   const chain: Prefix[] = [history];
   let { offset } = history;
-  for (let parent = parentOf(ledger, history); parent !== undefined; ) {
+  for (let parent = parentOf(ledger, history); parent !== undefined;) {
     const { replicationId } = parent;
     if (chain.some((ancestor) => ancestor.replicationId === replicationId)) break;
     offset = Math.min(offset, parent.offset);

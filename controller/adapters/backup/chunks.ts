@@ -42,7 +42,7 @@ export async function* inBlocks(
   let block = Buffer.allocUnsafe(size);
   let filled = 0;
   for await (const chunk of content)
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const copied = chunk.copy(block, filled, at);
       at += copied;
       filled += copied;

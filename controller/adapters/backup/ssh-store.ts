@@ -164,7 +164,7 @@ export async function* download(sftp: SFTPWrapper, path: string): AsyncGenerator
   const blockAt = async (position: number): Promise<Buffer> => {
     const block = Buffer.allocUnsafe(Math.min(blockBytes, size - position));
     // A server may return less than was requested.
-    for (let filled = 0; filled < block.length; ) {
+    for (let filled = 0; filled < block.length;) {
       const count = await answeredInTime(read(file, block, filled, block.length - filled, position + filled));
       if (count === 0) throw new Error('the file was truncated during the download');
       filled += count;

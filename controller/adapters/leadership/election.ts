@@ -182,7 +182,7 @@ export class Election<Fault> {
     const untilDeadline = (): number => renewDeadlineMs - ownLease.since.elapsedMs;
     let mustReread = false;
     // The pause counts from the start of the last attempt, so that a slow one is retried at once, before the deadline.
-    for (let attempt = ownLease.since; ; ) {
+    for (let attempt = ownLease.since; ;) {
       const pauseMs = Math.max(Math.min(retryMs - attempt.elapsedMs, untilDeadline()), 0);
       await delay(pauseMs, undefined, { signal }).catch(() => undefined);
       attempt = new Stopwatch();

@@ -94,7 +94,7 @@ class LineSink {
     const rest = Buffer.from(this.#buffered);
     this.#buffered = '';
     try {
-      for (let from = 0; from < rest.length; ) from += writeSync(2, rest, from);
+      for (let from = 0; from < rest.length;) from += writeSync(2, rest, from);
     } catch {
       // stderr is not writable, so the lines are dropped.
     }

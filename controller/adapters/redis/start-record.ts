@@ -84,7 +84,6 @@ function configLinesOf(name: string, value: string): string[] {
   if (size === undefined || value === '') return [`${name} "${value.replace(/["\\]/g, '\\$&')}"`];
   // Save points add up, unless the earlier ones are cleared.
   const lines = name === 'save' ? ['save ""'] : [];
-  for (const args = value.split(' '); args.length > 0; )
-    lines.push([name, ...args.splice(0, size)].join(' '));
+  for (const args = value.split(' '); args.length > 0;) lines.push([name, ...args.splice(0, size)].join(' '));
   return lines;
 }

@@ -117,7 +117,7 @@ export async function mirrorSecrets([source, mode]: readonly string[]): Promise<
   }
   mkdirSync(target, { recursive: true });
   becomeWatcher(source, target);
-  for (let reported: readonly string[] = []; ; ) {
+  for (let reported: readonly string[] = []; ;) {
     // Watch first, so that a change during the pass triggers another.
     const changed = nextChange(source);
     const problems = syncMirror(source, target);

@@ -39,7 +39,7 @@ export function chainOf(certificates: string | readonly Buffer[], authorities?: 
       : certificates.map((raw) => new X509Certificate(raw));
   const trusted = certificatesIn(authorities ?? systemAuthorities().join('\n'));
   const chain: X509Certificate[] = [];
-  for (let next = presented[0]; next !== undefined; ) {
+  for (let next = presented[0]; next !== undefined;) {
     const last = next;
     chain.push(last);
     const issuerAmong = (pool: readonly X509Certificate[]): X509Certificate | undefined =>

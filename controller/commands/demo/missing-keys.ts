@@ -11,7 +11,7 @@ export async function missingKeys(keys: Iterable<string>, address: RedisAddress)
   const connection = await connectAdmin(address);
   const missing: string[] = [];
   try {
-    for (const rest = [...keys]; rest.length > 0; ) {
+    for (const rest = [...keys]; rest.length > 0;) {
       const batch = rest.splice(0, batchSize);
       const values = await connection.mget(batch);
       missing.push(...batch.filter((_, index) => (values[index] ?? null) === null));

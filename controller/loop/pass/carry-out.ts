@@ -66,7 +66,7 @@ export async function carryOut(
   const failed: Action[] = [];
   const done: Effect[] = [];
   let recheck: PlanContext['recheck'];
-  for (let remaining: readonly Action[] = decision.actions; remaining.length > 0; ) {
+  for (let remaining: readonly Action[] = decision.actions; remaining.length > 0;) {
     const [action, ...later] = remaining;
     if (action === undefined) break;
     const begun = { action, epoch, begunAt: clock.now() };

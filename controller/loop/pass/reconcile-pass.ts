@@ -44,8 +44,7 @@ export interface PassDependencies extends ActionDependencies {
 }
 
 export type PassEvent =
-  | { readonly kind: 'decided'; readonly decision: Decision; readonly situation: Situation }
-  | ActionEvent;
+  { readonly kind: 'decided'; readonly decision: Decision; readonly situation: Situation } | ActionEvent;
 
 export interface PassResult {
   readonly memory: Memory;

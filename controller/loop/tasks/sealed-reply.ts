@@ -13,8 +13,7 @@ import { deflateSync, inflateSync } from 'node:zlib';
 import type { UnderstudyErrorCode } from '../../ports/understudy-error.ts';
 
 export type TaskReply =
-  | { readonly value: unknown }
-  | { readonly code: UnderstudyErrorCode; readonly message: string };
+  { readonly value: unknown } | { readonly code: UnderstudyErrorCode; readonly message: string };
 
 export function newReplyKeys(): { readonly replyKey: string; readonly privateKey: KeyObject } {
   const { publicKey, privateKey } = generateKeyPairSync('x25519');

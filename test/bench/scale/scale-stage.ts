@@ -222,7 +222,7 @@ export class ScaleStage {
   async #settled(ready: number): Promise<void> {
     const deadline = performance.now() + patienceMs;
     let calmSince = performance.now();
-    for (let before: Figures | undefined; performance.now() < deadline; ) {
+    for (let before: Figures | undefined; performance.now() < deadline;) {
       const now = await this.#figures().catch(() => undefined);
       const calm = now !== undefined && now.ready >= ready && now.done === before?.done;
       if (!calm) calmSince = performance.now();

@@ -16,7 +16,7 @@ async function write(writer: number, { file, nodes, restMs }: WriterOptions): Pr
     connectTimeoutMs: 500,
     commandTimeoutMs: 1_000,
   });
-  for (let seq = 0; !stop.signal.aborted; ) {
+  for (let seq = 0; !stop.signal.aborted;) {
     const sent = monotonicMs();
     const outcome = await client.set(keyOf({ writer, seq }), String(seq));
     const { endpoint } = client;

@@ -32,8 +32,7 @@ export function changesOf(table: readonly FieldPlan[]): Change[] {
 
 /** When the second edit comes: after the first has settled, after so many passes, or after the controller was killed after so many effects. */
 export type Haste =
-  | { readonly kind: 'settled' }
-  | { readonly kind: 'passes' | 'killed'; readonly after: number };
+  { readonly kind: 'settled' } | { readonly kind: 'passes' | 'killed'; readonly after: number };
 
 export interface Chain {
   readonly from: Change;

@@ -250,7 +250,7 @@ export class FieldStage {
   /** Until nothing is done and nothing is to come; false when that is not so after minutes. */
   async settle(): Promise<boolean> {
     const end = this.world.now + longestSettlingMs;
-    for (let quiet = 0; this.world.now < end; ) {
+    for (let quiet = 0; this.world.now < end;) {
       quiet = (await this.step()) ? quiet + 1 : 0;
       const isReady = this.status.conditions?.every(
         ({ type, status }) => status === (type === 'Paused' ? 'False' : 'True'),

@@ -2,13 +2,7 @@ import type { ControllerSeat } from './controller-seat.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 
 export type ControllerFaultKind =
-  | 'kill'
-  | 'killAtEffect'
-  | 'freeze'
-  | 'freezeAtSend'
-  | 'stepDown'
-  | 'storeFull'
-  | 'cutStore';
+  'kill' | 'killAtEffect' | 'freeze' | 'freezeAtSend' | 'stepDown' | 'storeFull' | 'cutStore';
 
 /** Controllers that die or freeze, wherever they are, and a store that does not answer. */
 export function controllerFaults(context: FaultContext): Readonly<Record<ControllerFaultKind, Fault>> {

@@ -2,12 +2,7 @@ import type { Server } from '../../support/node/server.ts';
 import type { Fault, FaultContext } from './fault-context.ts';
 
 export type DifferenceKind =
-  | 'lessMemory'
-  | 'writableReplica'
-  | 'failedSave'
-  | 'stranger'
-  | 'stall'
-  | 'byHand';
+  'lessMemory' | 'writableReplica' | 'failedSave' | 'stranger' | 'stall' | 'byHand';
 
 /** Differences between the nodes, as they arise when people set up or change each node at another time. */
 export function differences(context: FaultContext): Readonly<Record<DifferenceKind, Fault>> {

@@ -4,11 +4,7 @@ import type { Fault, FaultContext } from './fault-context.ts';
 import { isPlanned } from './transitions.ts';
 
 export type SuccessionKind =
-  | 'higherEpoch'
-  | 'restoreRecord'
-  | 'loseRecord'
-  | 'overtakeChange'
-  | 'dieWithController';
+  'higherEpoch' | 'restoreRecord' | 'loseRecord' | 'overtakeChange' | 'dieWithController';
 
 /** Other controllers, and controllers that know less than the one before. */
 export function successions(context: FaultContext): Readonly<Record<SuccessionKind, Fault>> {

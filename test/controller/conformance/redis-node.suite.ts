@@ -51,13 +51,7 @@ export interface Stage {
 
 /** What a simulated server may leave out. */
 export type Feature =
-  | 'connections'
-  | 'maxclients'
-  | 'passwords'
-  | 'waiting clients'
-  | 'loading'
-  | 'config errors'
-  | 'slow saves';
+  'connections' | 'maxclients' | 'passwords' | 'waiting clients' | 'loading' | 'config errors' | 'slow saves';
 
 /** The cases that need each feature. A new case runs on every server unless it is listed here. */
 const needs: Readonly<Record<Feature, RegExp>> = {

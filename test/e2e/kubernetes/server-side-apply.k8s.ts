@@ -65,7 +65,7 @@ async function untilSettled(primary: NodeName): Promise<void> {
   });
   admin.disconnect();
   // At first a replica may be idle for longer than is tolerated: the primary is only now set to ping it every second.
-  for (let before = ''; ; ) {
+  for (let before = ''; ;) {
     await stage.untilCalm(controller);
     await stage.probed(controller, 5, primary);
     const { metadata } = await stage.call({ method: 'GET', path: stage.path });

@@ -27,7 +27,7 @@ const ask = (group: SimGroup, kind: DrillKind): void => {
 };
 
 async function seconds(group: SimGroup, count: number): Promise<void> {
-  for (const end = group.world.now + count * 1_000; group.world.now < end; ) {
+  for (const end = group.world.now + count * 1_000; group.world.now < end;) {
     const result = await group.pass();
     group.world.write();
     group.world.advance(result === 'idle' ? 1_000 : 10);

@@ -18,7 +18,7 @@ const drill = {
 } as const;
 
 async function pass(group: SimGroup, minutes: number): Promise<void> {
-  for (const end = group.world.now + minutes * minute; group.world.now < end; ) {
+  for (const end = group.world.now + minutes * minute; group.world.now < end;) {
     const result = await group.pass();
     group.world.advance(result === 'idle' ? 1_000 : 10);
   }

@@ -128,7 +128,7 @@ async function withOutsideReplica({ hasOldWatchdogs }: { hasOldWatchdogs: boolea
 /** Seconds of the loop's own rhythm; fails when two nodes accept writes at a time. */
 async function pass(group: SimGroup, seconds: number): Promise<void> {
   const { world } = group;
-  for (const end = world.now + seconds * 1000; world.now < end; ) {
+  for (const end = world.now + seconds * 1000; world.now < end;) {
     const result = await group.pass();
     const open = [...world.redis.values()].filter((redis) => takesWrites(redis, world.now));
     assert.ok(open.length <= 1, `${open.map(({ name }) => name).join(' and ')} take writes`);

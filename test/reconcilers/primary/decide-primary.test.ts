@@ -176,7 +176,7 @@ const drain = (group: SimGroup, nodes: readonly string[]): void =>
   group.edit({ nodes: group.spec.nodes.map((node) => ({ ...node, drain: nodes.includes(node.name) })) });
 
 async function minutes(group: SimGroup, count: number): Promise<void> {
-  for (const end = group.world.now + count * 60_000; group.world.now < end; ) {
+  for (const end = group.world.now + count * 60_000; group.world.now < end;) {
     const result = await group.pass();
     group.world.advance(result === 'idle' ? 1_000 : 10);
   }

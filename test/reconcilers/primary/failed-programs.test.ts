@@ -41,7 +41,7 @@ class Story {
   async seconds(count: number): Promise<void> {
     const { group } = this;
     const { world } = group;
-    for (const end = world.now + count * 1000; world.now < end; ) {
+    for (const end = world.now + count * 1000; world.now < end;) {
       for (const [node, name, fault] of this.faults) fault(world.host(node).units.get(name) as SimUnit);
       const result = await group.pass();
       for (const event of group.events)

@@ -26,7 +26,7 @@ class Story {
 
   async seconds(count: number): Promise<void> {
     const { world } = this.group;
-    for (const end = world.now + count * 1000; world.now < end; ) {
+    for (const end = world.now + count * 1000; world.now < end;) {
       const unit = this.brokenOn && (world.host(this.brokenOn).units.get(program) as SimUnit);
       if (unit && unit.state === 'running' && (this.failsBehindGate || unit.gate !== 'closed'))
         unit.state = 'failed';

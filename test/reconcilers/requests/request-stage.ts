@@ -17,20 +17,10 @@ import { RolloutStage } from '../rollout/rollout-stage.ts';
 
 /** What status shows of one request. */
 export type Fate =
-  | 'waits'
-  | 'runs'
-  | 'succeeded'
-  | { readonly refused: string }
-  | { readonly failed: string };
+  'waits' | 'runs' | 'succeeded' | { readonly refused: string } | { readonly failed: string };
 
 export type Kind =
-  | 'restore'
-  | 'drill'
-  | 'rollout'
-  | 'password'
-  | 'switchover'
-  | 'scheduledBackup'
-  | Task['kind'];
+  'restore' | 'drill' | 'rollout' | 'password' | 'switchover' | 'scheduledBackup' | Task['kind'];
 
 /** How long a task, a scheduled backup and each background job of a restore take. */
 const workMs = 10_000;

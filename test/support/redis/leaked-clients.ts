@@ -10,7 +10,7 @@ export async function leakClients(server: RedisServer, command = 'PING') {
   const admin = await server.admin();
   await admin.config('SET', 'maxclients', String(maxclients));
   const sockets: Socket[] = [];
-  for (let reply = ''; !reply.includes('max number of clients'); ) {
+  for (let reply = ''; !reply.includes('max number of clients');) {
     const socket = connect(server.port, server.host).on('error', () => undefined);
     sockets.push(socket);
     // A server that turns a client away says so unasked. Any other reply shows that it has let this one in.

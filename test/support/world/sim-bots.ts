@@ -48,7 +48,7 @@ export class SimBots {
 
   async minutes(count: number): Promise<void> {
     const { world } = this.group;
-    for (const end = world.now + count * 60_000; world.now < end; ) {
+    for (const end = world.now + count * 60_000; world.now < end;) {
       for (const [name, bot] of Object.entries(this.bots)) this.#live(name, bot);
       const result = await this.group.pass();
       for (const event of this.group.events) {

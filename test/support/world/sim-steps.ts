@@ -38,7 +38,7 @@ interface LoopOptions {
 /** Runs a pass per probe interval, and another immediately after each one that has acted. */
 export async function runLoop(group: SimGroup, seconds: number, options: LoopOptions = {}): Promise<void> {
   const { probeMs = 1_000, afterPass } = options;
-  for (const end = group.world.now + seconds * 1_000; group.world.now < end; ) {
+  for (const end = group.world.now + seconds * 1_000; group.world.now < end;) {
     const result = await group.pass();
     afterPass?.();
     group.world.advance(result === 'acted' ? 1 : probeMs);
@@ -51,7 +51,7 @@ export async function runWithWrites(
   milliseconds: number,
   beforePass?: () => void,
 ): Promise<void> {
-  for (const end = group.world.now + milliseconds; group.world.now < end; ) {
+  for (const end = group.world.now + milliseconds; group.world.now < end;) {
     group.world.write();
     beforePass?.();
     const result = await group.pass();

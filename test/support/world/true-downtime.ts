@@ -95,7 +95,7 @@ export class MeasuredGroup extends SimGroup {
 
   async run(seconds: number): Promise<void> {
     const { world } = this;
-    for (const end = world.now + seconds * 1000; world.now < end; ) {
+    for (const end = world.now + seconds * 1000; world.now < end;) {
       const due = this.#due.filter(({ at }) => at <= world.now);
       this.#due = this.#due.filter((one) => !due.includes(one));
       for (const { step } of due) step();

@@ -32,7 +32,7 @@ export function keyPattern(pattern: string): (key: Buffer) => boolean {
     // A mismatch resumes after the last star, one byte further on.
     let afterStar = -1;
     let resumeAt = 0;
-    for (let at = 0; at < key.length; ) {
+    for (let at = 0; at < key.length;) {
       const step = steps[next++];
       if (step === '*') {
         if (next === steps.length) return true;

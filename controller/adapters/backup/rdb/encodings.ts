@@ -3,7 +3,7 @@
 export function lzf(packed: Buffer, length: number): Buffer {
   const output = Buffer.allocUnsafe(length);
   let to = 0;
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const control = packed.readUInt8(at++);
     if (control < 32) {
       to += packed.copy(output, to, at, at + control + 1);
@@ -42,7 +42,7 @@ const sizeSteps = [0, 127, 16_383, 2_097_151, 268_435_455];
 
 export function listpack(bytes: Buffer): string[] {
   const elements: string[] = [];
-  for (let at = 6; bytes.readUInt8(at) !== 0xff; ) {
+  for (let at = 6; bytes.readUInt8(at) !== 0xff;) {
     const [text, end] = listpackElement(bytes, at);
     elements.push(text);
     // Older servers pad a size that is exactly on a step with a zero byte.
@@ -64,7 +64,7 @@ function listpackElement(bytes: Buffer, at: number): Element {
 
 export function ziplist(bytes: Buffer): string[] {
   const elements: string[] = [];
-  for (let at = 10; bytes.readUInt8(at) !== 0xff; ) {
+  for (let at = 10; bytes.readUInt8(at) !== 0xff;) {
     const [text, end] = ziplistElement(bytes, at + (bytes[at] === 0xfe ? 5 : 1));
     elements.push(text);
     at = end;

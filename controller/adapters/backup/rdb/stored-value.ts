@@ -130,7 +130,7 @@ function* digestOf(stored: StoredValue, now: number): Steps<string | undefined> 
 function* visitAll({ type, body, version }: StoredValue, visit: Visit): Steps<boolean> {
   const scanner = new Scanner((input) => readValue(input, typeOf(type, version), visit));
   try {
-    for (let at = 0; at < body.length; ) {
+    for (let at = 0; at < body.length;) {
       // The scanner copies an unfinished string on every `feed`. Growing the slice with it avoids quadratic time.
       const end = at + Math.max(sliceBytes, scanner.pendingBytes);
       scanner.feed(body.subarray(at, end));

@@ -53,7 +53,7 @@ function membersOf(all: readonly Candidate[], record: UnitRecord | undefined): P
   const members = new Set(
     all.filter((stat) => (session !== undefined && stat.session === session) || stat.isMarked),
   );
-  for (let previousSize = -1; previousSize < members.size; ) {
+  for (let previousSize = -1; previousSize < members.size;) {
     previousSize = members.size;
     const pids = new Set([...members].map(({ pid }) => pid));
     for (const stat of all) if (pids.has(stat.parent)) members.add(stat);

@@ -55,7 +55,7 @@ export class BulkConnection implements BulkClient {
   async #receive(count: number): Promise<BulkReply[]> {
     const replies: BulkReply[] = [];
     let buffer: Buffer = Buffer.alloc(0);
-    for (let at = 0; replies.length < count; ) {
+    for (let at = 0; replies.length < count;) {
       const lineEnd = endOfLine(buffer, at);
       const isBulk = lineEnd > 0 && buffer[at] === dollar;
       const length = isBulk ? Number(textOf(buffer, at + 1, lineEnd - 2)) : -1;
@@ -76,7 +76,7 @@ export class BulkConnection implements BulkClient {
 
   async #readAtLeast(start: Buffer, wanted: number): Promise<Buffer> {
     const parts = [start];
-    for (let length = start.length; length < wanted; ) {
+    for (let length = start.length; length < wanted;) {
       const next = await this.#chunks.next();
       if (next.done === true) throw new Error('the connection was closed');
       parts.push(next.value);

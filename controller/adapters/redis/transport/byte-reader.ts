@@ -26,7 +26,7 @@ export class ByteReader {
   }
 
   async *exactly(bytes: number): AsyncGenerator<Buffer> {
-    for (let missing = bytes; missing > 0; ) {
+    for (let missing = bytes; missing > 0;) {
       const chunk = this.#unread.length > 0 ? this.#unread : await this.#nextChunk();
       const part = chunk.subarray(0, missing);
       this.#unread = chunk.subarray(part.length);

@@ -101,7 +101,7 @@ export function releaseRedis(
   const { currentPrimary, epoch = 0 } = status;
   return usingServers(source, status, async (nodes, probe) => {
     if (currentPrimary === undefined) return (await probe()).nodes;
-    for (const end = performance.now() + controllerMs; hasController && performance.now() < end; ) {
+    for (const end = performance.now() + controllerMs; hasController && performance.now() < end;) {
       await delay(500);
       const group = await probe();
       if (!group.nodes.some((node) => isUnreleased(group, node))) break;

@@ -132,7 +132,7 @@ export class GroupContender {
   }
 
   async #keepReporting(name: string, signal: AbortSignal): Promise<void> {
-    for (let spec: unknown, checkedAt = 0; !signal.aborted; ) {
+    for (let spec: unknown, checkedAt = 0; !signal.aborted;) {
       const nextReport = delay(reportMs, undefined, { signal }).catch(() => undefined);
       const group = this.#options.store.get(this.#key)?.group;
       if (group !== undefined && (group.spec !== spec || performance.now() - checkedAt > secretCheckMs)) {

@@ -48,9 +48,7 @@ export interface TrafficOptions
 }
 
 type Query =
-  | { kind: 'whenAcked'; total: number }
-  | { kind: 'report'; window: Partial<Window> }
-  | { kind: 'stop' };
+  { kind: 'whenAcked'; total: number } | { kind: 'report'; window: Partial<Window> } | { kind: 'stop' };
 
 /** A large nursery: fewer and shorter collections, which would be measured as gaps of up to 10 ms. */
 const YOUNG_GENERATION = '--max-semi-space-size=64';

@@ -153,7 +153,7 @@ async function messagesOf(name: string, play: (scene: Scene) => Promise<void>): 
     when: async (what, seconds, happen) => {
       lines.push('', `${clock(group.world.now - started)}  ${what}`);
       happen();
-      for (const end = group.world.now + seconds * 1000; group.world.now < end; ) {
+      for (const end = group.world.now + seconds * 1000; group.world.now < end;) {
         const result = await group.pass();
         group.world.advance(result === 'acted' ? 1 : 1000);
       }

@@ -177,7 +177,7 @@ test('a probe for which this process had no time is sent late, and answered', as
   const overMs = 520 + (one.allowanceMs() / commandTrips) * connectTrips;
   const probe = one.observe();
   // Busy with other groups until the time for this probe is over.
-  for (const begun = performance.now(); performance.now() - begun < overMs; );
+  for (const begun = performance.now(); performance.now() - begun < overMs;);
   assert.equal((await probe).state, 'answers');
 });
 

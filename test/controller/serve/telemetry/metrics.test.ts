@@ -17,7 +17,7 @@ const seriesIn = (text: string): string[] =>
     .flatMap((line) => (line.startsWith('#') || line === '' ? [] : [line.slice(0, line.lastIndexOf(' '))]));
 
 async function observed(group: SimGroup, metrics: Metrics, seconds: number): Promise<string> {
-  for (const end = group.world.now + seconds * 1000; group.world.now < end; ) {
+  for (const end = group.world.now + seconds * 1000; group.world.now < end;) {
     const result = await group.pass();
     for (const event of group.events) metrics.note({ ...event, key: 'quantshift', pass: 1 });
     group.world.advance(result === 'acted' ? 1 : 1000);

@@ -42,7 +42,7 @@ async function answersThrough(site: Site, primary: string, script: string): Prom
   const wrong: string[] = [];
   const state = { isOver: false };
   const asking = questions.map(async ([command, expected]) => {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = state.isOver;
       const { stdout, stderr } = await lab.ssh('hypervisor', `timeout 30 ${command}`);
       if (stdout.trim() !== expected) wrong.push(`${command}: ${stdout}${stderr}`);

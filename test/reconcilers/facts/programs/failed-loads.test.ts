@@ -46,7 +46,7 @@ for (const [what, afterMs, exit] of exits)
     const { group, bot } = await warmGroup();
     const { world } = group;
     Object.assign(bot, { state: 'stopped', gateAfterMs: afterMs + 5_000 });
-    for (let loads = 0; loads < 4; ) {
+    for (let loads = 0; loads < 4;) {
       if (bot.state === 'running' && world.now - bot.since >= afterMs) {
         Object.assign(bot, exit, { since: world.now });
         loads += 1;

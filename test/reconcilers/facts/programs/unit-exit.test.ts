@@ -46,7 +46,7 @@ class Story {
   async seconds(count: number): Promise<void> {
     const { group } = this;
     const { world } = group;
-    for (const end = world.now + count * 1000; world.now < end; ) {
+    for (const end = world.now + count * 1000; world.now < end;) {
       for (const node of this.nodes) this.#work(this.unit(node, worker));
       const result = await group.pass();
       for (const event of group.events)

@@ -76,7 +76,7 @@ export const stopChange = (node: Machine): Change => ({
 export function awaitControllers(database: string, group: string, nodes: readonly Machine[]): Promise<void> {
   return usingTable(database, async (table) => {
     const deadline = performance.now() + startSeconds * 1_000;
-    for (let allPresentAt: number | undefined; ; ) {
+    for (let allPresentAt: number | undefined; ;) {
       const rows = await table.list();
       const recentRows = rows.filter(({ ageMs }) => ageMs < 5_000);
       const present = membersIn(recentRows, group).flatMap(({ node, hasLeft }) => (hasLeft ? [] : node));
