@@ -51,8 +51,7 @@ export class StandbyPage {
     const [stored, document] = [store.get(key), find(key)];
     if (stored === undefined || document === undefined) return;
     if (this.#probes.get(key)?.fits(stored.group) === false) this.#drop(key);
-    const probe = this.#probes.get(key) ?? new FollowerProbe({ secrets });
-    this.#probes.set(key, probe);
+    const probe = this.#probes.getOrInsertComputed(key, () => new FollowerProbe({ secrets }));
     if (this.#runningProbes.has(probe)) return;
     this.#runningProbes.add(probe);
     try {

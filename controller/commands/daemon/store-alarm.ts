@@ -81,8 +81,7 @@ export class StoreAlarm {
     for (const key of keys) {
       const stored = store.get(key);
       if (stored?.group.spec.notify === undefined) continue;
-      const alarm: AlarmState = this.#groups.get(key) ?? { secrets: new Map() };
-      this.#groups.set(key, alarm);
+      const alarm = this.#groups.getOrInsertComputed(key, () => ({ secrets: new Map() }));
       const message = unreachable ?? alarm.failedWrite;
       if (message === undefined) alarm.programs = undefined;
       const { programs, outage: { since = clock.now() } = {} } = alarm;

@@ -167,9 +167,7 @@ export class ConnectedGroups {
 
   /** The signal that aborts the group's background work. An unconnected group has one too, for its tasks. */
   signalOf(key: string): AbortSignal {
-    const lifetime = this.#lifetimes.get(key) ?? new AbortController();
-    this.#lifetimes.set(key, lifetime);
-    return lifetime.signal;
+    return this.#lifetimes.getOrInsertComputed(key, () => new AbortController()).signal;
   }
 
   /** Aborts the background work. The pollers stay aborted until `release`. A later task gets a new signal. */

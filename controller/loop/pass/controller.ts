@@ -322,9 +322,7 @@ export class Controller {
   }
 
   #trackerOf(key: string): WallTracker {
-    const tracker = this.#wallTrackers.get(key) ?? new WallTracker(this.#options.clock);
-    this.#wallTrackers.set(key, tracker);
-    return tracker;
+    return this.#wallTrackers.getOrInsertComputed(key, () => new WallTracker(this.#options.clock));
   }
 
   #recorderOf(key: string): TimelineRecorder {

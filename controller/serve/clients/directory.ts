@@ -212,9 +212,7 @@ export class Directory extends EventEmitter<{ move: [Move]; replica: [ReplicaCha
   }
 
   #entry(key: string): Entry {
-    const entry = this.#entries.get(key) ?? { doubt: new CrashSuspicion(), down: [] };
-    this.#entries.set(key, entry);
-    return entry;
+    return this.#entries.getOrInsertComputed(key, () => ({ doubt: new CrashSuspicion(), down: [] }));
   }
 
   #noteMove(key: string, primary: string, epoch: number): void {

@@ -52,8 +52,7 @@ export class GroupEvents {
 
   /** Returns what was reported for a group. It remembers the uid, which the store no longer has after a deletion. */
   #stateOf(key: string): Reported {
-    const reported = this.#reported.get(key) ?? { uid: '', problem: '' };
-    this.#reported.set(key, reported);
+    const reported = this.#reported.getOrInsert(key, { uid: '', problem: '' });
     reported.uid = this.#groups.uid(key) ?? reported.uid;
     return reported;
   }

@@ -10,8 +10,7 @@ export class LagHistory {
   readonly #nodes = new Map<string, LagPoint[]>();
 
   note(node: string, bytes: number | undefined, now: number): void {
-    const points = this.#nodes.get(node) ?? [];
-    this.#nodes.set(node, points);
+    const points = this.#nodes.getOrInsert(node, []);
     const time = Math.floor(now / 1000);
     const [lastTime = 0, last = null] = points.at(-1) ?? [];
     const value = bytes ?? null;

@@ -78,9 +78,7 @@ export class HostNames {
   }
 
   #entryOf(host: string): CacheEntry {
-    const entry = this.#names.get(host) ?? {};
-    this.#names.set(host, entry);
-    return entry;
+    return this.#names.getOrInsert(host, {});
   }
 
   /** Runs one DNS query per host at a time, since each holds a thread until the resolver gives up. */

@@ -73,8 +73,10 @@ export class KubernetesSecrets implements SecretsPort {
     const object = reflector.get(`${namespace}/${secret.name}`);
     const value = valueIn(object, secret.key);
     const watchKey = `${namespace}/${secret.name}/${secret.key}`;
-    const watched = this.#watched.get(watchKey) ?? new WatchedSecret(value, at.isPassword === true);
-    this.#watched.set(watchKey, watched);
+    const watched = this.#watched.getOrInsertComputed(
+      watchKey,
+      () => new WatchedSecret(value, at.isPassword === true),
+    );
     if (object === undefined) throw unavailable(`${place} does not exist. Create it.`);
     if (value === undefined) throw unavailable(`${place} has no key "${secret.key}". Add it.`);
     const origin = `the key "${secret.key}" of the Secret ${namespace}/${secret.name}`;

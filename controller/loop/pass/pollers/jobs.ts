@@ -73,9 +73,7 @@ export class Jobs<Result> {
    */
   of(name: string, subject = ''): Job<Result> {
     if (this.#jobs.get(name)?.subject !== subject) this.cancel(name);
-    const job = this.#jobs.get(name) ?? new Job(this.#lifetime, subject);
-    this.#jobs.set(name, job);
-    return job;
+    return this.#jobs.getOrInsertComputed(name, () => new Job(this.#lifetime, subject));
   }
 
   resultOf(name: string): Result | undefined {

@@ -195,8 +195,7 @@ export class ShardClaims {
 
   async #contend(key: string, claim: Claim): Promise<void> {
     const { store, shard, log } = this.#options;
-    const contest = this.#contests.get(key) ?? new Contest();
-    this.#contests.set(key, contest);
+    const contest = this.#contests.getOrInsertComputed(key, () => new Contest());
     const step = contest.next(claim, performance.now());
     if (step === 'take') await this.#acquire(key, claim);
     if (step === 'report') await this.#reportHandover(key, claim);
