@@ -8,6 +8,7 @@ import { terminalText } from '../../ports/terminal-text.ts';
 import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
 import { failureAt } from './failures.ts';
+import { type Dispatcher, s3Connections } from './s3-connections.ts';
 
 /** The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts. */
 const partBytes = 16 * 1_048_576;
@@ -37,7 +38,12 @@ export class S3Store implements BackupStore {
   constructor({ prefix, ...options }: S3Options, { idleMs = 60_000, firstRetryMs = 1_000 } = {}) {
     this.#bucket = new S3mini({
       ...options,
-      fetch: s3Fetch(idleMs, [options.accessKeyId, options.secretAccessKey], this.#closed.signal),
+      fetch: s3Fetch(
+        idleMs,
+        [options.accessKeyId, options.secretAccessKey],
+        this.#closed.signal,
+        s3Connections(),
+      ),
     });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
@@ -192,12 +198,12 @@ const uploadBlockBytes = 65_536;
 
 /** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
 const s3Fetch =
-  (idleMs: number, secrets: readonly string[], closed: AbortSignal): typeof fetch =>
+  (idleMs: number, secrets: readonly string[], closed: AbortSignal, dispatcher: Dispatcher): typeof fetch =>
   async (url, init = {}) => {
     // The parts of an unfinished upload are billed, so even a closed store tries briefly to delete them.
     const isCleanup = closed.aborted && init.method === 'DELETE' && String(url).includes('uploadId=');
     const signal = isCleanup ? AbortSignal.timeout(1_000) : closed;
-    const response = await fetchUntilIdle(url, { ...init, signal }, idleMs);
+    const response = await fetchUntilIdle(url, { ...init, signal, dispatcher }, idleMs);
     const isDownload = init.method === 'GET' && !String(url).includes('?');
     if (response.ok && isDownload) return response;
     const body = await response.text();
