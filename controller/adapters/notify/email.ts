@@ -142,7 +142,8 @@ async function transportTo(url: URL) {
  */
 function senderOf(url: URL): string {
   const user = decodeURIComponent(url.username);
-  return user.includes('@') ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
+  const isAddress = /^[^\s@\\]+@[^\s@\\]+$/.test(user);
+  return isAddress ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
 }
 
 /** Builds a mail. Mails about the same alert share a References header, so they form a thread. */

@@ -159,6 +159,15 @@ test('a malformed address is told as such, and keeps the mail from no other reci
   assert.deepEqual(asked, [good]);
 });
 
+test('an SMTP user that is no plain address does not become the sender', async (t) => {
+  const { url } = await greylisting(t);
+  for (const user of ['ops@example.org@tenant', 'CORP\\ops@example.org', 'ops@example.org\\shared']) {
+    const mailer = new Mailer({ smtpFrom: { env: 'X' }, to: ['ops@example.org'] });
+    const sent = await mailer.send(message, url.replace('//', `//${encodeURIComponent(user)}:secret@`));
+    assert.equal(sent.kind, 'delivered', user);
+  }
+});
+
 test('a mail that one mailbox refuses reaches it later, and the others once', async (t) => {
   const { asked, url } = await greylisting(t);
   const mailer = new Mailer({ smtpFrom: { env: 'X' }, to: ['ops@example.org', 'slow@example.org'] });
