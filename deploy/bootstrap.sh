@@ -36,6 +36,7 @@ node_packages() {
     die "npm install failed; is the npm registry reachable?"
   node_26 || die "npm brought no Node 26 for this machine ($(uname -sm)); install Node 26 and put it on PATH"
   echo "$wanted" >"$stamp"
+  are_packages_new=yes
 }
 
 as_root() {
@@ -179,7 +180,8 @@ fence_agents() {
 
 # Starts the controller once and ends it at once, which fills the compile cache: see deploy/understudy.
 compiled() {
-  [ -d .cache/node-compile ] || deploy/understudy run --file /dev/null >/dev/null 2>&1 || :
+  [ -d .cache/node-compile ] && [ -z "${are_packages_new:-}" ] && return 0
+  deploy/understudy run --file /dev/null >/dev/null 2>&1 || :
 }
 
 node_packages
