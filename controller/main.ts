@@ -15,7 +15,7 @@ if (process.argv[2] === 'mirror-secrets') {
 
 const { keepHeapSmall } = await import('./commands/daemon/small-heap.ts');
 keepHeapSmall();
-// When a name's first address is silent, the second must still connect within a probe's 500 ms. Node would wait as long.
+// If a name's first address is silent, Node would wait for a probe's whole 500 ms before it tries the second.
 process.getBuiltinModule('node:net').setDefaultAutoSelectFamilyAttemptTimeout(250);
 const [{ runProgram }, { processTerminal }] = await Promise.all([
   import('./commands/cli/program.ts'),
