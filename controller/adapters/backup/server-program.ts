@@ -25,7 +25,7 @@ export function serverProgram(): string {
   const path = findProgram(folders, ['redis-server', 'valkey-server']);
   if (path !== undefined) return path;
   throw backupFailure(
-    'This machine has no redis-server to load it with. Install one. It need not run as a service.',
+    'This machine has no redis-server to load it with. Install one. It need not run as a service: with the Debian package of Understudy, redis-tools is enough.',
   );
 }
 
