@@ -160,7 +160,10 @@ function roleEvents(before: Status, after: Status): string[] {
   return (after.nodes ?? []).flatMap(({ name, role, reachable, linkStatus }) => {
     const was = before.nodes?.find((node) => node.name === name);
     if (!reachable) return was?.reachable === false ? [] : [`${name} is unreachable`];
-    if (was?.role !== role || !was.reachable) return [`${name} is ${role}`];
+    // Any Redis that has just started has the role of a primary.
+    const isUnassigned = role === 'primary' && name !== after.currentPrimary && name !== after.transition?.to;
+    if (was?.role !== role || !was.reachable)
+      return [isUnassigned ? `${name} replicates from no node` : `${name} is ${role}`];
     return role === 'replica' && linkStatus !== was.linkStatus
       ? [`${name}'s replication link is ${linkStatus}`]
       : [];
