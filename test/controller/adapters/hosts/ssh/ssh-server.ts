@@ -141,7 +141,10 @@ export class SshServer {
 
   /** Ends every connection in the roughest way. */
   cut(): void {
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    // A reset of a socket that is already closing leaks it, and Node then never exits.
+    for (const socket of this.#sockets)
+      if (socket.writable) socket.resetAndDestroy();
+      else socket.destroy();
   }
 
   /** From now on nothing is read any more: the other end looks dead, and its packets are taken all the same. */
