@@ -3,12 +3,10 @@ import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promi
 import { S3mini } from 's3mini';
 import { backoffMs } from '../../../reconcilers/backoff.ts';
 import { attempt } from '../../ports/error-code.ts';
-import { redactReply } from '../../ports/secret.ts';
-import { terminalText } from '../../ports/terminal-text.ts';
 import type { BackupStore } from './backup-store.ts';
 import { inBlocks } from './chunks.ts';
 import { failureAt } from './failures.ts';
-import { type Dispatcher, s3Connections } from './s3-connections.ts';
+import { isErrorDocument, S3Refusal, s3Fetch } from './s3-fetch.ts';
 
 /** The size of one part of a multipart upload, which is in memory while it is sent. S3 allows 10,000 parts. */
 const partBytes = 16 * 1_048_576;
@@ -38,12 +36,7 @@ export class S3Store implements BackupStore {
   constructor({ prefix, ...options }: S3Options, { idleMs = 60_000, firstRetryMs = 1_000 } = {}) {
     this.#bucket = new S3mini({
       ...options,
-      fetch: s3Fetch(
-        idleMs,
-        [options.accessKeyId, options.secretAccessKey],
-        this.#closed.signal,
-        s3Connections(),
-      ),
+      fetch: s3Fetch(idleMs, [options.accessKeyId, options.secretAccessKey], this.#closed.signal),
     });
     this.#firstRetryMs = firstRetryMs;
     this.#prefix = prefix;
@@ -165,90 +158,4 @@ async function checksumOf(body: Buffer): Promise<Record<string, string>> {
   for (let at = 0; at < body.length; at += hashSliceBytes)
     await nextTurn(hash.update(body.subarray(at, at + hashSliceBytes)));
   return { 'content-md5': hash.digest('base64') };
-}
-
-class S3Refusal extends Error {
-  readonly status: number;
-  readonly s3Code: string;
-
-  constructor(status: number, body: string, secrets: readonly string[] = []) {
-    const field = (name: string, text = body): string =>
-      terminalText(new RegExp(`<${name}>([^<]{0,300})`).exec(text)?.[1] ?? '');
-    super(
-      [`status ${status}`, field('Code'), field('Message', redactReply(body, secrets))]
-        .filter(Boolean)
-        .join(', '),
-    );
-    this.status = status;
-    this.s3Code = field('Code');
-  }
-
-  get isTransient(): boolean {
-    return this.status >= 500 || [200, 408, 429].includes(this.status) || this.s3Code === 'RequestTimeout';
-  }
-}
-
-/** Detects an error in a response body. S3 may send status 200 first and fail afterwards. */
-const isErrorDocument = (body: string): boolean => /^\s*(?:<\?xml[^>]*>\s*)?<Error[\s>]/.test(body);
-
-const noBucket =
-  '<Code>NoSuchBucket</Code><Message>the endpoint names no bucket. Add /BUCKET to it</Message>';
-
-const uploadBlockBytes = 65_536;
-
-/** A fetch for the S3 library that throws on every error reply, and times out only when no data is transferred. */
-const s3Fetch =
-  (idleMs: number, secrets: readonly string[], closed: AbortSignal, dispatcher: Dispatcher): typeof fetch =>
-  async (url, init = {}) => {
-    // The parts of an unfinished upload are billed, so even a closed store tries briefly to delete them.
-    const isCleanup = closed.aborted && init.method === 'DELETE' && String(url).includes('uploadId=');
-    const signal = isCleanup ? AbortSignal.timeout(1_000) : closed;
-    const response = await fetchUntilIdle(url, { ...init, signal, dispatcher }, idleMs);
-    const isDownload = init.method === 'GET' && !String(url).includes('?');
-    if (response.ok && isDownload) return response;
-    const body = await response.text();
-    if (!response.ok || isErrorDocument(body)) throw new S3Refusal(response.status, body, secrets);
-    if (body.includes('<ListAllMyBucketsResult')) throw new S3Refusal(404, noBucket);
-    return new Response(body === '' ? null : body, response);
-  };
-
-async function fetchUntilIdle(
-  url: Parameters<typeof fetch>[0],
-  init: RequestInit & { readonly signal: AbortSignal },
-  idleMs: number,
-): Promise<Response> {
-  const abort = new AbortController();
-  const signal = AbortSignal.any([init.signal, abort.signal]);
-  let timer: NodeJS.Timeout | undefined;
-  // The timer runs only while we wait for the store, not while the reader is busy.
-  const withTimeout = <T>(waiting: Promise<T>): Promise<T> => {
-    timer = setTimeout(
-      () => abort.abort(new Error(`timed out after ${idleMs / 1000} s without data`)),
-      idleMs,
-    );
-    return waiting.finally(() => clearTimeout(timer));
-  };
-  async function* uploadBlocks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
-    for (let at = 0; at < bytes.length; at += uploadBlockBytes) {
-      timer?.refresh();
-      yield bytes.subarray(at, at + uploadBlockBytes);
-    }
-  }
-  // To be able to follow a redirect, fetch would buffer the whole body.
-  const upload: RequestInit =
-    init.body instanceof Uint8Array && init.body.length > uploadBlockBytes
-      ? { body: uploadBlocks(init.body), duplex: 'half', redirect: 'error' }
-      : {};
-  const response = await withTimeout(fetch(url, { ...init, ...upload, signal }));
-  const reader = response.body?.getReader();
-  if (reader === undefined) return response;
-  const body = new ReadableStream({
-    async pull(stream) {
-      const { done, value } = await withTimeout(reader.read());
-      if (done) stream.close();
-      else stream.enqueue(value);
-    },
-    cancel: () => reader.cancel(),
-  });
-  return new Response(body, response);
 }
