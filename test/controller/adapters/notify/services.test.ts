@@ -159,6 +159,15 @@ test('a malformed address is told as such, and keeps the mail from no other reci
   assert.deepEqual(asked, [good]);
 });
 
+test('a malformed address is told beside a refusal by the server, which is still retried', async (t) => {
+  const { url } = await greylisting(t);
+  const to = ['ops@example.org', 'ops@example..org', 'slow@example.org'];
+  assert.deepEqual(await new Mailer({ smtpFrom: { env: 'X' }, to }).send(message, url), {
+    kind: 'failed',
+    problem: 'the mail server refused slow@example.org (450), and an address in email.to is malformed.',
+  });
+});
+
 test('an SMTP user that is no plain address does not become the sender', async (t) => {
   const { url } = await greylisting(t);
   for (const user of ['ops@example.org@tenant', 'CORP\\ops@example.org', 'ops@example.org\\shared']) {
