@@ -82,6 +82,7 @@ export async function usingTemporaryServer<T>(
     lazyConnect: true,
     enableReadyCheck: false,
     stringNumbers: true,
+    maintNotifications: 'disabled',
     retryStrategy: () => null,
   }).on('error', () => undefined);
   try {

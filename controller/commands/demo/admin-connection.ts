@@ -48,6 +48,7 @@ export async function connectOnce(options: Omit<RedisOptions, 'replyMapping'>): 
     maxRetriesPerRequest: 0,
     retryStrategy: () => null,
     enableReadyCheck: false,
+    maintNotifications: 'disabled',
   });
   // The rejection of connect() says only that the connection was closed; the reason comes as an event before it.
   let lastError: unknown;
