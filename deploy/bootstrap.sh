@@ -48,15 +48,17 @@ apt_install() {
     quietly as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@"
 }
 
+debian_package() { # PACKAGE [REASON]
+  say "installing $1 with apt-get${2:+ ($2)} …"
+  apt_install "$1" || die "could not install $1: run 'apt-get install $1' as root, then run this again"
+}
+
 # Node 26 needs libatomic, which a Debian without a compiler may lack.
 node_starts() { [ ! -x node_modules/.bin/node ] || node_modules/.bin/node --version >/dev/null; }
 
 node_libraries() {
   node_starts 2>/dev/null && return 0
-  if command -v apt-get >/dev/null 2>&1; then
-    say "installing libatomic1 with apt-get (Node 26 needs it) …"
-    apt_install libatomic1 || die "could not install libatomic1: run 'apt-get install libatomic1' as root, then run this again"
-  fi
+  if command -v apt-get >/dev/null 2>&1; then debian_package libatomic1 'Node 26 needs it'; fi
   node_starts || die "Node 26 does not start: it needs libatomic and glibc 2.28 or newer. Install what it lacks, then run this again"
 }
 
@@ -80,8 +82,7 @@ redis_server() {
 program() { # NAME [PACKAGE]
   command -v "$1" >/dev/null 2>&1 && return 0
   command -v apt-get >/dev/null 2>&1 || die "$1 is missing and there is no apt-get here: install it, then run this again"
-  say "installing $1 with apt-get …"
-  apt_install "${2:-$1}" || die "could not install $1: run 'apt-get install ${2:-$1}' as root, then run this again"
+  debian_package "${2:-$1}"
 }
 
 # Installs kubectl, whose Debian package has another name. The function cannot be called kubectl: command -v would find it.
