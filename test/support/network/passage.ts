@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { reset } from './reset.ts';
 
 /** What a network does to what one source sends to a node, and to the answers. */
 export interface Weather {
@@ -125,9 +126,7 @@ export class Passage {
   }
 
   destroy(): void {
-    for (const [from] of this.#pairs)
-      if (from.writable) from.resetAndDestroy();
-      else from.destroy();
+    for (const [from] of this.#pairs) reset(from);
   }
 
   #carry(from: Socket, to: Socket): void {

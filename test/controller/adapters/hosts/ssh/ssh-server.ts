@@ -5,6 +5,7 @@ import ssh2, { type Connection, type ServerChannel } from 'ssh2';
 import { LoginBackoff } from '../../../../../controller/adapters/hosts/ssh/transport/login-backoff.ts';
 import type { SshLogin } from '../../../../../controller/adapters/hosts/ssh/transport/ssh-login.ts';
 import { Secret } from '../../../../../controller/ports/secret.ts';
+import { reset } from '../../../../support/network/reset.ts';
 
 export interface KeyPair {
   readonly private: string;
@@ -141,10 +142,7 @@ export class SshServer {
 
   /** Ends every connection in the roughest way. */
   cut(): void {
-    // A reset of a socket that is already closing leaks it, and Node then never exits.
-    for (const socket of this.#sockets)
-      if (socket.writable) socket.resetAndDestroy();
-      else socket.destroy();
+    for (const socket of this.#sockets) reset(socket);
   }
 
   /** From now on nothing is read any more: the other end looks dead, and its packets are taken all the same. */
