@@ -135,6 +135,14 @@ test('a service whose secret is away for a while is started until it can start, 
   await sees(converged);
 });
 
+test("the group's file is in place as soon as the first start of the service returns", async () => {
+  // At a first start, systemd moves the folder into /var/lib/private, and only then links to it.
+  const firstStart = `systemctl stop understudy; rm ${folder}; mv /var/lib/private/understudy-controller /var/lib
+    systemctl start understudy; [ -L ${folder} ]; [ -f ${folder}/quantshift.yaml ]`;
+  for (let round = 0; round < 3; round += 1) await on(controller, firstStart);
+  await sees(converged);
+});
+
 test('setup takes that installation over, and keeps its group', async () => {
   const group = await on(controller, `cat ${folder}/quantshift.yaml`);
   assert.match(await follow('2. '), /Install \S+understudy-secrets\.service.*quantshift is protected/s);
