@@ -14,20 +14,24 @@ save() {
   echo "understudy: $2 $1 (the original is in /var/backups/understudy)"
 }
 
-# The checksums are those of the units that checkouts have shipped, without comments.
+# The mirror replaces these lines, whose copies would not follow a change of the secret. setup leaves them out too.
+mirrored='^LoadCredential=([^:]+):/etc/understudy/\1$'
+
+checksum() { grep -Ev -e '^#' -e "$mirrored" "$1" | cksum; }
+
+# The checksums are those of the mirror's unit, and of each unit of the controller that a checkout has shipped.
 is_unedited() {
-  case $(grep -v '^#' "$1" | cksum) in
-    '3178818622 1236' | '3092688654 1365' | '2538168825 1612') return 0 ;;
+  sum=$(checksum "$1") in_checkout=$root/opt/understudy/deploy/systemd/${1##*/}
+  case $sum in
+    '3024728479 1053' | '1908036786 1073' | '2751511355 1202' | '3685296459 1449' | '3325220128 1675' | \
+      '2147700748 1694' | '287819666 1704') return 0 ;;
   esac
-  cmp -s "$1" "$root/opt/understudy/deploy/systemd/${1##*/}" ||
-    cmp -s "$1" "$root/usr/lib/understudy/deploy/systemd/${1##*/}"
+  [ -f "$in_checkout" ] && [ "$sum" = "$(checksum "$in_checkout")" ]
 }
 
-# The mirror replaces LoadCredential=, whose copies would not follow a change of the secret.
 converted() {
   # shellcheck disable=SC2016
-  sed -E -e "s|$launcher|/usr/bin/understudy|" \
-    -e '\|^LoadCredential=([^:]+):/etc/understudy/\1$|d' \
+  sed -E -e "s|$launcher|/usr/bin/understudy|" -e "\\|$mirrored|d" \
     -e 's#(\$\{CREDENTIALS_DIRECTORY\}|%d)/#/run/credentials/understudy.service/#g' "$1"
 }
 

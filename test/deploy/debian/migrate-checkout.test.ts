@@ -13,7 +13,6 @@ const shipped = source('deploy/systemd/understudy.service');
 function migrated(context: TestContext, files: Readonly<Record<string, string>>): (path: string) => string {
   const root = temporaryFolder(context);
   write(join(root, 'lib/systemd/system/understudy.service'), packagedUnit('understudy.service'));
-  write(join(root, 'usr/lib/understudy/deploy/systemd/understudy.service'), shipped);
   for (const [path, text] of Object.entries(files)) write(join(root, path), text);
   const migrate = (): string => run('sh', ['deploy/debian/migrate-checkout.sh'], { DPKG_ROOT: root });
   migrate();
@@ -35,6 +34,27 @@ ExecStart=/opt/understudy/deploy/understudy run --http-token-from \${CREDENTIALS
     `LoadCredential=key:/srv/key
 ExecStart=/usr/bin/understudy run --http-token-from /run/credentials/understudy.service/token\n`,
   );
+});
+
+test('the units that setup has installed are removed too, so that those of the package take effect', (context) => {
+  const mirror = 'etc/systemd/system/understudy-secrets.service';
+  const installed = shipped.replaceAll(/^(# )?LoadCredential=.*\n/gm, '');
+  const until070 = installed.replace('Type=exec\n', '');
+  for (const text of [installed, until070]) {
+    const read = migrated(context, {
+      [unit]: text,
+      [mirror]: source('deploy/systemd/understudy-secrets.service'),
+    });
+    assert.deepEqual([read(unit), read(mirror)], ['absent', 'absent']);
+  }
+});
+
+test('a unit that a checkout between two releases has shipped is removed, unless it was edited', (context) => {
+  const between = shipped.replace('RestartSec=1', 'RestartSec=2');
+  const checkout = { 'opt/understudy/deploy/systemd/understudy.service': between };
+  assert.equal(migrated(context, { ...checkout, [unit]: between })(unit), 'absent');
+  const edited = between.replace('/etc/understudy/ssh-key', '/srv/ssh-key');
+  assert.match(migrated(context, { ...checkout, [unit]: edited })(unit), /LoadCredential=ssh-key:\/srv/);
 });
 
 test('an edited unit keeps its edits, and gains the mirror and the options file', (context) => {
