@@ -17,16 +17,13 @@ save() {
 # The mirror replaces these lines, whose copies would not follow a change of the secret. setup leaves them out too.
 mirrored='^LoadCredential=([^:]+):/etc/understudy/\1$'
 
-checksum() { grep -Ev -e '^#' -e "$mirrored" "$1" | cksum; }
-
 # The checksums are those of the mirror's unit, and of each unit of the controller that a checkout has shipped.
 is_unedited() {
-  sum=$(checksum "$1") in_checkout=$root/opt/understudy/deploy/systemd/${1##*/}
-  case $sum in
+  case $(grep -Ev -e '^#' -e "$mirrored" "$1" | cksum) in
     '3024728479 1053' | '1908036786 1073' | '2751511355 1202' | '3685296459 1449' | '3325220128 1675' | \
       '2147700748 1694' | '287819666 1704') return 0 ;;
   esac
-  [ -f "$in_checkout" ] && [ "$sum" = "$(checksum "$in_checkout")" ]
+  cmp -s "$1" "$root/opt/understudy/deploy/systemd/${1##*/}"
 }
 
 converted() {

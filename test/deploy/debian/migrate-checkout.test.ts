@@ -8,6 +8,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const unit = 'etc/systemd/system/understudy.service';
 const shipped = source('deploy/systemd/understudy.service');
+const asSetupInstalls = (text: string): string => text.replaceAll(/^(# )?LoadCredential=.*\n/gm, '');
 
 /** Migrates a machine with these files, twice, and returns a reader for the result. */
 function migrated(context: TestContext, files: Readonly<Record<string, string>>): (path: string) => string {
@@ -38,7 +39,7 @@ ExecStart=/usr/bin/understudy run --http-token-from /run/credentials/understudy.
 
 test('the units that setup has installed are removed too, so that those of the package take effect', (context) => {
   const mirror = 'etc/systemd/system/understudy-secrets.service';
-  const installed = shipped.replaceAll(/^(# )?LoadCredential=.*\n/gm, '');
+  const installed = asSetupInstalls(shipped);
   const until070 = installed.replace('Type=exec\n', '');
   for (const text of [installed, until070]) {
     const read = migrated(context, {
@@ -65,4 +66,13 @@ test('an edited unit keeps its edits, and gains the mirror and the options file'
     read(unit),
     /=\/usr\/bin\/understudy run --file \/srv\n.*\[Unit\]\nWants=.*\[Service\]\nEnvironmentFile=.*BindReadOnlyPaths=.*_MIRROR=/s,
   );
+});
+
+test("an edit of the checkout's own unit is kept where setup has installed it", (context) => {
+  const edited = shipped.replace('run --file', 'run --sentinel 26379 --file');
+  const read = migrated(context, {
+    'opt/understudy/deploy/systemd/understudy.service': edited,
+    [unit]: asSetupInstalls(edited),
+  });
+  assert.match(read(unit), /^ExecStart=\/usr\/bin\/understudy run --sentinel 26379 /m);
 });
