@@ -145,7 +145,7 @@ async function transportTo(url: URL) {
  */
 function senderOf(url: URL): string {
   const user = decodeURIComponent(url.username);
-  const isAddress = /^[^\s@\\]+@[^\s@\\]+$/.test(user);
+  const isAddress = /^[^\s<>,;:"@\\]+@[^\s<>,;:"@\\]+$/.test(user);
   return isAddress ? user : `understudy@${isIP(hostOf(url)) === 0 ? url.hostname : ownName()}`;
 }
 

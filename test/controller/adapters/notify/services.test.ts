@@ -170,7 +170,12 @@ test('a malformed address is told beside a refusal by the server, which is still
 
 test('an SMTP user that is no plain address does not become the sender', async (t) => {
   const { url } = await greylisting(t);
-  for (const user of ['ops@example.org@tenant', 'CORP\\ops@example.org', 'ops@example.org\\shared']) {
+  for (const user of [
+    'ops@example.org@tenant',
+    'CORP\\ops@example.org',
+    'ops@example.org\\shared',
+    'ops@example.org:x',
+  ]) {
     const mailer = new Mailer({ smtpFrom: { env: 'X' }, to: ['ops@example.org'] });
     const sent = await mailer.send(message, url.replace('//', `//${encodeURIComponent(user)}:secret@`));
     assert.equal(sent.kind, 'delivered', user);
