@@ -113,6 +113,8 @@ async function copiesOf(lab: Lab): Promise<Facts['copies']> {
     const files = existsSync(outside) ? readdirSync(outside) : [];
     for (const file of files.filter((name) => name.endsWith('.rdb'))) {
       const { code, stdout } = await lab.console(node, ['redis-check-rdb', `${folder}/${file}`]);
+      // The controller deletes a redundant snapshot in the background, perhaps since the listing.
+      if (!existsSync(join(outside, file))) continue;
       const keys = code === 0 ? /(\d+) keys read/.exec(stdout)?.[1] : undefined;
       copies.push({ path: `${node}:${folder}/${file}`, keys: keys === undefined ? undefined : Number(keys) });
     }
