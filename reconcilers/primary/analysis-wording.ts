@@ -15,7 +15,12 @@ export const busyScript = (name: string): Wording => ({
 });
 
 const texts = {
-  unverified: ({ name }) => ({ fact: `${name} has restarted, and a replica may have newer data.` }),
+  unverified: ({ name }, { status }) => ({
+    fact:
+      status.transition === undefined
+        ? `${name} has restarted, and a replica may have newer data.`
+        : `${name} is back, but it may have been replaced.`,
+  }),
   restartedStale: ({ name }) => ({
     fact: `${name} restarted without data that its replica still has.`,
     why: `Copying from ${name} now would destroy that data.`,

@@ -1,9 +1,11 @@
 /** Detects a primary that has restarted with less data than a replica, before that replica resyncs and loses it too. */
 
 import type { Fault } from '../../crd/status/internal-status.ts';
-import type { Status } from '../../crd/status.ts';
+import type { Status, Transition } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import { refusesAlone } from '../facts/closed-to-writes.ts';
+import { runsButRejectsUs } from '../facts/clients/turned-away.ts';
+import { isFenced, refusesAlone } from '../facts/closed-to-writes.ts';
+import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
 import { faultOn } from '../facts/internal.ts';
 import { endedHistories, lastSeenOnRecord, pastOf } from '../facts/last-seen.ts';
@@ -110,7 +112,8 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   const { status } = group;
   const { name, primary, replica, memory } = node;
   if (memory.run === undefined || status.currentPrimary !== name) return undefined;
-  if (status.transition !== undefined || isDataAccepted(group, name)) return undefined;
+  if (status.transition !== undefined) return waitForTarget(group, node, status.transition);
+  if (isDataAccepted(group, name)) return undefined;
   const waitedMs = observedMs(group, memory.run.since);
   const waitFor = (awaited: NodeFacts, data: ServerView): Advice | undefined => {
     const seconds = standbyWaitSeconds[verdictAtRestart(group, name, data)];
@@ -145,6 +148,19 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
   // Once clients write, waiting only puts more of their writes at risk.
   if (memory.run.hasChanged === true && !refusesAlone(primary)) return undefined;
   return waitFor(awaited, primary);
+}
+
+/**
+ * The target of an unfinished failover may serve clients while it rejects the controller, as at maxclients. Nothing
+ * could demote it, so not even `accept-data-of` opens the old primary. One that is open already is left to its clients.
+ */
+function waitForTarget(group: GroupFacts, { primary }: NodeFacts, open: Transition): Advice | undefined {
+  if (open.kind !== 'Failover' || !isFenced(primary) || !runsButRejectsUs(nodeOf(group, open.to)))
+    return undefined;
+  return worded({
+    why: `${open.to} rejects the controller's connection, so its role is unknown.`,
+    step: `Check maxclients and the password on ${open.to}.`,
+  });
 }
 
 /** True if the node is unreachable, and may have newer data than the restarted primary. */

@@ -5,14 +5,21 @@
 import type { LeaseClosing } from '../../../crd/status.ts';
 import type { NodeFacts } from '../group-facts.ts';
 import type { NodeMemory } from '../memory.ts';
-import type { RedisView, ServerView } from '../observation.ts';
+import { type RedisView, redisUnitOn, type ServerView } from '../observation.ts';
 import { hasUnitEnded } from '../process-evidence.ts';
+import { mayBeAboutToListen } from './open-port.ts';
 
 /**
  * True if Redis rejects the controller. Any unusable reply counts, because with TLS it sends no error at maxclients.
  */
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
+
+export function runsButRejectsUs(node: NodeFacts): boolean {
+  const { redis, host } = node;
+  const isRunning = redisUnitOn(host)?.state === 'running';
+  return isRunning && turnsControllerAway(redis) && !mayBeAboutToListen(node);
+}
 
 /** The share of `maxclients` that is in use. Redis counts its replicas too. */
 export const clientShare = (view: ServerView): number =>
