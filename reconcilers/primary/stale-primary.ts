@@ -3,7 +3,7 @@
 import type { Fault } from '../../crd/status/internal-status.ts';
 import type { Status, Transition } from '../../crd/status.ts';
 import { say } from '../facts/advice.ts';
-import { runsButRejectsUs } from '../facts/clients/turned-away.ts';
+import { repliesWithRejection, runsButRejectsUs } from '../facts/clients/turned-away.ts';
 import { isFenced, refusesAlone } from '../facts/closed-to-writes.ts';
 import { nodeOf } from '../facts/derive.ts';
 import { type GroupFacts, ledgerOf, type NodeFacts, othersThan } from '../facts/group-facts.ts';
@@ -155,11 +155,16 @@ export function whyUnverified(group: GroupFacts, node: NodeFacts): Advice | unde
  * could demote it, so not even `accept-data-of` opens the old primary. One that is open already is left to its clients.
  */
 function waitForTarget(group: GroupFacts, { primary }: NodeFacts, open: Transition): Advice | undefined {
-  if (open.kind !== 'Failover' || !isFenced(primary) || !runsButRejectsUs(nodeOf(group, open.to)))
-    return undefined;
+  // `progress` covers one epoch, and a new controller raises that. A known promotion does not get here.
+  const knowsEveryStep = group.progress?.unknowns === 0 && open.fromEpoch === open.epoch - 1;
+  const mayBePromoted = open.kind === 'Failover' && !knowsEveryStep;
+  const target = nodeOf(group, open.to);
+  const mayServe = repliesWithRejection(target.redis) || runsButRejectsUs(target);
+  if (!mayBePromoted || !mayServe || !isFenced(primary)) return undefined;
   return worded({
     why: `${open.to} rejects the controller's connection, so its role is unknown.`,
-    step: `Check maxclients and the password on ${open.to}.`,
+    step: `Check maxclients, the password and any tunnel on ${open.to}.`,
+    more: 'If it is still a replica, stopping its Redis also ends the wait.',
   });
 }
 

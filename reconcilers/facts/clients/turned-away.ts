@@ -15,6 +15,10 @@ import { mayBeAboutToListen } from './open-port.ts';
 export const turnsControllerAway = (redis: RedisView): boolean =>
   redis.state === 'unauthorised' || (redis.state === 'unusable' && redis.sameServerAs === undefined);
 
+/** True if the rejection is a reply from Redis itself, which shows that it runs without any report from its host. */
+export const repliesWithRejection = (redis: RedisView): boolean =>
+  turnsControllerAway(redis) && (redis.state !== 'unusable' || redis.connection === undefined);
+
 export function runsButRejectsUs(node: NodeFacts): boolean {
   const { redis, host } = node;
   const isRunning = redisUnitOn(host)?.state === 'running';

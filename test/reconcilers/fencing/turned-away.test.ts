@@ -343,7 +343,11 @@ test('an old primary stays closed while a successor that may have been promoted 
   const group = await promotedUnseen();
   const { world } = group;
   const afterPass = () => assert.ok(!takesWrites(world.get('a'), world.now), 'both accept writes');
-  await runLoop(group, 200, { afterPass });
+  await runLoop(group, 100, { afterPass });
+  world.cut('b', '@host', true);
+  await runLoop(group, 5, { afterPass });
+  world.cut('b', '@host', false);
+  await runLoop(group, 100, { afterPass });
   assert.ok(takesWrites(world.get('b'), world.now));
   assert.match(
     group.condition('Ready')?.message ?? '',
@@ -361,7 +365,23 @@ test('the wait for a successor that turns the controller away ends with its stop
   group.annotations = { [acceptDataOfAnnotation]: `a@${group.status.epoch}` };
   await runLoop(group, 5);
   assert.ok(!takesWrites(world.get('a'), world.now));
-  world.power('b', false);
+  endProcess(world.get('b'), 'stopped', world.now);
   await runLoop(group, 5);
+  assert.ok(takesWrites(world.get('a'), world.now));
+});
+
+test('a controller whose promotion was refused does not wait for a target that turns it away', async () => {
+  const group = await groupWithWatchdog();
+  const { world } = group;
+  world.refuseRoles.add('b');
+  endProcess(world.get('a'), 'crashed', world.now);
+  await runLoop(group, 30);
+  assert.equal(group.status.transition?.to, 'b');
+  world.get('b').isFull = true;
+  world.cut('@', 'b', true);
+  await runLoop(group, 2);
+  world.cut('@', 'b', false);
+  if (world.get('a').process !== 'running') startProcess(world.get('a'), world.now);
+  await runLoop(group, 100);
   assert.ok(takesWrites(world.get('a'), world.now));
 });
