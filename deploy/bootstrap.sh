@@ -85,14 +85,6 @@ program() { # NAME [PACKAGE]
   debian_package "${2:-$1}"
 }
 
-# Installs kubectl, whose Debian package has another name. The function cannot be called kubectl: command -v would find it.
-kubernetes_client() {
-  command -v kubectl >/dev/null 2>&1 && return 0
-  command -v apt-get >/dev/null 2>&1 || die "kubectl is missing and there is no apt-get here: install it, then run this again"
-  say "installing kubectl with apt-get (package kubernetes-client) …"
-  apt_install kubernetes-client || die "could not install kubernetes-client: put a kubectl on PATH, then run this again"
-}
-
 # PostgreSQL's programs. Debian's package also creates a database and starts it, unless this file says no.
 postgresql() {
   for found in /usr/lib/postgresql/*/bin/initdb "$(command -v initdb)"; do [ ! -x "$found" ] || return 0; done
@@ -147,7 +139,7 @@ apiserver() {
   for program in kube-apiserver etcd; do
     [ -x "$KUBEBUILDER_ASSETS/$program" ] || die "there is no $program in $KUBEBUILDER_ASSETS: $envtest"
   done
-  [ -x "$KUBEBUILDER_ASSETS/kubectl" ] || kubernetes_client
+  [ -x "$KUBEBUILDER_ASSETS/kubectl" ] || program kubectl kubernetes-client
 }
 
 # What test/e2e/kubelet needs beside the kubelet, which comes with the API server.
@@ -206,7 +198,7 @@ for need in "$@"; do
     git-clients) program git && program ssh openssh-client && program gpg && program gpg-agent ;;
     sftp) program scp openssh-client && unpacked usr/lib/openssh/sftp-server openssh-sftp-server ;;
     sshd) unpacked usr/sbin/sshd openssh-server libwrap0 libnss-wrapper ;;
-    kubectl) kubernetes_client ;;
+    kubectl) program kubectl kubernetes-client ;;
     postgresql) postgresql ;;
     seaweedfs) command -v weed >/dev/null 2>&1 || conda_forge seaweedfs weed 'put weed on PATH' seaweedfs ;;
     actionlint) command -v actionlint >/dev/null 2>&1 || conda_forge actionlint actionlint 'put actionlint on PATH' actionlint ;;
