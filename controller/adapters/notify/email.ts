@@ -81,14 +81,14 @@ const malformedAddress =
   'an address is malformed. Check email.to, and email.from, whose default is the SMTP user.';
 
 function partialFailure(refusals: readonly Refusal[]): Delivery {
-  const codes = refusals.flatMap(({ responseCode }) => responseCode ?? []);
-  if (codes.length === 0) return { ...failed(malformedAddress, refusals[0]?.message), isRefused: true };
-  const who = refusals
-    .filter(({ responseCode }) => responseCode !== undefined)
-    .map(({ recipient, responseCode }) => `${recipient} (${responseCode})`);
-  const malformed = codes.length < refusals.length ? ', and an address in email.to is malformed' : '';
+  const answered = refusals.flatMap(({ recipient, responseCode: code }) =>
+    code === undefined ? [] : { recipient, code },
+  );
+  if (answered.length === 0) return { ...failed(malformedAddress, refusals[0]?.message), isRefused: true };
+  const who = answered.map(({ recipient, code }) => `${recipient} (${code})`);
+  const malformed = answered.length < refusals.length ? ', and an address in email.to is malformed' : '';
   const problem = failed(`the mail server refused ${who.join(', ')}${malformed}.`);
-  return codes.every((code) => code >= 550) ? { ...problem, isRefused: true } : problem;
+  return answered.every(({ code }) => code >= 550) ? { ...problem, isRefused: true } : problem;
 }
 
 const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
