@@ -50,7 +50,7 @@ for (const [need, name] of Object.entries(packages)) {
     const machine = bareMachine(context);
     const result = await bootstrap(machine.env, need);
     assert.match(machine.asked(), new RegExp(`^install .*${name}$`, 'm'));
-    assert.match(result, new RegExp(`installing ${need} with apt-get`));
+    assert.match(result, new RegExp(`installing ${name} with apt-get`));
   });
 
   test(`a machine with ${need} is left alone`, async (context) => {
